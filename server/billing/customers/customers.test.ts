@@ -183,6 +183,18 @@ test('CUSTOMER1: currencies stay apart', async () => {
   expect((await office.readAccount(id)).balances.map(({ balance }) => balance)).toEqual([400, 400, -900])
 })
 
+test('CUSTOMER1: a practice sale leaves no debt', async () => {
+  const bidderId = await office.addCustomer('Gwen')
+  const { path } = await office.holdSale([[bidderId, 300]])
+  const { id } = await office.send(`${path}/copy`, { title: 'Rehearsal', practice: true })
+  await office.ask(`/sales/${id}/publish`, {})
+  await office.send(`/sales/${id}/paddles`, { bidderId, status: 'approved' })
+  await office.send(`/sales/${id}/invoice-lines`, { bidderId, kind: 'shipping', amount: 50 })
+  expect(await office.send(`/sales/${id}/invoices`, {})).toMatchObject({ issued: 1 })
+  expect(await listOpen(bidderId)).toEqual([300])
+  expect(await readHistory(bidderId)).toHaveLength(1)
+})
+
 test('CUSTOMER1: merged records have one account', async () => {
   const [id, duplicateId] = [
     await office.addCustomer('Hal'),

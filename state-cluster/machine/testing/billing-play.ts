@@ -13,6 +13,8 @@ import { type Book, isLive } from '../domains/billing/book.ts'
 import { cardReads } from '../domains/billing/cards/reads.ts'
 import { findAccount } from '../domains/billing/consignors/accounts.ts'
 import { consignorReads } from '../domains/billing/consignors/reads.ts'
+import { isInAccounts, isOpen } from '../domains/billing/customers/position.ts'
+import { customerReads } from '../domains/billing/customers/reads.ts'
 import { givingReads } from '../domains/billing/giving/reads.ts'
 import { invoicesOf } from '../domains/billing/invoices/invoice.ts'
 import { invoiceReads } from '../domains/billing/invoices/reads.ts'
@@ -37,6 +39,7 @@ const low = {
   historyStepMs: 500,
   historyHeldMsMax: 2_000,
 }
+const people = [...bidders, ...consignorIds] as SubjectId[]
 const groupId = 0 as GroupId
 
 /** Everything that servers read of a book, as it is sent to them. */
@@ -49,6 +52,8 @@ function readBook({ source }: TestGroup, { id: bookId, purchases }: Book): unkno
     ask(invoiceReads.invoices, page),
     ask(invoiceReads.payerAccounts, { bookId, payerIds: bidders as SubjectId[] }),
     ask(invoiceReads.takings, { ...page, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }),
+    ask(customerReads.openPositions, { groupId, after: bookId }),
+    ...people.map((personId) => ask(customerReads.accountHistory, { bookId, personId })),
     ask(givingReads.giving, { bookId }),
     ask(givingReads.pledges, page),
     ask(givingReads.lotProgress, { bookId }),
@@ -134,6 +139,10 @@ export function playBilling(seed: number, steps: number, accepted: Set<string>):
     if (step % 75 !== 0) continue
     for (const book of stream.bookIds.map((id) => scene.state.books.getAny(id))) {
       checkSums(book)
+      for (const personId of people) {
+        const isIndexed = scene.state.openAccounts.list(book.id, 1, [personId])[0]?.bookId === book.id
+        assert.equal(isIndexed, isInAccounts(book) && isOpen(book, personId), `the index of ${personId}`)
+      }
       assert.deepEqual(readBook(replica, book), readBook(scene.group, book))
     }
   }

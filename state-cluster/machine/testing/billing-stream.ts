@@ -95,6 +95,7 @@ export class BillingStream {
     const book = scene.state.books.getAny(bookId)
     if (random.chance(0.12)) return { bookId, ...this.drawGiving(book) }
     if (random.chance(0.12)) return { bookId, ...this.drawMoneyCorrection(book) }
+    if (random.chance(0.04)) return { bookId, ...this.drawLeg() }
     const roll = random.below(100)
     if (roll < 7) return this.sell()
     if (roll < 18) return this.drawSaleAct(book)
@@ -389,6 +390,23 @@ export class BillingStream {
         reason,
       },
     ])
+  }
+
+  private drawLeg(): Fields {
+    const { random } = this
+    const leg = { transferId: 't', leg: random.below(12), by: 'sam' }
+    if (random.chance(0.3)) return { type: 'undo_leg', ...leg, cause: 'bounced', reason: this.text() }
+    const side = random.pick(['invoices', 'statement'])
+    const personId = random.pick(side === 'invoices' ? bidders : consignorIds)
+    return {
+      type: 'post_leg',
+      ...leg,
+      side,
+      personId,
+      direction: random.pick(['pay', 'draw']),
+      amount: this.amount(),
+      method: 'set_off',
+    }
   }
 
   private drawResale(book: Book): Fields {
