@@ -85,6 +85,11 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./invoices.ts')).issueInvoices(options),
   },
   {
+    name: 'customers',
+    description: "CPU time of a customer's balance and the debtors list, after 25 and 250 settled sales",
+    run: async (options) => (await import('./customers.ts')).openAccounts(options),
+  },
+  {
     name: 'close',
     description: 'a thousand auctions that end in one second, beside bids (needs a build)',
     run: async (options) => (await import('./close.ts')).close(options),

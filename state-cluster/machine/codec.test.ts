@@ -19,6 +19,7 @@ import { accessCommands } from './testing/access.ts'
 import { cardCommands } from './testing/cards.ts'
 import { consignorCommands } from './testing/consignors.ts'
 import { copyCommands } from './testing/copies.ts'
+import { transferCommands } from './testing/customers.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
 import { guestCommands } from './testing/guests.ts'
@@ -76,6 +77,7 @@ function entries(count = 1_500, seed = 1) {
       ...copyCommands(),
       ...eveningCommands(),
       ...cardCommands(),
+      ...transferCommands(),
       ...givingCommands(),
       ...guestCommands,
       ...letterCommands,
@@ -424,6 +426,9 @@ describe('entries', () => {
       offer_second: 680,
       set_aside: 352,
       resolve_incident: 353,
+      save_intent: 704,
+      post_leg: 720,
+      undo_leg: 721,
     })
     const bid = { subject: 'bob', requestId: 'r1', auctionId: 'a1', amount: 500, kind: 'exact' }
     expect(encodeCommand({ type: 'place_bid', ...bid } as Command)).toEqual([65, 'bob', 'r1', 'a1', 500, 1])
