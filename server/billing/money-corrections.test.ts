@@ -5,7 +5,7 @@ import { type Cluster, openSingleNode } from '../../state-cluster/index.ts'
 import { NodeBench } from '../../state-cluster/node/testing/nodes.ts'
 import * as features from '../access/features.ts'
 import { TestHouse } from '../testing/test-server.ts'
-import { writeBillingMail } from './documents/mail.ts'
+import { writeBillingMail } from './letters/mail.ts'
 
 const bench = new NodeBench()
 const reason = 'A slip'
