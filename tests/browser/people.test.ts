@@ -170,6 +170,10 @@ test.runIf(here)(
     await press(page, 'Enter code')
     await page.getByLabel('Code').fill(await codeFor('sam@example.com'))
     await press(page, 'Confirm')
+    await page.getByLabel('Has bids, purchases').check()
+    await inspect(page, 'who-are-you')
+    await press(page, 'That is me')
+    await press(page, 'Yes, they are all me')
     await sees(page, 'You are in the lead')
     await old.getByRole('link', { name: 'Sign in again' }).waitFor()
     await inspect(old, 'ended')
@@ -268,3 +272,73 @@ test.runIf(here)('a staff session is renewed after half of its life', async () =
   const [request] = await Promise.all([page.waitForRequest(/\/sales/), go(page, '#/office')])
   expect(request.headers()['authorization']).toBe(`Bearer ${renewed}`)
 })
+
+test.runIf(here)(
+  'an invited guest registers again at the table, bids from both phones, and is merged',
+  async () => {
+    const operator = operatorOf(withMail)
+    const post = (path: string, body: object) => operator.send<{ id: string }>('POST', path, body)
+    const { id: saleId } = await post('/sales', {
+      title: 'Spring gala',
+      mode: 'silent',
+      closesAt: Date.now() + 3_600_000,
+    })
+    const lot = await post(`/sales/${saleId}/lots`, { lot: '1', title: 'A basket', openingBid: 1_000 })
+    const guest = await post('/people', { name: 'Tom Reed', email: 'reeds@example.com', paddle: 106, saleId })
+    await post('/people', { name: 'Una Reed', email: 'reeds@example.com', saleId, allowDuplicate: true })
+    await post(`/buyers/${guest.id}/invitation`, { saleId })
+    const [link = ''] = /#\/sale\/\S+/.exec((await mail.next('reeds@example.com')).text) ?? []
+
+    const laptop = await openPhone(withMail, link)
+    await sees(laptop, 'Invitation for Tom Reed')
+    const first = await openPhone(withMail, link)
+    await sees(first, 'Your account is ready')
+    await inspect(first, 'invitation')
+    await press(first, 'Continue as Tom Reed')
+    await sees(first, 'Welcome, Tom Reed.')
+    await houseHttp(withMail.url, (await identityIn(first)).token).send('POST', '/bids', {
+      auctionId: lot.id,
+      amount: 5_000,
+    })
+    const second = await openPhone(withMail, `#/auction/${lot.id}`)
+    await press(second, 'Register to bid')
+    await register(second, 'Tom Reed', 'tom@work.example.com')
+    await second
+      .getByText(/outbid|higher maximum/i)
+      .filter({ visible: true })
+      .first()
+      .waitFor()
+
+    const office = await openPhone(withMail, `#/sign-in/${withMail.operatorToken()}`)
+    await office.setViewportSize({ width: 1280, height: 900 })
+    await sees(office, 'You are signed in.')
+    await go(office, `#/office/people/${saleId}`)
+    await sees(office, 'Invited by e-mail')
+    await inspect(office, 'invited')
+    await office.getByRole('button', { name: /^Merge.*Una/ }).click()
+    await office.getByLabel('Find the second record').fill('nobody')
+    await sees(office, 'Nobody matches')
+    await press(office, 'Close')
+    await press(office, 'Find duplicates')
+    await office.getByRole('button', { name: 'Compare' }).click()
+    await press(office, 'Keep the second instead')
+    await sees(office, 'paddle 106 becomes')
+    await press(office, 'Keep the second instead')
+    await sees(office, 'becomes paddle 106')
+    await inspect(office, 'merge')
+    await press(office, 'Merge for good')
+    await sees(office, 'No two records look like the same person.')
+    await sees(second, 'You are in the lead')
+
+    await press(laptop, 'Continue as Tom Reed')
+    await press(laptop, 'Send me a code')
+    await laptop.getByLabel('Code').fill(await codeFor('reeds@example.com'))
+    await laptop.getByLabel('End my sessions').check()
+    await press(laptop, 'Confirm')
+    await laptop.getByLabel('Paddle 106 in').check()
+    await inspect(laptop, 'shared-address')
+    await press(laptop, 'That is me')
+    await sees(laptop, 'You are signed in.')
+    for (const phone of [first, second]) await sees(phone, 'You have been signed out')
+  },
+)
