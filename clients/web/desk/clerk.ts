@@ -129,7 +129,7 @@ export class Clerk {
         if (surprise !== undefined) return this.#stop(surprise, 1)
       } catch (error) {
         // After a refused N the clerk believes that the next lot is open, so even later keys are held back.
-        const isAstray = key === keyOfAct.open && this.#rostrum.lots.all.some((one) => !isEnded(one))
+        const isAstray = key === keyOfAct.open && this.#rostrum.lots.staged.some((one) => !isEnded(one))
         const prompt = this.prompt.peek()
         this.#stop('', isAstray ? 0 : 1)
         if (error instanceof InputError && this.dropped.peek().length === 0) this.prompt.value = prompt
@@ -284,7 +284,7 @@ export class Clerk {
   }
 
   async #open(next: AuctionView): Promise<Outcome> {
-    const running = next.live && this.#rostrum.lots.all.find(isRunning)
+    const running = next.live && this.#rostrum.lots.staged.find(isRunning)
     if (running) throw new InputError(explainUnavailable(keyOfAct.open, running))
     const { lot } = await this.#send(this.#http.direct(next.id, 'open', {}))
     this.#rostrum.choose(lot.id)
