@@ -36,8 +36,47 @@ import { saleOperations } from './sales.ts'
 import { setupOperations } from './setup.ts'
 import { signInOperations } from './sign-in.ts'
 
+/** Written out, because the compiler cannot emit an inferred type of this size for the client package. */
+type Groups = {
+  readonly auctions: typeof auctionOperations
+  readonly sales: typeof saleOperations
+  readonly 'bid-corrections': typeof bidCorrectionOperations
+  readonly giving: typeof givingOperations
+  readonly resale: typeof resaleOperations
+  readonly links: typeof linkOperations
+  readonly marketplace: typeof marketplaceOperations
+  readonly consignors: typeof consignorOperations
+  readonly invoices: typeof invoiceOperations
+  readonly customers: typeof customerOperations
+  readonly cards: typeof cardOperations
+  readonly 'payment-problems': typeof paymentProblemOperations
+  readonly guests: typeof guestOperations
+  readonly door: typeof doorOperations
+  readonly buyers: typeof buyerOperations
+  readonly pages: typeof pageOperations
+  readonly 'sign-in': typeof signInOperations
+  readonly 'personal-data': typeof personalDataOperations
+  readonly mail: typeof mailOperations
+  readonly documents: typeof documentOperations
+  readonly 'after-sale': typeof afterSaleOperations
+  readonly accounts: typeof accountsOperations
+  readonly reports: typeof reportOperations
+  readonly exchange: typeof exchangeOperations
+  readonly house: typeof houseOperations
+  readonly setup: typeof setupOperations
+  readonly incidents: typeof incidentOperations
+  readonly ledger: typeof ledgerOperations
+}
+
+/** The intersection of all groups. */
+type All = { [Name in keyof Groups]: (group: Groups[Name]) => void }[keyof Groups] extends (
+  all: infer Joined,
+) => void
+  ? { readonly [Id in keyof Joined]: Joined[Id] }
+  : never
+
 /** The operations, grouped by topic. */
-export const operationGroups = {
+export const operationGroups: Groups = {
   auctions: auctionOperations,
   sales: saleOperations,
   'bid-corrections': bidCorrectionOperations,
@@ -66,38 +105,9 @@ export const operationGroups = {
   setup: setupOperations,
   incidents: incidentOperations,
   ledger: ledgerOperations,
-} as const
+}
 
-export const operations = {
-  ...auctionOperations,
-  ...saleOperations,
-  ...bidCorrectionOperations,
-  ...givingOperations,
-  ...resaleOperations,
-  ...linkOperations,
-  ...marketplaceOperations,
-  ...consignorOperations,
-  ...invoiceOperations,
-  ...customerOperations,
-  ...cardOperations,
-  ...paymentProblemOperations,
-  ...guestOperations,
-  ...doorOperations,
-  ...buyerOperations,
-  ...pageOperations,
-  ...signInOperations,
-  ...personalDataOperations,
-  ...mailOperations,
-  ...documentOperations,
-  ...afterSaleOperations,
-  ...accountsOperations,
-  ...reportOperations,
-  ...exchangeOperations,
-  ...houseOperations,
-  ...setupOperations,
-  ...incidentOperations,
-  ...ledgerOperations,
-} as const
+export const operations: All = Object.assign({}, ...Object.values(operationGroups))
 
 export type OperationId = keyof typeof operations
 export type OperationOf<Id extends OperationId> = (typeof operations)[Id]
