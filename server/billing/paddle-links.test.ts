@@ -146,7 +146,7 @@ test('COUPLE7 an independent seller cannot link bidders, but a guest list links 
     { name: 'Cy Poe', paddle: 2 },
     { name: 'Di Orr' },
   ]
-  for (const _ of [1, 2]) await post('/people/import', { saleId: id, guests }, seller)
+  for (const _ of [1, 2]) await post('/people/import', { saleId: id, people: guests }, seller)
   expect((await get(`${sale}/paddles?after=3`))['paddles']).toMatchObject([
     { paddle: 4, name: 'Di Orr' },
     { paddle: 7, name: 'Jo Lee' },

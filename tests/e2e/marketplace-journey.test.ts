@@ -7,8 +7,9 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
+import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, type Page } from '../support/browser.ts'
-import { defineSteps, installInProject, Journey, waitForText } from '../support/journey.ts'
+import { defineSteps, findButton, installInProject, Journey, waitForText } from '../support/journey.ts'
 import { userEnv } from '../support/package.ts'
 import {
   collect,
@@ -34,6 +35,7 @@ describe.runIf(hasChromium())('marketplace', () => {
   let journey: Journey
   let command = ''
   let site: ChildProcess | undefined
+  let payouts: ChildProcess | undefined
   let siteOutput = (): string => ''
   let env: NodeJS.ProcessEnv = userEnv
   let auctionId = ''
@@ -54,6 +56,22 @@ describe.runIf(hasChromium())('marketplace', () => {
     return ((await response.json()) as { invoices: unknown[] }).invoices
   }
 
+  /** Returns the id of the auction. */
+  async function sellFor(seller: string, buyer: string, amount: number): Promise<string> {
+    const own = houseHttp(journey.url, await issueToken('--role', 'seller', '--subject', seller))
+    const { id } = await own.createAuction({
+      title: `A lamp of ${seller}`,
+      openingBid: amount,
+      durationMs: 3_600_000,
+    })
+    await houseHttp(journey.url, await issueToken('--role', 'bidder', '--subject', buyer)).placeBid({
+      auctionId: id,
+      amount,
+    })
+    await own.manage(id, 'close')
+    return id
+  }
+
   async function crashAndRestart(): Promise<void> {
     await journey.killServer()
     await journey.startServer()
@@ -72,6 +90,7 @@ describe.runIf(hasChromium())('marketplace', () => {
   }, 900_000)
   afterAll(async () => {
     site?.kill()
+    payouts?.kill()
     await journey?.close()
     removeFolder(installation)
   })
@@ -144,5 +163,40 @@ describe.runIf(hasChromium())('marketplace', () => {
     await waitForText(ada, /You won/)
     await journey.screenshot(ada, 'won')
     await journey.screenshot(await journey.visit('laptop', siteUrl), 'won-laptop')
+  })
+
+  step('4. two sellers are paid less 10%, by a site that only listens, across a crash', async () => {
+    env['HOOK_PORT'] = String(await freePort())
+    writeFileSync(join(journey.folder, 'payouts.mjs'), readProgram('marketplace.md', 'payouts.mjs'))
+    payouts = start('payouts.mjs')
+    const { stdout } = collect(payouts)
+    const waitForLine = (line: string) => expect.poll(stdout, { timeout: 90_000 }).toContain(`${line}\n`)
+    await waitForLine('listening')
+    const sold = [await sellFor('shop:sue', 'shop:ada', 20_000), await sellFor('shop:tom', 'shop:ben', 4_550)]
+    await waitForLine('invoice_issued shop:tom 4550')
+    for (const id of sold) await run('sell.mjs', id)
+    await crashAndRestart()
+    await waitForLine(`payout_recorded shop:sue ${20_000 - 2_000}`)
+    await waitForLine(`payout_recorded shop:tom ${4_550 - 455}`)
+  })
+
+  step('4. the office shows the fee, the payouts and the webhook', async () => {
+    const office = await journey.visit('laptop', `${journey.url}/#/sign-in/${env['MARTILLO_TOKEN']}`)
+    await office.locator('a[href="#/office"]').first().waitFor({ state: 'attached' })
+    await office.goto(`${journey.url}/#/office/consignors`)
+    await office.getByRole('link', { name: 'Marketplace' }).click()
+    await office.getByLabel('Percent of the hammer price').fill('12.5')
+    await findButton(office, 'Save').click()
+    await waitForText(office, 'Saved.')
+    await office.getByLabel('Seller', { exact: true }).selectOption('shop:tom')
+    await waitForText(office, '$4.55')
+    await office.getByLabel('Address', { exact: true }).fill(`http://127.0.0.1:${env['HOOK_PORT']}/`)
+    await findButton(office, 'Add webhook').click()
+    await office.getByLabel('Signing secret').first().waitFor()
+    await journey.screenshot(office, 'sellers')
+    await office.getByRole('button', { name: /^Remove/ }).click()
+    await waitForText(office, 'are posted to the addresses')
+    await office.getByRole('button', { name: /^Statement/ }).click()
+    await waitForText(office.getByRole('dialog'), '$40.95')
   })
 })

@@ -13,5 +13,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The rest is owed to the independent seller. Leave it empty if you do not collect money for sellers.':
     'El resto se debe al vendedor independiente. Déjalo vacío si no cobras por los vendedores.',
   'This seller has sold nothing yet.': 'Este vendedor aún no ha vendido nada.',
+  'Your site checks each delivery with it.': 'Tu sitio verifica con él cada envío.',
   'Webhooks of your site': 'Webhooks de tu sitio',
 }

@@ -190,7 +190,14 @@ function SiteWebhooks(): JSX.Element {
           />
         )}
       </Loaded>
-      {secret.value && <CopyField label={t`Signing secret`} name="secret" text={secret.value} />}
+      {secret.value && (
+        <CopyField
+          label={t`Signing secret`}
+          name="secret"
+          text={secret.value}
+          hint={t`Your site checks each delivery with it.`}
+        />
+      )}
       <Form submit={t`Add webhook`} onSubmit={add}>
         <TextField label={t`Address`} name="url" value={address} required />
       </Form>

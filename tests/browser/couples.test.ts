@@ -1,0 +1,82 @@
+/** A couple with one e-mail address bids from two phones, and gets one bill. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { issueInvoices } from '../../clients/core/billing/invoices.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { findButton, waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { findingsOn, screens } from './views.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+let house: House
+let browser: Browser
+
+beforeAll(async () => {
+  if (!here) return
+  house = await startHouse({ dataDir })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+async function open(
+  token: string,
+  address: string,
+  viewport: { width: number; height: number },
+): Promise<Page> {
+  const page = await browser.newPage({ locale: 'en-US', viewport, reducedMotion: 'reduce' })
+  page.setDefaultTimeout(60_000)
+  await page.goto(`${house.url}/#/sign-in/${token}`)
+  await page.waitForURL((url) => !url.hash.includes('sign-in'))
+  await page.goto(`${house.url}/#/${address}`)
+  return page
+}
+
+async function link(office: Page): Promise<void> {
+  await findButton(office, 'Link two people').click()
+  await office.getByLabel('Person who joins').selectOption({ label: 'Bob Lee (2)' })
+  await office.getByLabel('Shares the paddle and bill of').selectOption({ label: 'Ann Lee (1)' })
+  await waitForText(office, 'the price may fall on these lots: 1')
+  await office.screenshot({ path: '.shots/couples/link.png' })
+  expect(await findingsOn(office)).toEqual([])
+  await findButton(office, 'Link them').click()
+}
+
+test.runIf(here)('staff link a couple who have bid against each other, and both phones follow', async () => {
+  const http = houseHttp(house.url, house.operatorToken())
+  const { id } = await http.createSale({ title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 })
+  await http.createLot(id, { lot: '1', title: 'Wine', openingBid: 4_000 })
+  const auctionId = lotIdOf(id, '1')
+  async function join(name: string, amount: number): Promise<Page> {
+    const { token = '' } = await houseHttp(house.url).registerBuyer({ name, email: 'lees@example.org' })
+    await houseHttp(house.url, token).send('POST', `/sales/${id}/paddle`, {})
+    await houseHttp(house.url, token).placeBid({ auctionId, amount })
+    return open(token, `auction/${auctionId}`, screens.phone)
+  }
+  const [ann, bob] = [await join('Ann Lee', 9_000), await join('Bob Lee', 6_000)]
+  const office = await open(house.operatorToken(), `manage/${id}`, screens.desktop)
+  await link(office)
+  await waitForText(bob, 'You are in the lead')
+  await office.getByRole('button', { name: /^Unlink/ }).click()
+  await findButton(office, 'Undo the link').click()
+  await waitForText(bob, /outbid/i)
+  await link(office)
+  await waitForText(bob, 'You are in the lead')
+  await bob.reload()
+  await waitForText(bob, 'You are in the lead')
+  await bob.screenshot({ path: '.shots/couples/partner.png', fullPage: true })
+
+  await http.manage(auctionId, 'close')
+  for (const phone of [ann, bob]) {
+    await waitForText(phone, /You won/)
+    await phone.goto(`${house.url}/#/bids`)
+  }
+  expect((await issueInvoices(http, id)).invoices).toMatchObject([{ total: 4_000 }])
+  for (const phone of [ann, bob]) await waitForText(phone, 'INV-000001')
+  await bob.screenshot({ path: '.shots/couples/bill.png', fullPage: true })
+})
