@@ -1,8 +1,8 @@
 /** Operations for e-mail sign-in, sign-in links and staff. */
 
-import { identityOperations } from './identity.ts'
 import { saleHistoryBody, saleStaffBody } from '../sale-staff.ts'
 import { emailSignedIn, emailSignInStarted, signInLink, staffInvited, staffList } from '../sign-in.ts'
+import { identityOperations } from './identity.ts'
 import { decided, type Operation } from './operation.ts'
 
 export const signInOperations = {

@@ -15,7 +15,7 @@ export interface Gala {
   readonly lots: readonly string[]
 }
 
-export interface Details {
+interface Details {
   readonly name: string
   readonly email?: string
   readonly phone?: string
