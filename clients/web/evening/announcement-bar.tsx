@@ -5,6 +5,7 @@ import type { EveningBody } from '../../../protocol/evening.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { App } from '../base/app.ts'
 import type { Route } from '../base/route.ts'
+import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
@@ -21,12 +22,8 @@ function chooseSale(route: Route): string | undefined {
   if (route.page === 'auction') lastSaleId = lotOfId(route.id)?.saleId ?? lastSaleId
   else if ('id' in route && ['sale', 'desk', 'room', 'projector', 'card'].includes(route.page))
     lastSaleId = route.id
-  try {
-    lastSaleId ??= localStorage.getItem(storageKey) ?? undefined
-    if (lastSaleId !== undefined) localStorage.setItem(storageKey, lastSaleId)
-  } catch {
-    // Without storage, the sale is remembered until the page is reloaded.
-  }
+  lastSaleId ??= localStore.getItem(storageKey) ?? undefined
+  if (lastSaleId !== undefined) localStore.setItem(storageKey, lastSaleId)
   return ['office', 'manage', 'house'].includes(route.page) ? undefined : lastSaleId
 }
 
