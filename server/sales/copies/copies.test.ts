@@ -49,6 +49,13 @@ async function endSale(lots = 3): Promise<string> {
   return id
 }
 
+/** All rows of an export table, or the first page of a stream, as text. */
+async function readHistory(path: string, query = ''): Promise<string> {
+  const { events, next, rows } = await must(path + query, undefined, await house.tokenFor('aud', 'auditor'))
+  const rest = rows && next ? await readHistory(path, `?after=${encodeURIComponent(next)}`) : ''
+  return JSON.stringify(rows ?? events) + rest
+}
+
 async function isListed(id: string): Promise<boolean[]> {
   const pages = await Promise.all(
     ['/sales', '/auctions'].map((path) => must(`${path}?limit=1000`, undefined, ann)),
@@ -124,7 +131,7 @@ test('COPY3: a rehearsal is unlisted, counts nowhere, and can be deleted while i
   expect(await isListed(id)).toEqual([false, false])
   expect(await readStatuses(real)).toEqual(['unsold', 'unsold'])
   for (const path of ['/streams/sales?after=0', '/exports/bids', '/exports/sales']) {
-    const text = JSON.stringify(await must(path, undefined, await house.tokenFor('aud', 'auditor')))
+    const text = await readHistory(path)
     expect([text.includes(real), text.includes(id)], path).toEqual([true, false])
   }
   expect((await ask(`/sales/${real}/unsold/move`, { to: id })).body['detail']).toContain('practice')

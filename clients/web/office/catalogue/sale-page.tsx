@@ -66,6 +66,9 @@ interface SaleProps {
 
 type Opened = 'details' | 'add' | 'publish'
 
+const scrollTo = (panel: { readonly current: Element | null }) => async (): Promise<void> =>
+  panel.current?.scrollIntoView()
+
 function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
   const app = useApp()
   const { sale, lots } = catalogue
@@ -110,13 +113,8 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
           <>
             <Link to={{ page: 'sale', id }} label={t`Public page`} />
             <Link to={{ page: 'desk', id }} label={t`Desk`} />
-            {!onlyLots && (
-              <ActionButton
-                label={t`Go to paddles`}
-                onPress={async () => paddles.current?.scrollIntoView()}
-              />
-            )}
-            <ActionButton label={t`Go to results`} onPress={async () => results.current?.scrollIntoView()} />
+            {!onlyLots && <ActionButton label={t`Go to paddles`} onPress={scrollTo(paddles)} />}
+            <ActionButton label={t`Go to results`} onPress={scrollTo(results)} />
           </>
         )}
         {!onlyLots && (sale.draft || isPublishing) && (
@@ -128,15 +126,7 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
         )}
       </PageHead>
       {!sale.draft && <SaleTabs id={id} current="manage" />}
-      <div class="stack sale-state">
-        <p>
-          <SaleBadge sale={sale} />{' '}
-          {sale.draft && t`Only staff can see this sale. Add the lots, preview them, and then publish.`}
-        </p>
-        <Schedule catalogue={catalogue} zone={zone} />
-        {!sale.draft && <TimeControls catalogue={catalogue} zone={zone} reload={reload} />}
-        {!onlyLots && <SaleCopyActions catalogue={catalogue} zone={zone} reload={reload} />}
-      </div>
+      <SaleState catalogue={catalogue} zone={zone} onlyLots={onlyLots} reload={reload} />
       <SectionsPanel catalogue={catalogue} zone={zone} reload={reload} />
       <LotsPanel catalogue={catalogue} zone={zone} reload={reload} onAdd={open('add')} onEdit={edit} />
       <CatalogueImport app={app} sale={sale} onImported={reload} />
@@ -196,6 +186,21 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
         </EditDialog>
       )}
     </>
+  )
+}
+
+function SaleState({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
+  const { sale } = catalogue
+  return (
+    <div class="stack sale-state">
+      <p>
+        <SaleBadge sale={sale} />{' '}
+        {sale.draft && t`Only staff can see this sale. Add the lots, preview them, and then publish.`}
+      </p>
+      <Schedule catalogue={catalogue} zone={zone} />
+      {!sale.draft && <TimeControls catalogue={catalogue} zone={zone} reload={reload} />}
+      {!onlyLots && <SaleCopyActions catalogue={catalogue} zone={zone} reload={reload} />}
+    </div>
   )
 }
 
