@@ -298,3 +298,14 @@ test('wrong classes and periods are refused with their cause', async () => {
   ] as const)
     expect([answer.status >= 400, answer.text]).toEqual([true, expect.stringContaining(cause)])
 })
+
+test('TAX6, TAX7: a practice sale takes no statement number, and is in no report', async () => {
+  const sale = await openSale('SEK')
+  const path = `/sales/${(await must(`${sale.path}/copy`, { practice: true, title: 'Rehearsal' })).id}`
+  const statement = sale.statement.replace(sale.path, path)
+  await must(`${statement}/expenses`, { description: 'Transport', amount: 50_00 })
+  await must(`${path}/settlement`, {})
+  const { number, settledAt, tax } = await must<StatementBody>(statement)
+  expect([number, settledAt, tax]).toEqual([undefined, expect.any(Number), 10_00])
+  expect(await sale.report()).toEqual({})
+})

@@ -23,6 +23,7 @@ import { commandCodes, replyCodec } from './tables.ts'
 import { playStaffJobs } from './testing/access.ts'
 import { playCards } from './testing/cards.ts'
 import { CatalogueStream } from './testing/catalogue-stream.ts'
+import { recordChargeClasses } from './testing/charge-classes.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
 import { playGiving } from './testing/giving.ts'
 import { playInvoices, playMoneyCorrections } from './testing/invoices.ts'
@@ -682,6 +683,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-merged-people': mergedPeople,
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
+  'v1-charge-classes': recordChargeClasses,
   'v1-working-lists': () => withFeatures(21, recordResale),
   'v1-live': recordLiveSale,
   'v1-bid-corrections': () => recordLiveSale(true),

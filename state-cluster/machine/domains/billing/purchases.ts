@@ -164,7 +164,7 @@ export function writePurchase(
   const id = context.state.books.newId(book, 'p')
   const priced = replaces === undefined ? { auctionId, price } : { auctionId, price, replaces }
   const { commission: net = 0, consignorId } = hooks.commissionOn?.(context, book, priced) ?? {}
-  const { commission, commissionTax } = taxCommission(book, { chargeClass, price }, net)
+  const { commission, commissionTax } = taxCommission(context.state, book, { chargeClass, price }, net)
   // Every hammer comes here, and spreads would cost more than all the rest. The codec leaves out what is undefined.
   book.write(context, purchaseRecorded, {
     id,
@@ -233,7 +233,7 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
 export function setCommission(context: ApplyContext, book: Book, purchase: Purchase, to: Commission): void {
   book.write(context, commissionSet, {
     ...to,
-    ...taxCommission(book, purchase, to.commission),
+    ...taxCommission(context.state, book, purchase, to.commission),
     purchaseId: purchase.id,
   })
 }

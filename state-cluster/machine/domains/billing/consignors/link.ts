@@ -47,7 +47,7 @@ export function linkConsignors(context: ApplyContext, command: LinkConsignors): 
         purchase.consignorId === repriced.id &&
         isLive(purchase) &&
         purchase.commission !==
-          taxCommission(book, purchase, computeCommission(repriced.terms, purchase.price)).commission
+          taxCommission(state, book, purchase, computeCommission(repriced.terms, purchase.price)).commission
       const consignor = isStale ? repriced : findLateConsignor(state, book, purchase)
       if (consignor === undefined) continue
       if (++changes > changesPerCommand) return { ok: true, type: 'consignors_partly_linked' }

@@ -91,7 +91,7 @@ export function replacePurchase(context: ApplyContext, book: Book, old: Purchase
 function retaxCommission(context: ApplyContext, book: Book, purchase: Purchase): void {
   const { commissionTax, consignorId } = purchase
   const commission = findNetCommission(purchase)
-  const rate = taxCommission(book, purchase, commission).commissionTax?.basisPoints
+  const rate = taxCommission(context.state, book, purchase, commission).commissionTax?.basisPoints
   if (consignorId !== undefined && rate !== commissionTax?.basisPoints)
     setCommission(context, book, purchase, { consignorId, commission })
 }

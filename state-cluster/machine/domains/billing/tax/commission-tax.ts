@@ -5,6 +5,8 @@
  */
 import { computeIncludedTax, computeTax, findCommissionTax } from '../../../../../protocol/charges.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import type { DomainState } from '../../../domain.ts'
+import { isMarketplaceBook } from '../../marketplace/platform-fee.ts'
 import type { Book } from '../book.ts'
 import type { AppliedClass, ChargedTax } from './codecs.ts'
 
@@ -19,13 +21,15 @@ export const findNetCommission = ({ commission, commissionTax }: TaxedCommission
 
 /** A commission is lowered if it would exceed the price together with its tax. */
 export function taxCommission(
+  state: DomainState,
   book: Book,
   { chargeClass, price }: { readonly price: Amount; readonly chargeClass?: AppliedClass | undefined },
   wanted: Amount,
 ): TaxedCommission {
   if (wanted === 0) return { commission: 0 }
   const basisPoints = findCommissionTax(book.header.charges, chargeClass?.name)
-  if (!basisPoints) return { commission: wanted }
+  // A seller's own rates must not change the platform's fee.
+  if (!basisPoints || isMarketplaceBook(state, book)) return { commission: wanted }
   const net = Math.min(wanted, price - Number(computeIncludedTax(BigInt(price), basisPoints)))
   const amount = Math.min(price - net, Number(computeTax(BigInt(net), basisPoints)))
   return chargeClass?.marginScheme
