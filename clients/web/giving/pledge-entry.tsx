@@ -3,11 +3,11 @@
  *
  * The form never waits for the server. Each entry gets a line that shows its result, and keeps its key for a retry.
  */
-import { findPlausibleAmount } from '../../../protocol/guest-terms.ts'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { GivingBody, PledgeMadeBody } from '../../../protocol/billing/giving.ts'
+import { findPlausibleAmount } from '../../../protocol/guest-terms.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
 import { cancelPledge, donate, orderItem } from '../../core/billing/giving.ts'
 import { newId } from '../../core/index.ts'
