@@ -16,8 +16,8 @@ import { maySeeDeskReserves } from './sale-access.ts'
 type Fields = Readonly<Record<string, unknown>>
 
 const ownFields = ['reserve', 'reserveVisibility'] as const
-/** The terms that are checked against the reserve. */
-const englishFields = ['buyNow', 'format'] as const
+/** The terms that are checked against the reserve, and the section, because a live one shows the reserve at the desk. */
+const englishFields = ['buyNow', 'format', 'section'] as const
 const comparedFields = [...englishFields, 'openingBid', 'formatTerms'] as const
 
 const askManager = 'this lot has a reserve that you cannot see: ask a manager, the seller or an operator'
@@ -30,9 +30,9 @@ async function readIfHidden(
   const saleId = lotOfId(auctionId)?.saleId
   if (saleId === undefined || identity === undefined || may(identity, 'reserves.read')) return undefined
   const sale = await cluster.read(reads.sale, { saleId })
-  if (sale === undefined || maySeeDeskReserves(identity, sale)) return undefined
+  if (sale === undefined || may(identity, 'reserves.read', sale)) return undefined
   const terms = (await cluster.read(reads.staffTerms, { auctionId }))?.terms
-  return terms?.reserve === undefined ? undefined : terms
+  return terms?.reserve === undefined || maySeeDeskReserves(identity, sale, terms.section) ? undefined : terms
 }
 
 /** Says why the caller may not give a lot these terms, or returns `undefined`. */

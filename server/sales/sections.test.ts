@@ -157,3 +157,13 @@ test('SECTION8: the index summarises and filters by section, and features a live
     summary: { front: '5' },
   })
 })
+
+test('PERMIT8: an auctioneer sees only the reserves of live lots, and cannot move a lot to see another', async () => {
+  const { lot } = await openGala({ auctioneers: ['abe'] })
+  const token = await house.tokenFor('abe', 'seller')
+  for (const number of [1, 5]) await patch(lot(number), { reserve: 7_700 })
+  const moved = await house.ask(lot(1), { method: 'PATCH', token, body: { section: 'stage' } })
+  expect(moved.body['detail']).toContain('a reserve that you cannot see')
+  const desks = await Promise.all([1, 5].map((number) => house.ask(`${lot(number)}/desk`, { token })))
+  expect(desks.map(({ body }) => body['reserve'])).toEqual([undefined, 7_700])
+})
