@@ -69,6 +69,10 @@ test('SELLER2 a seller can neither change the fee nor move the money, nor read a
   await setFee(1_000)
   const id = await sell(tom, ann)
   const money = { amount: 9_000, method: 'transfer' }
+  const sale = (await post('/sales', { title: 'Lamps' }, tom)).body['id']
+  await post(`/sales/${sale}/paddle`, {}, ann)
+  const deposit = { bidderId: 'ann', kind: 'received', amount: 100, reference: 'r1' }
+  expect((await post(`/sales/${sale}/deposits`, deposit, tom)).body).toMatchObject({ code: 'not_the_seller' })
   const refused = [
     await setFee(0, tom),
     await post(`/sales/${id}/statements/tom/payouts`, money, tom),

@@ -2,11 +2,11 @@
 import type { Commission } from '../../protocol/billing/consignors.ts'
 import { platformId } from '../../protocol/billing/marketplace-terms.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { type Cluster, type Reply, reads } from '../../state-cluster/index.ts'
+import { type Cluster, type Reply, reads, type SaleView } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { hasRole } from '../auth/auth.ts'
 import { copyRegisterToAll, readConsignors, saveConsignor } from '../billing/consignor-register.ts'
-import { rejectionAnswer } from '../http/answers.ts'
+import { problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -56,4 +56,17 @@ export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
   return rejectionAnswer(reply, {
     details: { limit_exceeded: 'the marketplace cannot take another seller: ask its operator' },
   })
+}
+
+/** A deposit pays invoices, so a seller could use one to be paid out money that the platform never received. */
+export async function refuseSellerDeposit(
+  { cluster, identity }: Call,
+  { sellerId }: SaleView,
+): Promise<HttpAnswer | undefined> {
+  if (hasRole(identity, 'operator') || !(await isFeatureOn(cluster, 'customer_accounts'))) return undefined
+  const [seller] = await readConsignors(cluster, [sellerId])
+  return (
+    seller?.inMarketplace &&
+    problemAnswer('not_the_seller', { detail: 'only an operator of the marketplace records deposits' })
+  )
 }

@@ -38,6 +38,7 @@ import { wireView } from '../frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose, requestOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
+import { refuseSellerDeposit } from '../marketplace/sellers.ts'
 import { pickContact, readPaddleHolders, readPeople } from '../people/contacts.ts'
 import type { DebtSources } from '../people/debts.ts'
 import { maySeePerson } from '../people/person-access.ts'
@@ -90,7 +91,8 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     showPaddle: (call, _, { id }) => showOwnPaddle(call, id),
     admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body, context.config),
     listPaddles: (call, _, sale) => listPaddles(sourcesOf(call), call, sale),
-    recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
+    recordDeposit: async (call, body, sale) =>
+      (await refuseSellerDeposit(call, sale)) ?? recordDeposit(sourcesOf(call), call, body),
     listDeposits: (call, _, sale) => listDeposits(sourcesOf(call), call, sale),
   } satisfies Partial<Handlers>
 }

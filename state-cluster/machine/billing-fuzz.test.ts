@@ -15,5 +15,10 @@ it('ENTRY3, HASH1, PURCHASE5: random billing commands break no rule, and a resto
   const types = [invoices, resale, consignors, cards, giving].flatMap(({ commands }) =>
     commands.map(({ type }) => type),
   )
-  if (last - first >= 7) expect(types.filter((type) => !accepted.has(type))).toEqual([])
+  if (last - first < 7) return
+  const listMissing = () => types.filter((type) => !accepted.has(type))
+  // Each new command changes what a seed produces, so the rare ones may need further seeds.
+  for (let seed = last + 1; seed <= last + 60 && listMissing().length > 0; seed++)
+    expect(() => playBilling(seed, 300, accepted), `seed ${seed}`).not.toThrow()
+  expect(listMissing()).toEqual([])
 }, 600_000)

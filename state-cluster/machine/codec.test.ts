@@ -25,6 +25,7 @@ import { givingCommands } from './testing/giving.ts'
 import { guestCommands } from './testing/guests.ts'
 import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
+import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
@@ -81,6 +82,7 @@ function entries(count = 1_500, seed = 1) {
       ...givingCommands(),
       ...guestCommands,
       ...letterCommands,
+      ...recordLinks().flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
         .filter((command) => 'bookId' in command),

@@ -15,7 +15,7 @@ import { RemovalForm } from '../desk/remove-bids.tsx'
 import { describeSavedCard } from '../invoices/words.ts'
 import { useAreCardsOn } from './cards/state.ts'
 import { confirmDespiteDebts, DebtWarning } from './customers/debt-warning.tsx'
-import { LinkDialog, UnlinkDialog } from './links/link-dialog.tsx'
+import { LinkButton } from './links/link-dialog.tsx'
 import { changePaddle, type PaddleStatus, paddleStatusWords } from './paddle-changes.ts'
 import { Contact, Name, Panel } from './parts.tsx'
 import { Table } from './table.tsx'
@@ -30,8 +30,6 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
   const hasCards = useAreCardsOn()
   const limited = useSignal<PaddleBody | undefined>(undefined)
   const removed = useSignal<PaddleBody | undefined>(undefined)
-  const unlinked = useSignal<PaddleBody | undefined>(undefined)
-  const isLinking = useSignal(false)
   const list = useLoad(async () => {
     const pages = await allPages<number, PaddlesBody>((query) => http.paddles(id, query))
     return pages
@@ -56,10 +54,7 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
           button(t`Remove bids…`, async () => {
             removed.value = paddle
           })}
-        {paddle.linkedTo &&
-          button(t`Unlink…`, async () => {
-            unlinked.value = paddle
-          })}
+        {paddle.linkedTo && <LinkButton saleId={id} linked={paddle} onClosed={list.reload} />}
         {paddle.status !== 'blocked' &&
           button(t`Set limit`, async () => {
             limited.value = paddle
@@ -69,8 +64,6 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
   }
   function closeDialog(): void {
     removed.value = undefined
-    unlinked.value = undefined
-    isLinking.value = false
     limited.value = undefined
     void list.reload()
   }
@@ -109,16 +102,9 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
           class="button"
           href={hashOf({ page: 'office', section: 'people', saleId: id })}
         >{t`Add or invite people`}</a>
-        <ActionButton
-          label={t`Link two people`}
-          onPress={async () => {
-            isLinking.value = true
-          }}
-        />
+        <LinkButton saleId={id} onClosed={list.reload} />
         <ActionButton label={t`Refresh`} onPress={list.reload} />
       </div>
-      {isLinking.value && <LinkDialog saleId={id} onClose={closeDialog} />}
-      {unlinked.value && <UnlinkDialog saleId={id} person={unlinked.value} onClose={closeDialog} />}
       {limited.value !== undefined && (
         <LimitDialog sale={sale} paddle={limited.value} onClose={closeDialog} />
       )}

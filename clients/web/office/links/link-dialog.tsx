@@ -8,7 +8,7 @@ import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
-import { FieldError, Form } from '../../base/ui/form.tsx'
+import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../parts.tsx'
 
@@ -19,17 +19,14 @@ interface Person {
 
 interface Props {
   readonly saleId: SaleId
-  /** The person who joins. If absent, the user chooses. */
-  readonly person?: Person | undefined
-  readonly onDone?: () => void
   readonly onClose: () => void
 }
 
 const pathOf = (saleId: SaleId): string => `/sales/${encodeURIComponent(saleId)}/links`
 
-export function LinkDialog({ onClose, onDone = onClose, person, saleId }: Props): JSX.Element {
+function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const app = useApp()
-  const [joining, holder] = [useSignal(person?.bidderId ?? ''), useSignal('')]
+  const [joining, holder] = [useSignal(''), useSignal('')]
   const people = useLoad(async () => {
     const pages = await allPages<number, PaddlesBody>((query) => app.http.paddles(saleId, query))
     return pages
@@ -45,7 +42,7 @@ export function LinkDialog({ onClose, onDone = onClose, person, saleId }: Props)
   async function link(): Promise<void> {
     if (!isChosen) throw new FieldError('withId', t`Choose two different people.`)
     app.say(t`Both now use paddle ${(await send(false)).paddle}.`, 'good')
-    onDone()
+    onClose()
   }
   return (
     <Dialog title={t`Link two people`} onClose={onClose}>
@@ -53,20 +50,14 @@ export function LinkDialog({ onClose, onDone = onClose, person, saleId }: Props)
         {(options) => (
           <Form submit={t`Link them`} onSubmit={link}>
             <p>{t`They keep their own phones, share one paddle and one bill, and never bid each other up. Each sees the other’s bids, so ask both. You can undo this.`}</p>
-            {person === undefined ? (
-              <SelectField
-                label={t`Person who joins`}
-                name="bidderId"
-                value={joining}
-                options={[['', ''], ...options]}
-              />
-            ) : (
-              <p>
-                <strong>
-                  <bdi>{person.name}</bdi>
-                </strong>
-              </p>
-            )}
+
+            <SelectField
+              label={t`Person who joins`}
+              name="bidderId"
+              value={joining}
+              options={[['', ''], ...options]}
+            />
+
             <SelectField
               label={t`Shares the paddle and bill of`}
               name="withId"
@@ -96,7 +87,7 @@ function Preview({ contestedLots, invoices, paddle, pledges, purchases }: LinkBo
   )
 }
 
-export function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Person }): JSX.Element {
+function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Person }): JSX.Element {
   const { http } = useApp()
   async function unlink(): Promise<void> {
     await http.call('DELETE', `${pathOf(saleId)}/${encodeURIComponent(person.bidderId)}`)
@@ -108,5 +99,41 @@ export function UnlinkDialog({ onClose, person, saleId }: Props & { readonly per
         <p>{t`This person gets back their own paddle, bids and unpaid charges. Prices rise again on open lots where the two had competed. Paid invoices stay as they are.`}</p>
       </Form>
     </Dialog>
+  )
+}
+
+/** Opens the dialog that links two people or, for a `linked` person, the one that undoes the link. */
+export function LinkButton({
+  linked,
+  onClosed,
+  saleId,
+}: {
+  readonly saleId: SaleId
+  readonly linked?: Person
+  readonly onClosed: () => unknown
+}): JSX.Element {
+  const isOpen = useSignal(false)
+  async function open(): Promise<void> {
+    isOpen.value = true
+  }
+  function close(): void {
+    isOpen.value = false
+    onClosed()
+  }
+  return linked ? (
+    <>
+      <ActionButton
+        class="button button-small"
+        label={t`Unlink…`}
+        about={linked.name ?? linked.bidderId}
+        onPress={open}
+      />
+      {isOpen.value && <UnlinkDialog saleId={saleId} person={linked} onClose={close} />}
+    </>
+  ) : (
+    <>
+      <ActionButton label={t`Link two people`} onPress={open} />
+      {isOpen.value && <LinkDialog saleId={saleId} onClose={close} />}
+    </>
   )
 }

@@ -22,7 +22,6 @@ import { placedEvent } from '../../events.ts'
 import { readOfGroup } from '../../read.ts'
 import { billedPayers, linkPreview, paddleHolder } from '../links/reads.ts'
 import { listAffectedSharers, listSharedPurchases } from '../links/shared-bills.ts'
-import { isMarketplaceBook } from '../marketplace/platform-fee.ts'
 import { siteWebhooks } from '../marketplace/reads.ts'
 import { debtCodec, findDebt } from './debts.ts'
 import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
@@ -42,10 +41,7 @@ const billingBook = readOfGroup({
   run({ state }, { bookId }) {
     const { books, group } = state
     const book = books.get(bookId)
-    const view = book && {
-      ...bookView(book),
-      ...(isMarketplaceBook(state, book) && { isMarketplace: true as const }),
-    }
+    const view = book && bookView(state, book)
     return { isOn: group.has('invoices'), isReady: books.isReady, ...(view && { book: view }) }
   },
 })

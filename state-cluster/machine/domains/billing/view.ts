@@ -12,9 +12,11 @@ import {
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { DomainState } from '../../domain.ts'
 import { saleStaff } from '../auctions/sales/commands.ts'
 import { type Disclosure, disclosureOf } from '../auctions/sales/joining.ts'
 import { describeSharing } from '../links/shared-bills.ts'
+import { isMarketplaceBook } from '../marketplace/platform-fee.ts'
 import type { Book, Purchase } from './book.ts'
 import { hasTestPayment, isPrepaid } from './cards/cover.ts'
 import { headerShape, purchaseShape, purchaseTaxShape } from './events.ts'
@@ -34,7 +36,8 @@ export const bookViewCodec = message('book', {
 })
 export type BillingBookView = ValueOf<typeof bookViewCodec>
 
-export function bookView({ header, id, sale }: Book): BillingBookView {
+export function bookView(state: DomainState, book: Book): BillingBookView {
+  const { header, id, sale } = book
   const { auctioneers, charges, currency, kind, sellerId, staff, title } = header
   const stage = { isDraft: sale?.stage === 'draft', isRemoved: kind === 'sale' && sale === undefined }
   return {
@@ -46,6 +49,7 @@ export function bookView({ header, id, sale }: Book): BillingBookView {
     title,
     ...(charges && { charges }),
     ...stage,
+    ...(isMarketplaceBook(state, book) && { isMarketplace: true as const }),
     ...(staff && { staff }),
   }
 }

@@ -54,7 +54,7 @@ const openPositions = readOfGroup({
       if (mark.bookId === except) continue
       const book = state.books.getAny(mark.bookId)
       if (isNew) {
-        books.push({ book: bookView(book), positions: [] })
+        books.push({ book: bookView(state, book), positions: [] })
         events += book.events.length
       }
       books.at(-1)?.positions.push(viewPosition(book, mark.personId))
@@ -74,7 +74,7 @@ const accountHistory = readOfGroup({
     const book = state.books.get(args.bookId)
     if (book === undefined || !isInAccounts(book)) return undefined
     const { disclosure } = holderIn(book, args.personId)
-    return { book: bookView(book), disclosure, entries: [...listEntries(book, args.personId)] }
+    return { book: bookView(state, book), disclosure, entries: [...listEntries(book, args.personId)] }
   },
 })
 
