@@ -1,6 +1,6 @@
 /** Compares the lots of a file with those of a sale, without asking the server. */
 
-import { type Charges } from '../../../protocol/charges.ts'
+import type { Charges } from '../../../protocol/charges.ts'
 import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
 import * as limits from '../../../protocol/limits.ts'
 import { placeOfLot } from '../../../protocol/lots.ts'

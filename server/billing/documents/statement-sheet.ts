@@ -1,5 +1,5 @@
 /** The content of a consignor's statement. It names no buyer. */
-import { type Block, type Row, type Sheet } from '../../../lib/pdf/index.ts'
+import type { Block, Row, Sheet } from '../../../lib/pdf/index.ts'
 import type { StatementBody } from '../../../protocol/billing/consignors.ts'
 import { tabulateEntries } from './invoice-sheets.ts'
 import { sumByRate } from './rate-words.ts'

@@ -5,7 +5,7 @@
  */
 import { type LinePart, lineParts } from '../../../../../protocol/billing/invoice-terms.ts'
 import { computeTax } from '../../../../../protocol/charges.ts'
-import { type AppliedClass } from '../tax/codecs.ts'
+import type { AppliedClass } from '../tax/codecs.ts'
 
 export type Share = Readonly<Record<LinePart | 'tax', number>>
 
