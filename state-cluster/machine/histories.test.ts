@@ -25,6 +25,7 @@ import { playCards } from './testing/cards.ts'
 import { CatalogueStream } from './testing/catalogue-stream.ts'
 import { recordChargeClasses } from './testing/charge-classes.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
+import { playCopies } from './testing/copies.ts'
 import { playGiving } from './testing/giving.ts'
 import { playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
@@ -679,6 +680,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-cards': () => withFeatures(15, playCards),
   'v1-giving': () => withFeatures(16, playGiving),
   'v1-whole-sale': () => withFeatures(22, playWholeSale),
+  'v1-copies': () => withFeatures(25, playCopies),
   'v1-people': people,
   'v1-merged-people': mergedPeople,
   'v1-catalogue': catalogue,
