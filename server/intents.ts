@@ -56,7 +56,7 @@ type Saved = Progress<string> & { readonly id: string; readonly kind: string; re
 
 export class Intents {
   readonly #context: IntentContext
-  readonly #steps = new Map<string, Step<never>>()
+  readonly #steps = new Map<string, Step<unknown>>()
   readonly #running = new Map<string, Promise<string>>()
   /** By id: the monotonic time before which an intent is left alone. */
   readonly #delayed = new Map<string, number>()
@@ -69,7 +69,7 @@ export class Intents {
   /** Call before `start`. A released `kind` must keep reading the states that it has saved. */
   define<State>(kind: string, step: Step<State>): IntentJob<State> {
     const { cluster } = this.#context
-    this.#steps.set(kind, step as Step<never>)
+    this.#steps.set(kind, step as Step<unknown>)
     const begin = (id: string, state: State): Promise<Saved> =>
       this.#save({ id, kind, step: 0, state: JSON.stringify(state), isDone: false })
     const read: IntentJob<State>['read'] = async (id) => {

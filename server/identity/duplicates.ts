@@ -12,6 +12,7 @@ import {
 import { type Directory, type Entry, entriesPerRead } from '../people/directory.ts'
 import { searchPeople } from '../people/search.ts'
 
+/** Pages of people that the search for duplicates reads. Later people are not compared. */
 const pagesMax = 100
 const pairsListed = 100
 /** A detail that many people share, such as a sponsor's address, is compared for this many of them. */

@@ -16,6 +16,7 @@ import { readMoneyPage } from './money-events.ts'
 const checkEveryMs = 1_000
 /** No post starts later than this into a lease. */
 const batchMs = 3_000
+/** The longest wait before a failed delivery to a site's webhook is retried. */
 const backoffMsMax = 300_000
 
 export type SiteWebhook = Extract<Command, { readonly type: 'save_site_webhook' }>['webhook']

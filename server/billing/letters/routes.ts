@@ -41,6 +41,7 @@ interface Context {
 
 type LetterCall = Call<HttpQueryOf<'letter'>>
 
+/** Letters in one PDF. A request for more is refused. */
 const printedLettersMax = 1_000
 
 const readKind = ({ params }: Call): LetterKind => params['kind'] as LetterKind

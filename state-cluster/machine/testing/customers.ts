@@ -1,16 +1,17 @@
 /** Uses every command and event of intents and of customers' accounts, for tests and for a recorded history. */
+import type { SubjectId } from '../../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
 import type { Command, Reply } from '../domain.ts'
 import { consignor } from './consignors.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { saleId } from './room.ts'
 
-const ofTransfer = { bookId: saleId, transferId: 't', by: 'sam' }
+const ofTransfer = { bookId: saleId, transferId: 't', by: 'sam' as SubjectId }
 
 export class CustomerRoom extends InvoiceRoom {
   /** By default, a set-off towards Ann's invoices. */
   postLeg(leg: number, amount: number, change: object = {}): Reply {
-    const usual = { personId: 'ann', side: 'invoices', direction: 'pay', method: 'set_off' }
+    const usual = { personId: 'ann' as SubjectId, side: 'invoices', direction: 'pay', method: 'set_off' }
     return this.ask({ type: 'post_leg', ...ofTransfer, ...usual, leg, amount, ...change } as Command)
   }
 

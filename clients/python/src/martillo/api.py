@@ -150,6 +150,22 @@ class Api:
         """Publishes a draft sale with all its lots."""
         return cast(models.SaleBody, await self._house.request("POST", path_of("sales", id, "publish"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def show_evening(self, id: str) -> models.ShowEveningResponse:
+        """Returns the sale's announcement, and the projector's screen."""
+        return cast(models.ShowEveningResponse, await self._house.request("GET", path_of("sales", id, "evening"), result="json"))
+
+    async def announce_sale(self, id: str, body: models.AnnounceSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ShowEveningResponse:
+        """Shows a message on every page of the sale and on the projector, and optionally mails it."""
+        return cast(models.ShowEveningResponse, await self._house.request("POST", path_of("sales", id, "announce"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def end_announcement(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ShowEveningResponse:
+        """Takes the announcement down."""
+        return cast(models.ShowEveningResponse, await self._house.request("DELETE", path_of("sales", id, "announce"), result="json", key=idempotency_key, headers=headers))
+
+    async def switch_projector(self, id: str, body: models.SwitchProjectorRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ShowEveningResponse:
+        """Chooses the screen that the projector shows."""
+        return cast(models.ShowEveningResponse, await self._house.request("POST", path_of("sales", id, "projector"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def extend_sale(self, id: str, body: models.ExtendSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
         """Postpones the close of every timed lot that has not ended."""
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "extend"), result="json", body=body or {}, key=idempotency_key, headers=headers))
@@ -162,13 +178,37 @@ class Api:
         """Resumes a paused sale. Each lot gets the time that it had left."""
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "resume"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def close_sale(self, id: str, body: models.ControlSaleRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
+    async def close_sale(self, id: str, body: models.CloseSaleRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
         """Closes every open, paused or uncalled lot now."""
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "close"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def reopen_sale(self, id: str, body: models.ReopenSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
         """Reopens the unpaid timed lots that closed recently, with their bids."""
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "reopen"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def copy_sale(self, id: str, body: models.CopySaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CopySaleResponse:
+        """Creates a draft with the settings of a sale, and optionally its lots and guests."""
+        return cast(models.CopySaleResponse, await self._house.request("POST", path_of("sales", id, "copy"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def hide_sale(self, id: str, body: models.HideSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleBody:
+        """Takes an ended sale and its lots out of the public lists, or puts them back."""
+        return cast(models.SaleBody, await self._house.request("PUT", path_of("sales", id, "hidden"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def list_unsold_lots(self, id: str) -> models.ListUnsoldLotsResponse:
+        """Lists the lots that ended without a buyer, and where they went."""
+        return cast(models.ListUnsoldLotsResponse, await self._house.request("GET", path_of("sales", id, "unsold"), result="json"))
+
+    async def move_lots(self, id: str, body: models.MoveLotsRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.MoveLotsResponse:
+        """Moves unsold lots to another sale, so that this one can no longer sell them."""
+        return cast(models.MoveLotsResponse, await self._house.request("POST", path_of("sales", id, "unsold", "move"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def return_lots(self, id: str, body: models.ChooseLotsRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.MoveLotsResponse:
+        """Marks unsold lots as returned to their owners."""
+        return cast(models.MoveLotsResponse, await self._house.request("POST", path_of("sales", id, "unsold", "return"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def restore_lots(self, id: str, body: models.ChooseLotsRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.MoveLotsResponse:
+        """Brings moved or returned lots back into this sale."""
+        return cast(models.MoveLotsResponse, await self._house.request("POST", path_of("sales", id, "unsold", "restore"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def delete_lot(self, id: str, lot: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
         """Deletes a lot of a draft sale."""
@@ -326,9 +366,9 @@ class Api:
         """Shows the address that the QR codes on printed papers lead to."""
         return cast(models.PapersBody, await self._house.request("GET", path_of("sales", id, "papers"), result="json"))
 
-    async def get_paper(self, id: str, kind: Literal['poster', 'table-cards', 'bid-sheets', 'auctioneers-book', 'paddle-list'], *, language: Literal['en', 'es'] | None = None, from_: str | None = None, to: str | None = None) -> bytes:
+    async def get_paper(self, id: str, kind: Literal['poster', 'table-cards', 'bid-sheets', 'auctioneers-book', 'paddle-list', 'lot-labels', 'consignment-receipts'], *, language: Literal['en', 'es'] | None = None, from_: str | None = None, to: str | None = None, consignor_id: str | None = None) -> bytes:
         """A poster, table cards, bid sheets, the auctioneer's book or the paddle list, as PDF."""
-        return cast(bytes, await self._house.request("GET", path_of("sales", id, "papers", kind), result="bytes", query={"language": language, "from": from_, "to": to}))
+        return cast(bytes, await self._house.request("GET", path_of("sales", id, "papers", kind), result="bytes", query={"language": language, "from": from_, "to": to, "consignorId": consignor_id}))
 
     async def correct_purchase(self, id: str, body: models.CorrectPurchaseRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseChangeBody:
         """Replaces a purchase with one that has the right buyer or price."""
@@ -345,6 +385,14 @@ class Api:
     async def make_offer(self, id: str, body: models.MakeOfferRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseOfferBody:
         """Offers an unsold or unpaid lot to one bidder."""
         return cast(models.PurchaseOfferBody, await self._house.request("POST", path_of("auctions", id, "offers"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def sell_second(self, id: str, body: models.SellSecondRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseOfferBody:
+        """Offers or sells a second one of a sold lot, by default to the underbidder."""
+        return cast(models.PurchaseOfferBody, await self._house.request("POST", path_of("auctions", id, "second"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def list_underbids(self, id: str) -> models.ListUnderbidsResponse:
+        """Ranks the sold lots by what a second one would raise."""
+        return cast(models.ListUnderbidsResponse, await self._house.request("GET", path_of("sales", id, "underbids"), result="json"))
 
     async def list_sale_offers(self, id: str) -> models.PurchaseOffersBody:
         """Lists the offers of a sale."""
@@ -371,8 +419,52 @@ class Api:
         return cast(models.RelistedBody, await self._house.request("POST", path_of("auctions", id, "relist"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def merge_paddles(self, id: str, body: models.MergePaddlesRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseChangeBody:
-        """Moves the purchases of a person who registered twice to one paddle, and closes the other."""
+        """Joins the two paddles of a person who registered twice, with their bids and purchases. This is final."""
         return cast(models.PurchaseChangeBody, await self._house.request("POST", path_of("sales", id, "paddles", "merge"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def link_people(self, id: str, body: models.LinkPeopleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.LinkPeopleResponse:
+        """Links two people, who then share a paddle number and a bill, and never bid each other up."""
+        return cast(models.LinkPeopleResponse, await self._house.request("POST", path_of("sales", id, "links"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def unlink_person(self, id: str, subject: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseChangeBody:
+        """Undoes a link: the person gets back their own paddle, bids and unpaid charges."""
+        return cast(models.PurchaseChangeBody, await self._house.request("DELETE", path_of("sales", id, "links", subject), result="json", key=idempotency_key, headers=headers))
+
+    async def show_platform_fee(self) -> models.ShowPlatformFeeResponse:
+        """The platform fee."""
+        return cast(models.ShowPlatformFeeResponse, await self._house.request("GET", path_of("marketplace", "fee"), result="json"))
+
+    async def set_platform_fee(self, body: models.SetPlatformFeeRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ShowPlatformFeeResponse:
+        """Sets or removes the platform fee, for auctions and sales that have sold nothing yet."""
+        return cast(models.ShowPlatformFeeResponse, await self._house.request("POST", path_of("marketplace", "fee"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def list_sellers(self) -> models.ListSellersResponse:
+        """Lists the independent sellers; a seller sees only their own entry."""
+        return cast(models.ListSellersResponse, await self._house.request("GET", path_of("marketplace", "sellers"), result="json"))
+
+    async def save_seller(self, body: models.SaveSellerRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaveSellerResponse:
+        """Enters an independent seller, which is final, or changes the name on their statements."""
+        return cast(models.SaveSellerResponse, await self._house.request("POST", path_of("marketplace", "sellers"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def list_seller_statements(self, subject: str, *, after: int | None = None) -> models.ListSellerStatementsResponse:
+        """A seller's statements in all their auctions and sales, for operators and that seller."""
+        return cast(models.ListSellerStatementsResponse, await self._house.request("GET", path_of("marketplace", "sellers", subject, "statements"), result="json", query={"after": after}))
+
+    async def read_money_events(self, *, after: str | None = None, wait_ms: int | None = None) -> models.ReadMoneyEventsResponse:
+        """The stream of purchases, invoices, payments, refunds and payouts; a seller gets only their own."""
+        return cast(models.ReadMoneyEventsResponse, await self._house.request("GET", path_of("marketplace", "events"), result="json", query={"after": after, "waitMs": wait_ms}))
+
+    async def list_site_webhooks(self) -> models.ListSiteWebhooksResponse:
+        """Lists the site's webhooks and their failures."""
+        return cast(models.ListSiteWebhooksResponse, await self._house.request("GET", path_of("marketplace", "webhooks"), result="json"))
+
+    async def add_site_webhook(self, body: models.AddSiteWebhookRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AddSiteWebhookResponse:
+        """Adds a webhook that receives every later event of money, signed and in order."""
+        return cast(models.AddSiteWebhookResponse, await self._house.request("POST", path_of("marketplace", "webhooks"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def remove_site_webhook(self, webhook_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ListSiteWebhooksResponse:
+        """Removes a webhook. The events that it has not received stay in the stream."""
+        return cast(models.ListSiteWebhooksResponse, await self._house.request("DELETE", path_of("marketplace", "webhooks", webhook_id), result="json", key=idempotency_key, headers=headers))
 
     async def list_consignors(self) -> models.ConsignorsBody:
         """Lists consignors with their commission terms; a seller who is not invited staff sees only their own."""
@@ -490,7 +582,35 @@ class Api:
         """Totals one day's payments and refunds by cashier and method."""
         return cast(models.TillBody, await self._house.request("GET", path_of("sales", id, "till"), result="json", query={"day": day}))
 
-    async def open_card_checkout(self, id: str, body: models.OpenCardPageRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CardPageBody:
+    async def list_debtors(self) -> models.ListDebtorsResponse:
+        """Lists who owes money, by the age of the debt."""
+        return cast(models.ListDebtorsResponse, await self._house.request("GET", path_of("debtors"), result="json"))
+
+    async def show_customer_account(self, id: str) -> models.ShowCustomerAccountResponse:
+        """A customer's balances and open items, as buyer and consignor."""
+        return cast(models.ShowCustomerAccountResponse, await self._house.request("GET", path_of("people", id, "account"), result="json"))
+
+    async def show_customer_history(self, id: str) -> models.ShowCustomerHistoryResponse:
+        """A customer's invoices, proceeds and payments in all sales."""
+        return cast(models.ShowCustomerHistoryResponse, await self._house.request("GET", path_of("people", id, "account", "history"), result="json"))
+
+    async def get_customer_statement(self, id: str, *, language: Literal['en', 'es'] | None = None) -> bytes:
+        """A statement of account as PDF."""
+        return cast(bytes, await self._house.request("GET", path_of("people", id, "account", "pdf"), result="bytes", query={"language": language}))
+
+    async def pay_customer_account(self, id: str, body: models.PayCustomerAccountRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PayCustomerAccountResponse:
+        """Records one payment for debts in several sales."""
+        return cast(models.PayCustomerAccountResponse, await self._house.request("POST", path_of("people", id, "account", "payments"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def set_off(self, id: str, body: models.SetOffRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PayCustomerAccountResponse:
+        """Pays a customer's debts with their credit and proceeds."""
+        return cast(models.PayCustomerAccountResponse, await self._house.request("POST", path_of("people", id, "account", "set-offs"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def undo_customer_transfer(self, id: str, transfer_id: str, body: models.UndoCustomerTransferRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PayCustomerAccountResponse:
+        """Takes back a payment or a set-off in all its sales."""
+        return cast(models.PayCustomerAccountResponse, await self._house.request("POST", path_of("people", id, "account", "transfers", transfer_id, "undo"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def open_card_checkout(self, id: str, body: models.OpenCardCheckoutRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CardPageBody:
         """Returns Stripe's page on which the balance of an invoice can be paid."""
         return cast(models.CardPageBody, await self._house.request("POST", path_of("invoices", id, "card-checkout"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
@@ -546,6 +666,34 @@ class Api:
         """Imports a batch of a guest list; repeating it adds nobody twice."""
         return cast(models.PeopleImportedBody, await self._house.request("POST", path_of("people", "import"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def import_results(self, id: str, body: models.ImportResultsRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ImportResultsResponse:
+        """Imports a batch of an outside platform's results and buyers; repeating it sells nothing twice."""
+        return cast(models.ImportResultsResponse, await self._house.request("POST", path_of("sales", id, "results", "import"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def show_door(self, id: str, *, q: str | None = None, show: Literal['arrived', 'awaited'] | None = None) -> models.ShowDoorResponse:
+        """Finds guests, counts arrivals, and lists what waits for staff."""
+        return cast(models.ShowDoorResponse, await self._house.request("GET", path_of("sales", id, "door"), result="json", query={"q": q, "show": show}))
+
+    async def check_in(self, id: str, body: models.CheckInRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckInResponse:
+        """Marks a guest as arrived, with their paddle number and corrected details."""
+        return cast(models.CheckInResponse, await self._house.request("POST", path_of("sales", id, "arrivals"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def undo_check_in(self, id: str, subject: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckInResponse:
+        """Takes back a guest's arrival. The paddle stays."""
+        return cast(models.CheckInResponse, await self._house.request("DELETE", path_of("sales", id, "arrivals", subject), result="json", key=idempotency_key, headers=headers))
+
+    async def approve_pledge(self, id: str, pledge_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PledgeMadeBody:
+        """Approves a donation or order that waits for staff. To decline it, cancel it."""
+        return cast(models.PledgeMadeBody, await self._house.request("POST", path_of("sales", id, "pledges", pledge_id, "approval"), result="json", key=idempotency_key, headers=headers))
+
+    async def list_bills(self, id: str) -> models.ListBillsResponse:
+        """Lists the caller's own total in each sale, including what is not invoiced yet."""
+        return cast(models.ListBillsResponse, await self._house.request("GET", path_of("buyers", id, "bills"), result="json"))
+
+    async def check_out(self, id: str, body: models.CheckOutRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckOutResponse:
+        """Invoices what the caller owes so far. Later wins and pledges go on a further invoice."""
+        return cast(models.CheckOutResponse, await self._house.request("POST", path_of("sales", id, "self-checkout"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def change_buyer(self, id: str, body: models.ChangeBuyerRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.BuyerProfile:
         """Changes a buyer's name or contact details; an empty text or null clears a detail."""
         return cast(models.BuyerProfile, await self._house.request("PATCH", path_of("buyers", id), result="json", body=body or {}, key=idempotency_key, headers=headers))
@@ -562,9 +710,9 @@ class Api:
         """Removes an auction from a buyer's watch list."""
         return cast(None, await self._house.request("DELETE", path_of("buyers", id, "watching", auction_id), result="none", key=idempotency_key, headers=headers))
 
-    async def search_lots(self, id: str, *, q: str | None = None, tag: str | None = None, max: int | None = None, show: Literal['coming', 'unbid', 'over'] | None = None, sort: Literal['closing', 'lowest', 'highest'] | None = None) -> models.SearchLotsResponse:
+    async def search_lots(self, id: str, *, section: str | Literal['~'] | None = None, q: str | None = None, tag: str | None = None, max: int | None = None, show: Literal['coming', 'unbid', 'over'] | None = None, sort: Literal['closing', 'lowest', 'highest'] | None = None) -> models.SearchLotsResponse:
         """Searches, filters and sorts all lots of a sale, and returns their numbers with the sale's totals."""
-        return cast(models.SearchLotsResponse, await self._house.request("GET", path_of("sales", id, "index"), result="json", query={"q": q, "tag": tag, "max": max, "show": show, "sort": sort}))
+        return cast(models.SearchLotsResponse, await self._house.request("GET", path_of("sales", id, "index"), result="json", query={"section": section, "q": q, "tag": tag, "max": max, "show": show, "sort": sort}))
 
     async def list_lot_texts(self, id: str, *, lots: str | None = None, version: str | None = None) -> models.ListLotTextsResponse:
         """The titles and first pictures of up to 24 lots; with the current version, caches may keep them."""
@@ -653,6 +801,30 @@ class Api:
     async def finish_email_sign_in(self, body: models.FinishEmailSignInRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.EmailSignedIn:
         """Exchanges a mailed code for the buyer's token, and verifies the address."""
         return cast(models.EmailSignedIn, await self._house.request("POST", path_of("sign-in", "email", "finish"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def check_email_code(self, body: models.CheckEmailCodeRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckEmailCodeResponse:
+        """Uses a mailed code, and signs in only if it is clear whose account is meant."""
+        return cast(models.CheckEmailCodeResponse, await self._house.request("POST", path_of("sign-in", "email", "check"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def choose_account(self, body: models.ChooseAccountRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SignedInAccount:
+        """Signs in as one of the people who share a proven address."""
+        return cast(models.SignedInAccount, await self._house.request("POST", path_of("sign-in", "email", "choose"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def preview_invitation(self, body: models.UseInvitationRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PreviewInvitationResponse:
+        """Shows whom an invitation is for, without using it."""
+        return cast(models.PreviewInvitationResponse, await self._house.request("POST", path_of("sign-in", "invitation", "preview"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def accept_invitation(self, body: models.UseInvitationRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SignedInAccount:
+        """Exchanges an invitation for the guest's token, once."""
+        return cast(models.SignedInAccount, await self._house.request("POST", path_of("sign-in", "invitation"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def list_duplicates(self, *, sale_id: str | None = None) -> models.ListDuplicatesResponse:
+        """Lists records that are likely to be one person."""
+        return cast(models.ListDuplicatesResponse, await self._house.request("GET", path_of("people", "duplicates"), result="json", query={"saleId": sale_id}))
+
+    async def merge_people(self, id: str, body: models.MergePeopleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.MergePeopleResponse:
+        """Merges two records of one person in all sales, which cannot be undone."""
+        return cast(models.MergePeopleResponse, await self._house.request("POST", path_of("buyers", id, "merge"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def create_buyer_sign_in_link(self, id: str, body: models.CreateBuyerSignInLinkRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SignInLink:
         """Creates a one-time link that signs a buyer in, to be shown as a QR code."""
@@ -754,6 +926,34 @@ class Api:
         """A consignor's statement as PDF."""
         return cast(bytes, await self._house.request("GET", path_of("sales", id, "statements", consignor_id, "pdf"), result="bytes", query={"language": language}))
 
+    async def show_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], *, language: Literal['en', 'es'] | None = None, recipient_id: str | None = None, only: Literal['without-email'] | None = None) -> models.ShowLetterResponse:
+        """Shows a letter's words and recipients. Letters to donors also need results.export."""
+        return cast(models.ShowLetterResponse, await self._house.request("GET", path_of("sales", id, "letters", kind), result="json", query={"language": language, "recipientId": recipient_id, "only": only}))
+
+    async def set_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], body: models.SetLetterRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
+        """Saves the organiser's own words for a letter."""
+        return cast(None, await self._house.request("PUT", path_of("sales", id, "letters", kind), result="none", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def reset_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
+        """Restores a letter's standard words."""
+        return cast(None, await self._house.request("DELETE", path_of("sales", id, "letters", kind), result="none", key=idempotency_key, headers=headers))
+
+    async def preview_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], *, language: Literal['en', 'es'] | None = None, recipient_id: str | None = None, only: Literal['without-email'] | None = None) -> models.PreviewLetterResponse:
+        """Shows a letter as one recipient would read it."""
+        return cast(models.PreviewLetterResponse, await self._house.request("GET", path_of("sales", id, "letters", kind, "preview"), result="json", query={"language": language, "recipientId": recipient_id, "only": only}))
+
+    async def print_letters(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], *, language: Literal['en', 'es'] | None = None, recipient_id: str | None = None, only: Literal['without-email'] | None = None) -> bytes:
+        """Letters for the post, as PDF."""
+        return cast(bytes, await self._house.request("GET", path_of("sales", id, "letters", kind, "pdf"), result="bytes", query={"language": language, "recipientId": recipient_id, "only": only}))
+
+    async def send_letters(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], body: models.SendLettersRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SendLettersResponse:
+        """Queues a letter for everyone who has not had it, which is final. A reminder first issues missing invoices."""
+        return cast(models.SendLettersResponse, await self._house.request("POST", path_of("sales", id, "letters", kind, "send"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def show_lot_donor(self, id: str) -> models.ShowLotDonorResponse:
+        """Shows who donated a lot."""
+        return cast(models.ShowLotDonorResponse, await self._house.request("GET", path_of("auctions", id, "donor"), result="json"))
+
     async def send_invoice(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.InvitationQueued:
         """Queues an invoice for e-mail to its payer."""
         return cast(models.InvitationQueued, await self._house.request("POST", path_of("invoices", id, "send"), result="json", key=idempotency_key, headers=headers))
@@ -798,13 +998,21 @@ class Api:
         """Accepts or declines an open offer. Any other offer is returned unchanged, so check status."""
         return cast(models.OfferBody, await self._house.request("POST", path_of("after-sale", "offers", id, "answer"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def export_sale_accounts(self, id: str, *, format: Literal['csv', 'journal', 'xlsx'] | None = None) -> bytes:
+    async def export_sale_accounts(self, id: str, *, format: Literal['csv', 'journal', 'xlsx'] | None = None, account_names: Literal['ids', 'readable'] | None = None) -> bytes:
         """The double-entry accounts of a sale or a standalone auction."""
-        return cast(bytes, await self._house.request("GET", path_of("sales", id, "accounts"), result="bytes", query={"format": format}))
+        return cast(bytes, await self._house.request("GET", path_of("sales", id, "accounts"), result="bytes", query={"format": format, "accountNames": account_names}))
 
-    async def export_month_accounts(self, *, month: str | None = None, format: Literal['csv', 'journal', 'xlsx'] | None = None) -> bytes:
+    async def export_month_accounts(self, *, month: str | None = None, format: Literal['csv', 'journal', 'xlsx'] | None = None, account_names: Literal['ids', 'readable'] | None = None) -> bytes:
         """The double-entry accounts of all sales for one month in the organisation's time zone."""
-        return cast(bytes, await self._house.request("GET", path_of("accounts-export"), result="bytes", query={"month": month, "format": format}))
+        return cast(bytes, await self._house.request("GET", path_of("accounts-export"), result="bytes", query={"month": month, "format": format, "accountNames": account_names}))
+
+    async def show_tax_report(self, *, from_: str | None = None, to: str | None = None) -> models.ShowTaxReportResponse:
+        """The tax and the taxable amounts of all sales in a period, by rate."""
+        return cast(models.ShowTaxReportResponse, await self._house.request("GET", path_of("tax-report"), result="json", query={"from": from_, "to": to}))
+
+    async def export_tax_report(self, *, from_: str | None = None, to: str | None = None, format: Literal['csv', 'xlsx'] | None = None) -> bytes:
+        """The tax report as CSV, or as a workbook that also lists each day of each sale."""
+        return cast(bytes, await self._house.request("GET", path_of("tax-report", "file"), result="bytes", query={"from": from_, "to": to, "format": format}))
 
     async def show_sale_totals(self, id: str) -> models.SaleTotalsBody:
         """A sale's totals and its sell-through rate."""

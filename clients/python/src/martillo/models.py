@@ -98,6 +98,8 @@ AuctionView = TypedDict("AuctionView", {
     "extensions": "int",
     "live": "NotRequired[Literal[True]]",
     "onPaper": "NotRequired[Literal[True]]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "corrections": "NotRequired[list[_AuctionView_corrections]]",
@@ -143,7 +145,9 @@ CreateAuctionRequest = TypedDict("CreateAuctionRequest", {
 
 EditAuctionRequest = TypedDict("EditAuctionRequest", {
     "item": "NotRequired[Any | None]",
+    "section": "NotRequired[str | None]",
     "lotFee": "NotRequired[int | None]",
+    "chargeClass": "NotRequired[str | None]",
     "related": "NotRequired[list[str] | None]",
     "title": "NotRequired[str]",
     "tags": "NotRequired[list[str] | None]",
@@ -331,9 +335,41 @@ RevealBidRequest = TypedDict("RevealBidRequest", {
     "nonce": "str",
 })
 
+_CreateSaleRequest_cardFee = TypedDict("_CreateSaleRequest_cardFee", {
+    "basisPoints": "int",
+    "fixed": "int",
+})
+
 _CreateSaleRequest_charges_premium = TypedDict("_CreateSaleRequest_charges_premium", {
     "from": "float",
     "basisPoints": "float",
+})
+
+_CreateSaleRequest_charges_classes_marginScheme = TypedDict("_CreateSaleRequest_charges_classes_marginScheme", {
+    "goods": "Literal['second_hand', 'art', 'antiques']",
+    "taxBasisPoints": "float",
+    "addsTax": "NotRequired[Literal[True]]",
+})
+
+_CreateSaleRequest_charges_classes_levy_bands = TypedDict("_CreateSaleRequest_charges_classes_levy_bands", {
+    "from": "int",
+    "basisPoints": "float",
+})
+
+_CreateSaleRequest_charges_classes_levy = TypedDict("_CreateSaleRequest_charges_classes_levy", {
+    "name": "str",
+    "bands": "list[_CreateSaleRequest_charges_classes_levy_bands]",
+    "threshold": "NotRequired[int]",
+    "cap": "NotRequired[int]",
+})
+
+_CreateSaleRequest_charges_classes = TypedDict("_CreateSaleRequest_charges_classes", {
+    "name": "str",
+    "hammerTaxBasisPoints": "NotRequired[float]",
+    "premiumTaxBasisPoints": "NotRequired[float]",
+    "commissionTaxBasisPoints": "NotRequired[float]",
+    "marginScheme": "NotRequired[_CreateSaleRequest_charges_classes_marginScheme]",
+    "levy": "NotRequired[_CreateSaleRequest_charges_classes_levy]",
 })
 
 _CreateSaleRequest_charges = TypedDict("_CreateSaleRequest_charges", {
@@ -341,11 +377,23 @@ _CreateSaleRequest_charges = TypedDict("_CreateSaleRequest_charges", {
     "taxBasisPoints": "NotRequired[float]",
     "taxOn": "NotRequired[Literal['hammer', 'premium', 'both']]",
     "feePerLot": "NotRequired[float]",
+    "commissionTaxBasisPoints": "NotRequired[float]",
+    "classes": "NotRequired[list[_CreateSaleRequest_charges_classes]]",
 })
 
 _CreateSaleRequest_deposit = TypedDict("_CreateSaleRequest_deposit", {
     "least": "int",
     "multiple": "int",
+})
+
+_CreateSaleRequest_sections = TypedDict("_CreateSaleRequest_sections", {
+    "id": "str",
+    "title": "str",
+    "mode": "Literal['silent', 'live']",
+    "opensAt": "NotRequired[int]",
+    "closesAt": "NotRequired[int]",
+    "extendsTogether": "NotRequired[bool]",
+    "roomOnly": "NotRequired[bool]",
 })
 
 _CreateSaleRequest_coverPicture = TypedDict("_CreateSaleRequest_coverPicture", {
@@ -361,6 +409,12 @@ CreateSaleRequest = TypedDict("CreateSaleRequest", {
     "currency": "NotRequired[str]",
     "needsApproval": "NotRequired[bool]",
     "auctioneers": "NotRequired[list[str]]",
+    "selfPaddlesFrom": "NotRequired[int]",
+    "plausibleAmount": "NotRequired[int]",
+    "refusesImplausibleBids": "NotRequired[bool]",
+    "collection": "NotRequired[str]",
+    "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
+    "showsDonors": "NotRequired[bool]",
     "place": "NotRequired[str]",
     "description": "NotRequired[str]",
     "conditions": "NotRequired[str]",
@@ -376,6 +430,7 @@ CreateSaleRequest = TypedDict("CreateSaleRequest", {
     "consignorsMayBid": "NotRequired[bool]",
     "mode": "NotRequired[Literal['silent', 'live']]",
     "increments": "NotRequired[list[_AuctionView_increments]]",
+    "sections": "NotRequired[list[_CreateSaleRequest_sections]]",
     "coverPicture": "NotRequired[_CreateSaleRequest_coverPicture]",
     "videoUrl": "NotRequired[str]",
     "draft": "NotRequired[bool]",
@@ -386,11 +441,22 @@ _SaleBody_charges_premium = TypedDict("_SaleBody_charges_premium", {
     "basisPoints": "int",
 })
 
+_SaleBody_charges_classes = TypedDict("_SaleBody_charges_classes", {
+    "name": "str",
+    "hammerTaxBasisPoints": "float",
+    "premiumTaxBasisPoints": "float",
+    "commissionTaxBasisPoints": "float",
+    "marginScheme": "NotRequired[_CreateSaleRequest_charges_classes_marginScheme]",
+    "levy": "NotRequired[_CreateSaleRequest_charges_classes_levy]",
+})
+
 _SaleBody_charges = TypedDict("_SaleBody_charges", {
     "premium": "list[_SaleBody_charges_premium]",
     "taxBasisPoints": "float",
     "taxOn": "Literal['hammer', 'premium', 'both']",
     "feePerLot": "int",
+    "commissionTaxBasisPoints": "NotRequired[float]",
+    "classes": "NotRequired[list[_SaleBody_charges_classes]]",
 })
 
 SaleBody = TypedDict("SaleBody", {
@@ -398,6 +464,7 @@ SaleBody = TypedDict("SaleBody", {
     "sellerId": "str",
     "title": "str",
     "mode": "NotRequired[Literal['silent', 'live']]",
+    "sections": "NotRequired[list[_CreateSaleRequest_sections]]",
     "increments": "NotRequired[list[_AuctionView_increments]]",
     "coverPicture": "NotRequired[_CreateSaleRequest_coverPicture]",
     "videoUrl": "NotRequired[str]",
@@ -407,9 +474,18 @@ SaleBody = TypedDict("SaleBody", {
     "conditionsVersion": "int",
     "version": "int",
     "draft": "bool",
+    "practice": "NotRequired[Literal[True]]",
+    "hidden": "NotRequired[Literal[True]]",
+    "createdAt": "NotRequired[int]",
     "unpublishedLots": "NotRequired[int]",
     "auctioneers": "NotRequired[list[str]]",
     "permissions": "NotRequired[list[str]]",
+    "selfPaddlesFrom": "NotRequired[int]",
+    "plausibleAmount": "NotRequired[int]",
+    "refusesImplausibleBids": "NotRequired[bool]",
+    "collection": "NotRequired[str]",
+    "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
+    "showsDonors": "NotRequired[bool]",
     "consignorsMayBid": "NotRequired[bool]",
     "timeZone": "NotRequired[str]",
     "opensAt": "NotRequired[int]",
@@ -438,6 +514,12 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "currency": "NotRequired[str]",
     "needsApproval": "NotRequired[bool]",
     "auctioneers": "NotRequired[list[str]]",
+    "selfPaddlesFrom": "NotRequired[int | None]",
+    "plausibleAmount": "NotRequired[int | None]",
+    "refusesImplausibleBids": "NotRequired[bool | None]",
+    "collection": "NotRequired[str | None]",
+    "cardFee": "NotRequired[_CreateSaleRequest_cardFee | None]",
+    "showsDonors": "NotRequired[bool | None]",
     "place": "NotRequired[str | None]",
     "description": "NotRequired[str | None]",
     "conditions": "NotRequired[str | None]",
@@ -453,6 +535,7 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "consignorsMayBid": "NotRequired[bool | None]",
     "mode": "NotRequired[Literal['silent', 'live'] | None]",
     "increments": "NotRequired[list[_AuctionView_increments] | None]",
+    "sections": "NotRequired[list[_CreateSaleRequest_sections] | None]",
     "coverPicture": "NotRequired[_CreateSaleRequest_coverPicture | None]",
     "videoUrl": "NotRequired[str | None]",
     "version": "NotRequired[int]",
@@ -464,8 +547,32 @@ PublishSaleRequest = TypedDict("PublishSaleRequest", {
     "reason": "NotRequired[str]",
 })
 
+_ShowEveningResponse_announcement = TypedDict("_ShowEveningResponse_announcement", {
+    "text": "str",
+    "at": "int",
+    "until": "int",
+    "lot": "NotRequired[str]",
+})
+
+ShowEveningResponse = TypedDict("ShowEveningResponse", {
+    "announcement": "NotRequired[_ShowEveningResponse_announcement]",
+    "projector": "Literal['totals', 'lot']",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+AnnounceSaleRequest = TypedDict("AnnounceSaleRequest", {
+    "text": "str",
+    "forMs": "NotRequired[int]",
+    "email": "NotRequired[bool]",
+})
+
+SwitchProjectorRequest = TypedDict("SwitchProjectorRequest", {
+    "screen": "Literal['totals', 'lot']",
+})
+
 ExtendSaleRequest = TypedDict("ExtendSaleRequest", {
     "byMs": "int",
+    "section": "NotRequired[str | Literal['~']]",
     "version": "NotRequired[int]",
     "reason": "NotRequired[str]",
 })
@@ -488,11 +595,117 @@ ControlSaleRequest = TypedDict("ControlSaleRequest", {
     "reason": "NotRequired[str]",
 })
 
+CloseSaleRequest = TypedDict("CloseSaleRequest", {
+    "section": "NotRequired[str | Literal['~']]",
+    "version": "NotRequired[int]",
+    "reason": "NotRequired[str]",
+})
+
 ReopenSaleRequest = TypedDict("ReopenSaleRequest", {
     "forMs": "int",
     "endedWithinMs": "NotRequired[int]",
+    "section": "NotRequired[str | Literal['~']]",
     "version": "NotRequired[int]",
     "reason": "str",
+})
+
+CopySaleRequest = TypedDict("CopySaleRequest", {
+    "title": "str",
+    "lots": "NotRequired[Literal['none', 'unsold', 'all']]",
+    "guests": "NotRequired[bool]",
+    "practice": "NotRequired[bool]",
+    "opensAt": "NotRequired[int]",
+    "closesAt": "NotRequired[int]",
+    "lowerByPercent": "NotRequired[int]",
+    "lowerReserves": "NotRequired[bool]",
+    "firstLot": "NotRequired[int]",
+})
+
+_CopySaleResponse_skipped = TypedDict("_CopySaleResponse_skipped", {
+    "lot": "str",
+    "detail": "str",
+})
+
+CopySaleResponse = TypedDict("CopySaleResponse", {
+    "id": "str",
+    "sellerId": "str",
+    "title": "str",
+    "mode": "NotRequired[Literal['silent', 'live']]",
+    "sections": "NotRequired[list[_CreateSaleRequest_sections]]",
+    "increments": "NotRequired[list[_AuctionView_increments]]",
+    "coverPicture": "NotRequired[_CreateSaleRequest_coverPicture]",
+    "videoUrl": "NotRequired[str]",
+    "place": "NotRequired[str]",
+    "description": "NotRequired[str]",
+    "conditions": "NotRequired[str]",
+    "conditionsVersion": "int",
+    "version": "int",
+    "draft": "bool",
+    "practice": "NotRequired[Literal[True]]",
+    "hidden": "NotRequired[Literal[True]]",
+    "createdAt": "NotRequired[int]",
+    "unpublishedLots": "NotRequired[int]",
+    "auctioneers": "NotRequired[list[str]]",
+    "permissions": "NotRequired[list[str]]",
+    "selfPaddlesFrom": "NotRequired[int]",
+    "plausibleAmount": "NotRequired[int]",
+    "refusesImplausibleBids": "NotRequired[bool]",
+    "collection": "NotRequired[str]",
+    "cardFee": "NotRequired[_CreateSaleRequest_cardFee]",
+    "showsDonors": "NotRequired[bool]",
+    "consignorsMayBid": "NotRequired[bool]",
+    "timeZone": "NotRequired[str]",
+    "opensAt": "NotRequired[int]",
+    "closesAt": "NotRequired[int]",
+    "pausedAt": "NotRequired[int]",
+    "softClose": "NotRequired[_AuctionView_softClose]",
+    "currency": "str",
+    "charges": "_SaleBody_charges",
+    "needsApproval": "bool",
+    "requiresCard": "NotRequired[bool]",
+    "limit": "NotRequired[int]",
+    "closesEveryMs": "NotRequired[int]",
+    "deposit": "NotRequired[_CreateSaleRequest_deposit]",
+    "lots": "int",
+    "paddles": "int",
+    "skippedCount": "int",
+    "skipped": "list[_CopySaleResponse_skipped]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+HideSaleRequest = TypedDict("HideSaleRequest", {
+    "hidden": "bool",
+})
+
+_ListUnsoldLotsResponse_lots = TypedDict("_ListUnsoldLotsResponse_lots", {
+    "lot": "str",
+    "title": "str",
+    "status": "Literal['unsold', 'withdrawn', 'moved', 'returned']",
+    "movedTo": "NotRequired[str]",
+    "at": "NotRequired[int]",
+})
+
+ListUnsoldLotsResponse = TypedDict("ListUnsoldLotsResponse", {
+    "lots": "list[_ListUnsoldLotsResponse_lots]",
+})
+
+MoveLotsRequest = TypedDict("MoveLotsRequest", {
+    "to": "str",
+    "lots": "NotRequired[list[str]]",
+    "lowerByPercent": "NotRequired[int]",
+    "lowerReserves": "NotRequired[bool]",
+    "firstLot": "NotRequired[int]",
+})
+
+MoveLotsResponse = TypedDict("MoveLotsResponse", {
+    "changed": "int",
+    "skippedCount": "int",
+    "skipped": "list[_CopySaleResponse_skipped]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ChooseLotsRequest = TypedDict("ChooseLotsRequest", {
+    "lots": "list[str]",
 })
 
 _CatalogueBody_lots = TypedDict("_CatalogueBody_lots", {
@@ -512,6 +725,8 @@ _CatalogueBody_lots = TypedDict("_CatalogueBody_lots", {
     "format": "str",
     "formatTerms": "NotRequired[dict[str, float | str]]",
     "item": "NotRequired[Any]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
     "lotFee": "NotRequired[int]",
     "related": "NotRequired[list[str]]",
     "private": "NotRequired[dict[str, str]]",
@@ -543,6 +758,8 @@ StaffTermsBody = TypedDict("StaffTermsBody", {
     "format": "str",
     "formatTerms": "NotRequired[dict[str, float | str]]",
     "item": "NotRequired[Any]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
     "lotFee": "NotRequired[int]",
     "related": "NotRequired[list[str]]",
     "private": "NotRequired[dict[str, str]]",
@@ -568,7 +785,9 @@ CreateLotRequest = TypedDict("CreateLotRequest", {
     "formatTerms": "NotRequired[dict[str, float | str]]",
     "item": "NotRequired[str | float | bool | None | list[Any] | dict[str, Any]]",
     "private": "NotRequired[dict[str, str]]",
+    "section": "NotRequired[str]",
     "lotFee": "NotRequired[int]",
+    "chargeClass": "NotRequired[str]",
     "related": "NotRequired[list[str]]",
     "lot": "str",
 })
@@ -621,6 +840,16 @@ _PaddleBody_accepted = TypedDict("_PaddleBody_accepted", {
     "at": "int",
 })
 
+_PaddleBody_otherDebts_amounts = TypedDict("_PaddleBody_otherDebts_amounts", {
+    "currency": "str",
+    "amount": "int",
+})
+
+_PaddleBody_otherDebts = TypedDict("_PaddleBody_otherDebts", {
+    "status": "Literal['owing', 'unknown']",
+    "amounts": "list[_PaddleBody_otherDebts_amounts]",
+})
+
 SavedCardBody = TypedDict("SavedCardBody", {
     "brand": "str",
     "last4": "str",
@@ -639,7 +868,10 @@ PaddleBody = TypedDict("PaddleBody", {
     "exposure": "int",
     "won": "int",
     "accepted": "NotRequired[_PaddleBody_accepted]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "card": "NotRequired[SavedCardBody]",
+    "linkedTo": "NotRequired[str]",
+    "linkedWith": "NotRequired[list[str]]",
     "taxExempt": "NotRequired[Literal[True]]",
     "deposit": "NotRequired[int]",
     "openLots": "list[str]",
@@ -668,7 +900,10 @@ _PaddlesBody_paddles = TypedDict("_PaddlesBody_paddles", {
     "exposure": "int",
     "won": "int",
     "accepted": "NotRequired[_PaddleBody_accepted]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "card": "NotRequired[SavedCardBody]",
+    "linkedTo": "NotRequired[str]",
+    "linkedWith": "NotRequired[list[str]]",
     "taxExempt": "NotRequired[Literal[True]]",
     "deposit": "NotRequired[int]",
     "openLots": "list[str]",
@@ -706,6 +941,19 @@ DepositsBody = TypedDict("DepositsBody", {
     "next": "NotRequired[int]",
 })
 
+_PurchaseBody_chargeClass_levy = TypedDict("_PurchaseBody_chargeClass_levy", {
+    "name": "str",
+    "amount": "int",
+})
+
+_PurchaseBody_chargeClass = TypedDict("_PurchaseBody_chargeClass", {
+    "name": "str",
+    "hammerTaxBasisPoints": "float",
+    "premiumTaxBasisPoints": "float",
+    "marginScheme": "NotRequired[_CreateSaleRequest_charges_classes_marginScheme]",
+    "levy": "NotRequired[_PurchaseBody_chargeClass_levy]",
+})
+
 PurchaseBody = TypedDict("PurchaseBody", {
     "id": "NotRequired[str]",
     "bookId": "NotRequired[str]",
@@ -714,7 +962,7 @@ PurchaseBody = TypedDict("PurchaseBody", {
     "lot": "str",
     "title": "NotRequired[str]",
     "quantity": "NotRequired[int]",
-    "via": "NotRequired[Literal['hammer', 'buy_now', 'correction', 'second_chance', 'after_sale', 'relisting', 'derived', 'paper']]",
+    "via": "NotRequired[Literal['hammer', 'buy_now', 'correction', 'second_chance', 'after_sale', 'second_one', 'relisting', 'derived', 'paper']]",
     "bidderId": "str",
     "paddle": "int",
     "name": "NotRequired[str]",
@@ -731,6 +979,8 @@ PurchaseBody = TypedDict("PurchaseBody", {
     "taxBasisPoints": "NotRequired[float]",
     "fee": "int",
     "total": "int",
+    "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
+    "premiumBasisPoints": "NotRequired[int]",
     "hasUnknownCharges": "NotRequired[Literal[True]]",
     "commission": "NotRequired[int]",
     "value": "NotRequired[int]",
@@ -742,6 +992,7 @@ PurchaseBody = TypedDict("PurchaseBody", {
     "replaces": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
     "prepaid": "NotRequired[Literal[True]]",
+    "sharedWith": "NotRequired[list[str]]",
     "testPayment": "NotRequired[Literal[True]]",
     "collectedAt": "NotRequired[int]",
     "collectedBy": "NotRequired[str]",
@@ -761,7 +1012,7 @@ PurchaseRecord = TypedDict("PurchaseRecord", {
     "lot": "NotRequired[str]",
     "title": "str",
     "quantity": "int",
-    "via": "Literal['hammer', 'buy_now', 'correction', 'second_chance', 'after_sale', 'relisting', 'derived', 'paper']",
+    "via": "Literal['hammer', 'buy_now', 'correction', 'second_chance', 'after_sale', 'second_one', 'relisting', 'derived', 'paper']",
     "bidderId": "str",
     "paddle": "NotRequired[int]",
     "name": "NotRequired[str]",
@@ -778,6 +1029,8 @@ PurchaseRecord = TypedDict("PurchaseRecord", {
     "taxBasisPoints": "NotRequired[float]",
     "fee": "int",
     "total": "int",
+    "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
+    "premiumBasisPoints": "NotRequired[int]",
     "hasUnknownCharges": "NotRequired[Literal[True]]",
     "commission": "NotRequired[int]",
     "value": "NotRequired[int]",
@@ -789,6 +1042,7 @@ PurchaseRecord = TypedDict("PurchaseRecord", {
     "replaces": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
     "prepaid": "NotRequired[Literal[True]]",
+    "sharedWith": "NotRequired[list[str]]",
     "testPayment": "NotRequired[Literal[True]]",
     "collectedAt": "NotRequired[int]",
     "collectedBy": "NotRequired[str]",
@@ -875,6 +1129,7 @@ SaleItemBody = TypedDict("SaleItemBody", {
     "taxable": "bool",
     "stock": "NotRequired[int]",
     "sold": "int",
+    "perPerson": "NotRequired[int]",
     "open": "bool",
     "ignoredFields": "NotRequired[list[str]]",
 })
@@ -929,6 +1184,7 @@ SetSaleItemRequest = TypedDict("SetSaleItemRequest", {
     "price": "int",
     "value": "NotRequired[int]",
     "stock": "NotRequired[int]",
+    "perPerson": "NotRequired[int]",
     "taxable": "NotRequired[bool]",
     "open": "NotRequired[bool]",
 })
@@ -958,7 +1214,7 @@ PledgeMadeBody = TypedDict("PledgeMadeBody", {
     "by": "NotRequired[str]",
     "byStaff": "NotRequired[Literal[True]]",
     "at": "int",
-    "status": "Literal['pledged', 'invoiced', 'cancelled']",
+    "status": "Literal['pledged', 'invoiced', 'cancelled', 'waiting']",
     "invoiceId": "NotRequired[str]",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -981,7 +1237,7 @@ PledgeBody = TypedDict("PledgeBody", {
     "by": "NotRequired[str]",
     "byStaff": "NotRequired[Literal[True]]",
     "at": "int",
-    "status": "Literal['pledged', 'invoiced', 'cancelled']",
+    "status": "Literal['pledged', 'invoiced', 'cancelled', 'waiting']",
     "invoiceId": "NotRequired[str]",
 })
 
@@ -1020,6 +1276,7 @@ CorrectPurchaseRequest = TypedDict("CorrectPurchaseRequest", {
     "bidderId": "NotRequired[str]",
     "paddle": "NotRequired[int]",
     "price": "NotRequired[int]",
+    "chargeClass": "NotRequired[str | None]",
     "value": "NotRequired[int | None]",
     "charges": "NotRequired[_CorrectPurchaseRequest_charges]",
     "reinvoice": "NotRequired[bool]",
@@ -1065,7 +1322,7 @@ MakeOfferRequest = TypedDict("MakeOfferRequest", {
 
 PurchaseOfferBody = TypedDict("PurchaseOfferBody", {
     "id": "str",
-    "kind": "Literal['second_chance', 'after_sale']",
+    "kind": "Literal['second_chance', 'after_sale', 'second_one']",
     "saleId": "NotRequired[str]",
     "auctionId": "str",
     "lot": "NotRequired[str]",
@@ -1087,6 +1344,29 @@ PurchaseOfferBody = TypedDict("PurchaseOfferBody", {
     "replaces": "NotRequired[str]",
     "purchaseId": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
+})
+
+SellSecondRequest = TypedDict("SellSecondRequest", {
+    "paddle": "NotRequired[int]",
+    "price": "NotRequired[int]",
+    "accepted": "NotRequired[bool]",
+    "expiresInMs": "NotRequired[int]",
+    "reason": "NotRequired[str]",
+})
+
+_ListUnderbidsResponse_lots = TypedDict("_ListUnderbidsResponse_lots", {
+    "lot": "str",
+    "title": "str",
+    "winningPrice": "int",
+    "price": "int",
+    "bidderId": "str",
+    "paddle": "NotRequired[int]",
+    "name": "NotRequired[str]",
+})
+
+ListUnderbidsResponse = TypedDict("ListUnderbidsResponse", {
+    "currency": "str",
+    "lots": "list[_ListUnderbidsResponse_lots]",
 })
 
 PurchaseOffersBody = TypedDict("PurchaseOffersBody", {
@@ -1119,9 +1399,178 @@ MergePaddlesRequest = TypedDict("MergePaddlesRequest", {
     "reason": "str",
 })
 
-_ConsignorBody_commission = TypedDict("_ConsignorBody_commission", {
+LinkPeopleRequest = TypedDict("LinkPeopleRequest", {
+    "bidderId": "str",
+    "withId": "str",
+    "dryRun": "NotRequired[bool]",
+})
+
+LinkPeopleResponse = TypedDict("LinkPeopleResponse", {
+    "paddle": "int",
+    "openLots": "int",
+    "contestedLots": "list[str]",
+    "purchases": "int",
+    "pledges": "int",
+    "invoices": "int",
+    "amount": "int",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+_ShowPlatformFeeResponse_fee1 = TypedDict("_ShowPlatformFeeResponse_fee1", {
     "bands": "list[_SaleBody_charges_premium]",
     "minimum": "NotRequired[int]",
+})
+
+ShowPlatformFeeResponse = TypedDict("ShowPlatformFeeResponse", {
+    "fee": "_ShowPlatformFeeResponse_fee1 | None",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+SetPlatformFeeRequest = TypedDict("SetPlatformFeeRequest", {
+    "fee": "_ShowPlatformFeeResponse_fee1 | None",
+})
+
+SaveSellerResponse = TypedDict("SaveSellerResponse", {
+    "id": "str",
+    "name": "str",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ListSellersResponse = TypedDict("ListSellersResponse", {
+    "sellers": "list[SaveSellerResponse]",
+})
+
+SaveSellerRequest = TypedDict("SaveSellerRequest", {
+    "subject": "str",
+    "name": "str",
+})
+
+_StatementBody_revision_changes = TypedDict("_StatementBody_revision_changes", {
+    "kind": "Literal['lot', 'expense']",
+    "lot": "NotRequired[str]",
+    "description": "str",
+    "before": "int",
+    "after": "int",
+})
+
+_StatementBody_revision = TypedDict("_StatementBody_revision", {
+    "version": "int",
+    "previousAt": "int",
+    "previousDue": "int",
+    "changes": "list[_StatementBody_revision_changes]",
+})
+
+_StatementBody_lots_tax = TypedDict("_StatementBody_lots_tax", {
+    "basisPoints": "float",
+    "amount": "int",
+})
+
+_StatementBody_lots = TypedDict("_StatementBody_lots", {
+    "auctionId": "str",
+    "lot": "NotRequired[str]",
+    "title": "str",
+    "status": "Literal['sold', 'unsold']",
+    "purchaseId": "NotRequired[str]",
+    "price": "int",
+    "commission": "int",
+    "tax": "NotRequired[_StatementBody_lots_tax]",
+    "isMarginScheme": "NotRequired[Literal[True]]",
+    "isPaid": "bool",
+})
+
+_StatementBody_expenses = TypedDict("_StatementBody_expenses", {
+    "id": "str",
+    "by": "str",
+    "at": "int",
+    "description": "str",
+    "amount": "int",
+    "tax": "NotRequired[_StatementBody_lots_tax]",
+})
+
+_StatementBody_payouts = TypedDict("_StatementBody_payouts", {
+    "id": "str",
+    "by": "str",
+    "at": "int",
+    "kind": "Literal['payout', 'repayment']",
+    "amount": "int",
+    "method": "Literal['transfer', 'cheque', 'cash', 'card', 'set_off']",
+    "reference": "str",
+})
+
+StatementBody = TypedDict("StatementBody", {
+    "saleId": "str",
+    "saleTitle": "str",
+    "number": "NotRequired[str]",
+    "revision": "NotRequired[_StatementBody_revision]",
+    "consignorId": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+    "code": "NotRequired[str]",
+    "currency": "str",
+    "terms": "NotRequired[_ShowPlatformFeeResponse_fee1]",
+    "lots": "list[_StatementBody_lots]",
+    "expenses": "list[_StatementBody_expenses]",
+    "payouts": "list[_StatementBody_payouts]",
+    "sold": "int",
+    "commission": "int",
+    "expenseTotal": "int",
+    "tax": "NotRequired[int]",
+    "due": "int",
+    "paidOut": "int",
+    "balance": "int",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
+    "settledAt": "NotRequired[int]",
+    "isChanged": "NotRequired[bool]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ListSellerStatementsResponse = TypedDict("ListSellerStatementsResponse", {
+    "statements": "list[StatementBody]",
+    "next": "NotRequired[int]",
+})
+
+_ReadMoneyEventsResponse_events = TypedDict("_ReadMoneyEventsResponse_events", {
+    "id": "str",
+    "kind": "Literal['purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']",
+    "at": "int",
+    "bookId": "str",
+    "sellerId": "str",
+    "currency": "str",
+    "amount": "int",
+    "payerId": "NotRequired[str]",
+    "auctionId": "NotRequired[str]",
+    "purchaseId": "NotRequired[str]",
+    "commission": "NotRequired[int]",
+    "invoiceId": "NotRequired[str]",
+    "paymentId": "NotRequired[str]",
+    "payoutId": "NotRequired[str]",
+    "consignorId": "NotRequired[str]",
+    "method": "NotRequired[str]",
+})
+
+ReadMoneyEventsResponse = TypedDict("ReadMoneyEventsResponse", {
+    "events": "list[_ReadMoneyEventsResponse_events]",
+    "next": "str",
+    "isEnd": "bool",
+})
+
+AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
+    "id": "str",
+    "url": "str",
+    "secret": "NotRequired[str]",
+    "failures": "int",
+    "lastError": "NotRequired[str]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ListSiteWebhooksResponse = TypedDict("ListSiteWebhooksResponse", {
+    "webhooks": "list[AddSiteWebhookResponse]",
+})
+
+AddSiteWebhookRequest = TypedDict("AddSiteWebhookRequest", {
+    "url": "str",
 })
 
 ConsignorBody = TypedDict("ConsignorBody", {
@@ -1131,7 +1580,7 @@ ConsignorBody = TypedDict("ConsignorBody", {
     "phone": "NotRequired[str]",
     "postalAddress": "NotRequired[str]",
     "code": "NotRequired[str]",
-    "commission": "_ConsignorBody_commission",
+    "commission": "_ShowPlatformFeeResponse_fee1",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1146,7 +1595,7 @@ AddConsignorRequest = TypedDict("AddConsignorRequest", {
     "postalAddress": "NotRequired[str | None]",
     "language": "NotRequired[Literal['en', 'es']]",
     "code": "NotRequired[Literal[''] | str]",
-    "commission": "_ConsignorBody_commission",
+    "commission": "_ShowPlatformFeeResponse_fee1",
 })
 
 ChangeConsignorRequest = TypedDict("ChangeConsignorRequest", {
@@ -1156,62 +1605,8 @@ ChangeConsignorRequest = TypedDict("ChangeConsignorRequest", {
     "postalAddress": "NotRequired[str | None]",
     "language": "NotRequired[Literal['en', 'es']]",
     "code": "NotRequired[Literal[''] | str]",
-    "commission": "NotRequired[_ConsignorBody_commission]",
+    "commission": "NotRequired[_ShowPlatformFeeResponse_fee1]",
     "repriceSaleId": "NotRequired[str]",
-})
-
-_StatementBody_lots = TypedDict("_StatementBody_lots", {
-    "auctionId": "str",
-    "lot": "NotRequired[str]",
-    "title": "str",
-    "status": "Literal['sold', 'unsold']",
-    "purchaseId": "NotRequired[str]",
-    "price": "int",
-    "commission": "int",
-    "isPaid": "bool",
-})
-
-_StatementBody_expenses = TypedDict("_StatementBody_expenses", {
-    "id": "str",
-    "by": "str",
-    "at": "int",
-    "description": "str",
-    "amount": "int",
-})
-
-_StatementBody_payouts = TypedDict("_StatementBody_payouts", {
-    "id": "str",
-    "by": "str",
-    "at": "int",
-    "kind": "Literal['payout', 'repayment']",
-    "amount": "int",
-    "method": "Literal['transfer', 'cheque', 'cash', 'card']",
-    "reference": "str",
-})
-
-StatementBody = TypedDict("StatementBody", {
-    "saleId": "str",
-    "saleTitle": "str",
-    "consignorId": "str",
-    "name": "str",
-    "email": "NotRequired[str]",
-    "phone": "NotRequired[str]",
-    "postalAddress": "NotRequired[str]",
-    "code": "NotRequired[str]",
-    "currency": "str",
-    "terms": "NotRequired[_ConsignorBody_commission]",
-    "lots": "list[_StatementBody_lots]",
-    "expenses": "list[_StatementBody_expenses]",
-    "payouts": "list[_StatementBody_payouts]",
-    "sold": "int",
-    "commission": "int",
-    "expenseTotal": "int",
-    "due": "int",
-    "paidOut": "int",
-    "balance": "int",
-    "settledAt": "NotRequired[int]",
-    "isChanged": "NotRequired[bool]",
-    "ignoredFields": "NotRequired[list[str]]",
 })
 
 _StatementsBody_unmatched = TypedDict("_StatementsBody_unmatched", {
@@ -1224,12 +1619,14 @@ _StatementsBody_unmatched = TypedDict("_StatementsBody_unmatched", {
 StatementsBody = TypedDict("StatementsBody", {
     "statements": "list[StatementBody]",
     "unmatched": "list[_StatementsBody_unmatched]",
+    "withoutConsignor": "NotRequired[list[str]]",
     "openLots": "int",
 })
 
 AddExpenseRequest = TypedDict("AddExpenseRequest", {
     "description": "str",
     "amount": "int",
+    "taxBasisPoints": "NotRequired[float]",
 })
 
 RecordPayoutRequest = TypedDict("RecordPayoutRequest", {
@@ -1243,6 +1640,8 @@ RecordPayoutRequest = TypedDict("RecordPayoutRequest", {
 PayoutRecordedBody = TypedDict("PayoutRecordedBody", {
     "saleId": "str",
     "saleTitle": "str",
+    "number": "NotRequired[str]",
+    "revision": "NotRequired[_StatementBody_revision]",
     "consignorId": "str",
     "name": "str",
     "email": "NotRequired[str]",
@@ -1250,16 +1649,18 @@ PayoutRecordedBody = TypedDict("PayoutRecordedBody", {
     "postalAddress": "NotRequired[str]",
     "code": "NotRequired[str]",
     "currency": "str",
-    "terms": "NotRequired[_ConsignorBody_commission]",
+    "terms": "NotRequired[_ShowPlatformFeeResponse_fee1]",
     "lots": "list[_StatementBody_lots]",
     "expenses": "list[_StatementBody_expenses]",
     "payouts": "list[_StatementBody_payouts]",
     "sold": "int",
     "commission": "int",
     "expenseTotal": "int",
+    "tax": "NotRequired[int]",
     "due": "int",
     "paidOut": "int",
     "balance": "int",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "settledAt": "NotRequired[int]",
     "isChanged": "NotRequired[bool]",
     "payout": "_StatementBody_payouts",
@@ -1327,10 +1728,17 @@ _InvoiceBody_issuer = TypedDict("_InvoiceBody_issuer", {
     "taxId": "NotRequired[str]",
     "email": "NotRequired[str]",
     "paymentInstructions": "NotRequired[str]",
+    "receiptWording": "NotRequired[str]",
+    "kind": "NotRequired[Literal['charity', 'saleroom']]",
     "timeZone": "NotRequired[str]",
 })
 
-_InvoiceBody_lines_remaining = TypedDict("_InvoiceBody_lines_remaining", {
+_InvoiceLineBody_discounted = TypedDict("_InvoiceLineBody_discounted", {
+    "premium": "int",
+    "fee": "int",
+})
+
+_InvoiceLineBody_remaining = TypedDict("_InvoiceLineBody_remaining", {
     "price": "int",
     "premium": "int",
     "fee": "int",
@@ -1338,7 +1746,7 @@ _InvoiceBody_lines_remaining = TypedDict("_InvoiceBody_lines_remaining", {
     "total": "int",
 })
 
-_InvoiceBody_lines = TypedDict("_InvoiceBody_lines", {
+InvoiceLineBody = TypedDict("InvoiceLineBody", {
     "id": "str",
     "kind": "Literal['lot', 'shipping', 'donation', 'discount', 'other', 'item']",
     "description": "str",
@@ -1355,7 +1763,10 @@ _InvoiceBody_lines = TypedDict("_InvoiceBody_lines", {
     "value": "NotRequired[int]",
     "credited": "bool",
     "collectedAt": "NotRequired[int]",
-    "remaining": "NotRequired[_InvoiceBody_lines_remaining]",
+    "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
+    "premiumBasisPoints": "NotRequired[int]",
+    "discounted": "NotRequired[_InvoiceLineBody_discounted]",
+    "remaining": "NotRequired[_InvoiceLineBody_remaining]",
     "appliesTo": "NotRequired[str]",
 })
 
@@ -1371,7 +1782,7 @@ _InvoiceBody_payments = TypedDict("_InvoiceBody_payments", {
     "id": "str",
     "kind": "Literal['payment', 'refund']",
     "amount": "int",
-    "method": "Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit']",
+    "method": "Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']",
     "reference": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "by": "NotRequired[str]",
@@ -1391,7 +1802,7 @@ _InvoiceBody_creditNotes = TypedDict("_InvoiceBody_creditNotes", {
     "id": "str",
     "number": "str",
     "reason": "str",
-    "lines": "list[_InvoiceBody_lines]",
+    "lines": "list[InvoiceLineBody]",
     "total": "int",
     "by": "NotRequired[str]",
     "byName": "NotRequired[str]",
@@ -1438,8 +1849,9 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "issuer": "NotRequired[_InvoiceBody_issuer]",
     "currency": "str",
     "issuedAt": "int",
+    "dueAt": "NotRequired[int]",
     "issuedBy": "NotRequired[str]",
-    "lines": "list[_InvoiceBody_lines]",
+    "lines": "list[InvoiceLineBody]",
     "total": "int",
     "credited": "int",
     "paid": "int",
@@ -1451,6 +1863,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
     "replacedBy": "NotRequired[_InvoiceBody_replaces]",
+    "sharedWith": "NotRequired[list[str]]",
     "payUrl": "NotRequired[str]",
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
@@ -1499,8 +1912,9 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "issuer": "NotRequired[_InvoiceBody_issuer]",
     "currency": "str",
     "issuedAt": "int",
+    "dueAt": "NotRequired[int]",
     "issuedBy": "NotRequired[str]",
-    "lines": "list[_InvoiceBody_lines]",
+    "lines": "list[InvoiceLineBody]",
     "total": "int",
     "credited": "int",
     "paid": "int",
@@ -1512,6 +1926,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
     "replacedBy": "NotRequired[_InvoiceBody_replaces]",
+    "sharedWith": "NotRequired[list[str]]",
     "payUrl": "NotRequired[str]",
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
@@ -1600,8 +2015,9 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "issuer": "NotRequired[_InvoiceBody_issuer]",
     "currency": "str",
     "issuedAt": "int",
+    "dueAt": "NotRequired[int]",
     "issuedBy": "NotRequired[str]",
-    "lines": "list[_InvoiceBody_lines]",
+    "lines": "list[InvoiceLineBody]",
     "total": "int",
     "credited": "int",
     "paid": "int",
@@ -1613,6 +2029,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
     "replacedBy": "NotRequired[_InvoiceBody_replaces]",
+    "sharedWith": "NotRequired[list[str]]",
     "payUrl": "NotRequired[str]",
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
@@ -1628,8 +2045,8 @@ RecordCollectionRequest = TypedDict("RecordCollectionRequest", {
 })
 
 _CheckoutBody_buyers_uninvoiced = TypedDict("_CheckoutBody_buyers_uninvoiced", {
-    "purchases": "list[_InvoiceBody_lines]",
-    "lines": "list[_InvoiceBody_lines]",
+    "purchases": "list[InvoiceLineBody]",
+    "lines": "list[InvoiceLineBody]",
     "total": "int",
 })
 
@@ -1644,6 +2061,8 @@ _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "deposit": "int",
     "prepaid": "NotRequired[int]",
     "balance": "int",
+    "capped": "NotRequired[Literal[True]]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "stillBidding": "bool",
 })
 
@@ -1680,7 +2099,10 @@ ExtraLineBody = TypedDict("ExtraLineBody", {
     "value": "NotRequired[int]",
     "credited": "bool",
     "collectedAt": "NotRequired[int]",
-    "remaining": "NotRequired[_InvoiceBody_lines_remaining]",
+    "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
+    "premiumBasisPoints": "NotRequired[int]",
+    "discounted": "NotRequired[_InvoiceLineBody_discounted]",
+    "remaining": "NotRequired[_InvoiceLineBody_remaining]",
     "appliesTo": "NotRequired[str]",
     "bidderId": "str",
     "ignoredFields": "NotRequired[list[str]]",
@@ -1690,6 +2112,7 @@ _TillBody_cashiers_methods = TypedDict("_TillBody_cashiers_methods", {
     "method": "Literal['cash', 'cheque', 'transfer', 'card']",
     "received": "int",
     "refunded": "int",
+    "paidOut": "NotRequired[int]",
     "net": "int",
     "count": "int",
 })
@@ -1700,11 +2123,13 @@ _TillBody_cashiers = TypedDict("_TillBody_cashiers", {
     "methods": "list[_TillBody_cashiers_methods]",
     "received": "int",
     "refunded": "int",
+    "paidOut": "NotRequired[int]",
     "net": "int",
     "count": "int",
 })
 
 TillBody = TypedDict("TillBody", {
+    "capped": "NotRequired[Literal[True]]",
     "day": "str",
     "timeZone": "str",
     "currency": "str",
@@ -1712,12 +2137,144 @@ TillBody = TypedDict("TillBody", {
     "methods": "list[_TillBody_cashiers_methods]",
     "received": "int",
     "refunded": "int",
+    "paidOut": "NotRequired[int]",
     "net": "int",
     "count": "int",
 })
 
-OpenCardPageRequest = TypedDict("OpenCardPageRequest", {
+_ListDebtorsResponse_debtors = TypedDict("_ListDebtorsResponse_debtors", {
+    "currency": "str",
+    "owed": "int",
+    "credit": "int",
+    "balance": "int",
+    "capped": "NotRequired[Literal[True]]",
+    "byAge": "list[int]",
+    "personId": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "daysOverdue": "int",
+})
+
+_ListDebtorsResponse_totals = TypedDict("_ListDebtorsResponse_totals", {
+    "currency": "str",
+    "owed": "int",
+    "credit": "int",
+    "balance": "int",
+    "capped": "NotRequired[Literal[True]]",
+    "byAge": "list[int]",
+})
+
+_ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
+    "currency": "str",
+    "owed": "int",
+    "credit": "int",
+    "balance": "int",
+    "capped": "NotRequired[Literal[True]]",
+    "personId": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+})
+
+ListDebtorsResponse = TypedDict("ListDebtorsResponse", {
+    "debtors": "list[_ListDebtorsResponse_debtors]",
+    "totals": "list[_ListDebtorsResponse_totals]",
+    "inCredit": "list[_ListDebtorsResponse_inCredit]",
+})
+
+_ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_balances", {
+    "currency": "str",
+    "owed": "int",
+    "credit": "int",
+    "balance": "int",
+    "capped": "NotRequired[Literal[True]]",
+})
+
+_ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_items", {
+    "bookId": "str",
+    "title": "str",
+    "currency": "str",
+    "invoiceId": "NotRequired[str]",
+    "number": "NotRequired[str]",
+    "amount": "int",
+    "kind": "Literal['invoice', 'uninvoiced', 'statement']",
+    "dueAt": "NotRequired[int]",
+    "daysOverdue": "int",
+})
+
+ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
+    "personId": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "timeZone": "str",
+    "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "items": "list[_ShowCustomerAccountResponse_items]",
+    "pending": "NotRequired[Literal[True]]",
+})
+
+_ShowCustomerHistoryResponse_entries = TypedDict("_ShowCustomerHistoryResponse_entries", {
+    "bookId": "str",
+    "title": "str",
+    "currency": "str",
+    "invoiceId": "NotRequired[str]",
+    "number": "NotRequired[str]",
+    "amount": "int",
+    "at": "int",
+    "kind": "Literal['invoice', 'credit_note', 'payment', 'refund', 'undone', 'bounced', 'uninvoiced', 'proceeds', 'payout', 'repayment']",
+    "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']]",
+    "reference": "NotRequired[str]",
+    "transferId": "NotRequired[str]",
+    "isUndone": "NotRequired[Literal[True]]",
+    "balance": "int",
+})
+
+ShowCustomerHistoryResponse = TypedDict("ShowCustomerHistoryResponse", {
+    "entries": "list[_ShowCustomerHistoryResponse_entries]",
+})
+
+PayCustomerAccountRequest = TypedDict("PayCustomerAccountRequest", {
+    "amount": "int",
+    "method": "Literal['cash', 'cheque', 'transfer', 'card']",
+    "reference": "NotRequired[str]",
+    "receivedOn": "NotRequired[str]",
+    "keepCredit": "NotRequired[bool]",
+    "currency": "NotRequired[str]",
+    "saleIds": "NotRequired[list[str]]",
+    "owed": "NotRequired[int]",
+})
+
+PayCustomerAccountResponse = TypedDict("PayCustomerAccountResponse", {
+    "personId": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "timeZone": "str",
+    "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "items": "list[_ShowCustomerAccountResponse_items]",
+    "pending": "NotRequired[Literal[True]]",
+    "transferId": "str",
+    "amount": "int",
+    "repeated": "NotRequired[Literal[True]]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+SetOffRequest = TypedDict("SetOffRequest", {
+    "amount": "NotRequired[int]",
+    "currency": "NotRequired[str]",
+    "saleIds": "NotRequired[list[str]]",
+    "owed": "NotRequired[int]",
+})
+
+UndoCustomerTransferRequest = TypedDict("UndoCustomerTransferRequest", {
+    "reason": "str",
+    "bounced": "NotRequired[bool]",
+})
+
+OpenCardCheckoutRequest = TypedDict("OpenCardCheckoutRequest", {
     "returnTo": "NotRequired[str]",
+    "wholeBill": "NotRequired[bool]",
 })
 
 CardPageBody = TypedDict("CardPageBody", {
@@ -1744,8 +2301,9 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "issuer": "NotRequired[_InvoiceBody_issuer]",
     "currency": "str",
     "issuedAt": "int",
+    "dueAt": "NotRequired[int]",
     "issuedBy": "NotRequired[str]",
-    "lines": "list[_InvoiceBody_lines]",
+    "lines": "list[InvoiceLineBody]",
     "total": "int",
     "credited": "int",
     "paid": "int",
@@ -1757,6 +2315,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
     "replacedBy": "NotRequired[_InvoiceBody_replaces]",
+    "sharedWith": "NotRequired[list[str]]",
     "payUrl": "NotRequired[str]",
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
@@ -1769,6 +2328,10 @@ ChargesBody = TypedDict("ChargesBody", {
     "pending": "int",
     "failed": "int",
     "skipped": "int",
+})
+
+OpenCardPageRequest = TypedDict("OpenCardPageRequest", {
+    "returnTo": "NotRequired[str]",
 })
 
 CheckSavedCardRequest = TypedDict("CheckSavedCardRequest", {
@@ -1832,6 +2395,8 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
     "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
+    "invitedAt": "NotRequired[int]",
+    "bouncedAt": "NotRequired[int]",
     "blocked": "bool",
     "ignoredFields": "NotRequired[list[str]]",
 })
@@ -1860,6 +2425,8 @@ _ImportPeopleRequest_people = TypedDict("_ImportPeopleRequest_people", {
     "table": "NotRequired[str]",
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
+    "sharesAddress": "NotRequired[bool]",
+    "sharesPaddle": "NotRequired[bool]",
     "namesake": "NotRequired[int]",
 })
 
@@ -1887,6 +2454,128 @@ _PeopleImportedBody_results = TypedDict("_PeopleImportedBody_results", {
 PeopleImportedBody = TypedDict("PeopleImportedBody", {
     "dryRun": "bool",
     "results": "list[_PeopleImportedBody_results]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+_ImportResultsRequest_results_buyer = TypedDict("_ImportResultsRequest_results_buyer", {
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+})
+
+_ImportResultsRequest_results = TypedDict("_ImportResultsRequest_results", {
+    "lot": "str",
+    "hammerPrice": "int",
+    "buyer": "_ImportResultsRequest_results_buyer",
+    "overrides": "NotRequired[str]",
+})
+
+ImportResultsRequest = TypedDict("ImportResultsRequest", {
+    "results": "list[_ImportResultsRequest_results]",
+    "premiumBasisPoints": "NotRequired[int]",
+    "platformPaddle": "NotRequired[int]",
+    "dryRun": "NotRequired[bool]",
+})
+
+_ImportResultsResponse_results_conflict = TypedDict("_ImportResultsResponse_results_conflict", {
+    "kind": "Literal['sold', 'bidding', 'cancelled', 'reserve']",
+    "version": "str",
+    "price": "NotRequired[int]",
+    "paddle": "NotRequired[int]",
+})
+
+_ImportResultsResponse_results = TypedDict("_ImportResultsResponse_results", {
+    "outcome": "Literal['sold', 'repriced', 'unchanged', 'conflict', 'refused']",
+    "paddle": "NotRequired[int]",
+    "detail": "NotRequired[str]",
+    "conflict": "NotRequired[_ImportResultsResponse_results_conflict]",
+})
+
+ImportResultsResponse = TypedDict("ImportResultsResponse", {
+    "dryRun": "bool",
+    "results": "list[_ImportResultsResponse_results]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+CheckInResponse = TypedDict("CheckInResponse", {
+    "id": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
+    "paddle": "NotRequired[int]",
+    "table": "NotRequired[str]",
+    "party": "NotRequired[str]",
+    "notes": "NotRequired[str]",
+    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
+    "invitedAt": "NotRequired[int]",
+    "bouncedAt": "NotRequired[int]",
+    "blocked": "bool",
+    "arrivedAt": "NotRequired[int]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ShowDoorResponse = TypedDict("ShowDoorResponse", {
+    "expected": "int",
+    "arrived": "int",
+    "guests": "list[CheckInResponse]",
+    "hasMore": "bool",
+    "waitingPaddles": "list[CheckInResponse]",
+    "waitingPledges": "list[PledgeBody]",
+})
+
+CheckInRequest = TypedDict("CheckInRequest", {
+    "bidderId": "str",
+    "paddle": "NotRequired[int]",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "approve": "NotRequired[bool]",
+    "again": "NotRequired[bool]",
+})
+
+_ListBillsResponse_bills = TypedDict("_ListBillsResponse_bills", {
+    "id": "str",
+    "title": "str",
+    "currency": "str",
+    "lines": "list[InvoiceLineBody]",
+    "balance": "int",
+    "settled": "int",
+    "feeCover": "NotRequired[int]",
+    "unpaidCover": "int",
+    "card": "Literal['offered', 'pending', 'off']",
+    "hasUninvoiced": "bool",
+    "mayWinMore": "bool",
+    "collection": "NotRequired[str]",
+    "paymentInstructions": "NotRequired[str]",
+})
+
+ListBillsResponse = TypedDict("ListBillsResponse", {
+    "bills": "list[_ListBillsResponse_bills]",
+})
+
+CheckOutRequest = TypedDict("CheckOutRequest", {
+    "balance": "NotRequired[int]",
+    "coverFee": "NotRequired[bool]",
+})
+
+CheckOutResponse = TypedDict("CheckOutResponse", {
+    "id": "str",
+    "title": "str",
+    "currency": "str",
+    "lines": "list[InvoiceLineBody]",
+    "balance": "int",
+    "settled": "int",
+    "feeCover": "NotRequired[int]",
+    "unpaidCover": "int",
+    "card": "Literal['offered', 'pending', 'off']",
+    "hasUninvoiced": "bool",
+    "mayWinMore": "bool",
+    "collection": "NotRequired[str]",
+    "paymentInstructions": "NotRequired[str]",
+    "invoiceId": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1919,6 +2608,14 @@ WatchListBody = TypedDict("WatchListBody", {
     "limit": "int",
 })
 
+_SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
+    "id": "str",
+    "count": "int",
+    "scheduled": "int",
+    "over": "int",
+    "closesAt": "NotRequired[int]",
+})
+
 _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
     "version": "str",
     "count": "int",
@@ -1929,6 +2626,7 @@ _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
     "hammer": "int",
     "first": "NotRequired[str]",
     "front": "NotRequired[str]",
+    "sections": "NotRequired[list[_SearchLotsResponse_summary_sections]]",
 })
 
 SearchLotsResponse = TypedDict("SearchLotsResponse", {
@@ -1970,6 +2668,8 @@ _ListLotPricesResponse_lots = TypedDict("_ListLotPricesResponse_lots", {
     "extensions": "int",
     "live": "NotRequired[Literal[True]]",
     "onPaper": "NotRequired[Literal[True]]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "corrections": "NotRequired[list[_AuctionView_corrections]]",
@@ -2005,6 +2705,7 @@ WatchersBody = TypedDict("WatchersBody", {
 _SignInMethods_organisation = TypedDict("_SignInMethods_organisation", {
     "name": "NotRequired[str]",
     "timeZone": "str",
+    "kind": "NotRequired[Literal['charity', 'saleroom']]",
     "logo": "NotRequired[str]",
     "colour": "NotRequired[str]",
     "currency": "NotRequired[str]",
@@ -2020,7 +2721,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "publicUrl": "NotRequired[str]",
     "drill": "NotRequired[bool]",
     "upgradeWaits": "NotRequired[Literal[True]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts']]]",
 })
 
 CreateSignInCodeRequest = TypedDict("CreateSignInCodeRequest", {
@@ -2135,17 +2836,104 @@ FinishEmailSignInRequest = TypedDict("FinishEmailSignInRequest", {
     "code": "str",
 })
 
-_EmailSignedIn_staff = TypedDict("_EmailSignedIn_staff", {
+_EmailSignedIn_choices = TypedDict("_EmailSignedIn_choices", {
+    "id": "str",
+    "name": "str",
+    "isListed": "bool",
+    "hasActivity": "bool",
+    "paddle": "NotRequired[int]",
+    "saleTitle": "NotRequired[str]",
+})
+
+SignedInAccount = TypedDict("SignedInAccount", {
     "token": "str",
     "id": "str",
     "name": "str",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 EmailSignedIn = TypedDict("EmailSignedIn", {
     "token": "str",
     "id": "str",
     "name": "str",
-    "staff": "NotRequired[_EmailSignedIn_staff]",
+    "choices": "NotRequired[list[_EmailSignedIn_choices]]",
+    "proof": "NotRequired[str]",
+    "staff": "NotRequired[SignedInAccount]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+CheckEmailCodeRequest = TypedDict("CheckEmailCodeRequest", {
+    "email": "str",
+    "code": "str",
+    "signOutOthers": "NotRequired[bool]",
+})
+
+CheckEmailCodeResponse = TypedDict("CheckEmailCodeResponse", {
+    "account": "NotRequired[SignedInAccount]",
+    "staff": "NotRequired[SignedInAccount]",
+    "choices": "NotRequired[list[_EmailSignedIn_choices]]",
+    "proof": "NotRequired[str]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ChooseAccountRequest = TypedDict("ChooseAccountRequest", {
+    "proof": "str",
+    "id": "str",
+    "alsoMine": "NotRequired[list[str]]",
+})
+
+UseInvitationRequest = TypedDict("UseInvitationRequest", {
+    "invitation": "str",
+})
+
+PreviewInvitationResponse = TypedDict("PreviewInvitationResponse", {
+    "id": "str",
+    "name": "str",
+    "email": "str",
+    "status": "Literal['open', 'used', 'needs_code']",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+_ListDuplicatesResponse_pairs = TypedDict("_ListDuplicatesResponse_pairs", {
+    "person": "PersonAddedBody",
+    "duplicate": "PersonAddedBody",
+    "matches": "list[Literal['email', 'phone', 'name']]",
+})
+
+ListDuplicatesResponse = TypedDict("ListDuplicatesResponse", {
+    "pairs": "list[_ListDuplicatesResponse_pairs]",
+    "isComplete": "bool",
+})
+
+MergePeopleRequest = TypedDict("MergePeopleRequest", {
+    "duplicateId": "str",
+    "dryRun": "NotRequired[bool]",
+    "version": "NotRequired[str]",
+})
+
+_MergePeopleResponse_sales = TypedDict("_MergePeopleResponse_sales", {
+    "saleId": "str",
+    "title": "str",
+    "paddle": "int",
+    "formerPaddle": "NotRequired[int]",
+    "openLots": "int",
+    "contestedLots": "list[str]",
+    "purchases": "int",
+    "pledges": "int",
+    "invoices": "int",
+    "problem": "NotRequired[str]",
+})
+
+MergePeopleResponse = TypedDict("MergePeopleResponse", {
+    "dryRun": "bool",
+    "version": "str",
+    "id": "str",
+    "name": "str",
+    "addresses": "list[str]",
+    "dropped": "list[str]",
+    "blocked": "bool",
+    "consignors": "int",
+    "sales": "list[_MergePeopleResponse_sales]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -2281,7 +3069,10 @@ _BuyerExportBody_paddles = TypedDict("_BuyerExportBody_paddles", {
     "exposure": "int",
     "won": "int",
     "accepted": "NotRequired[_PaddleBody_accepted]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "card": "NotRequired[SavedCardBody]",
+    "linkedTo": "NotRequired[str]",
+    "linkedWith": "NotRequired[list[str]]",
     "taxExempt": "NotRequired[Literal[True]]",
     "deposit": "NotRequired[int]",
     "openLots": "list[str]",
@@ -2309,7 +3100,7 @@ _BuyerExportBody_purchases2 = TypedDict("_BuyerExportBody_purchases2", {
     "lot": "str",
     "title": "NotRequired[str]",
     "quantity": "NotRequired[int]",
-    "via": "NotRequired[Literal['hammer', 'buy_now', 'correction', 'second_chance', 'after_sale', 'relisting', 'derived', 'paper']]",
+    "via": "NotRequired[Literal['hammer', 'buy_now', 'correction', 'second_chance', 'after_sale', 'second_one', 'relisting', 'derived', 'paper']]",
     "bidderId": "str",
     "paddle": "int",
     "name": "NotRequired[str]",
@@ -2326,6 +3117,8 @@ _BuyerExportBody_purchases2 = TypedDict("_BuyerExportBody_purchases2", {
     "taxBasisPoints": "NotRequired[float]",
     "fee": "int",
     "total": "int",
+    "chargeClass": "NotRequired[_PurchaseBody_chargeClass]",
+    "premiumBasisPoints": "NotRequired[int]",
     "hasUnknownCharges": "NotRequired[Literal[True]]",
     "commission": "NotRequired[int]",
     "value": "NotRequired[int]",
@@ -2337,6 +3130,7 @@ _BuyerExportBody_purchases2 = TypedDict("_BuyerExportBody_purchases2", {
     "replaces": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
     "prepaid": "NotRequired[Literal[True]]",
+    "sharedWith": "NotRequired[list[str]]",
     "testPayment": "NotRequired[Literal[True]]",
     "collectedAt": "NotRequired[int]",
     "collectedBy": "NotRequired[str]",
@@ -2352,7 +3146,7 @@ _BuyerExportBody_cards = TypedDict("_BuyerExportBody_cards", {
 _BuyerExportBody_consignor = TypedDict("_BuyerExportBody_consignor", {
     "name": "str",
     "code": "NotRequired[str]",
-    "commission": "_ConsignorBody_commission",
+    "commission": "_ShowPlatformFeeResponse_fee1",
     "statements": "list[StatementBody]",
 })
 
@@ -2518,6 +3312,47 @@ TestMailResult = TypedDict("TestMailResult", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+_ShowLetterResponse_recipients = TypedDict("_ShowLetterResponse_recipients", {
+    "id": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "amount": "int",
+    "status": "Literal['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice']",
+    "queuedAt": "NotRequired[int]",
+})
+
+ShowLetterResponse = TypedDict("ShowLetterResponse", {
+    "subject": "str",
+    "text": "str",
+    "standard": "bool",
+    "currency": "str",
+    "recipients": "list[_ShowLetterResponse_recipients]",
+})
+
+SetLetterRequest = TypedDict("SetLetterRequest", {
+    "subject": "str",
+    "text": "str",
+})
+
+PreviewLetterResponse = TypedDict("PreviewLetterResponse", {
+    "subject": "str",
+    "text": "str",
+})
+
+SendLettersRequest = TypedDict("SendLettersRequest", {
+    "recipientId": "NotRequired[str]",
+    "again": "NotRequired[bool]",
+})
+
+SendLettersResponse = TypedDict("SendLettersResponse", {
+    "queued": "int",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+ShowLotDonorResponse = TypedDict("ShowLotDonorResponse", {
+    "name": "NotRequired[str]",
+})
+
 SaleOrdersBody = TypedDict("SaleOrdersBody", {
     "orders": "list[SaleOrderBody]",
 })
@@ -2599,7 +3434,37 @@ AnswerOfferRequest = TypedDict("AnswerOfferRequest", {
     "accept": "bool",
 })
 
+_ShowTaxReportResponse_totals = TypedDict("_ShowTaxReportResponse_totals", {
+    "currency": "str",
+    "tax": "int",
+})
+
+_ShowTaxReportResponse_rates = TypedDict("_ShowTaxReportResponse_rates", {
+    "currency": "str",
+    "basisPoints": "NotRequired[float]",
+    "taxable": "int",
+    "tax": "int",
+})
+
+_ShowTaxReportResponse_rows = TypedDict("_ShowTaxReportResponse_rows", {
+    "currency": "str",
+    "basisPoints": "NotRequired[float]",
+    "taxable": "int",
+    "tax": "int",
+    "kind": "Literal['hammer', 'premium', 'other', 'commission', 'expenses', 'margin', 'margin_goods', 'fees', 'levies', 'donations']",
+})
+
+ShowTaxReportResponse = TypedDict("ShowTaxReportResponse", {
+    "from": "str",
+    "to": "str",
+    "timeZone": "str",
+    "totals": "list[_ShowTaxReportResponse_totals]",
+    "rates": "list[_ShowTaxReportResponse_rates]",
+    "rows": "list[_ShowTaxReportResponse_rows]",
+})
+
 SaleTotalsBody = TypedDict("SaleTotalsBody", {
+    "capped": "NotRequired[Literal[True]]",
     "saleId": "str",
     "title": "str",
     "currency": "str",
@@ -2613,6 +3478,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "hammer": "int",
     "premium": "int",
     "fee": "int",
+    "levies": "NotRequired[int]",
     "tax": "int",
     "shipping": "int",
     "donations": "int",
@@ -2929,7 +3795,7 @@ BatchOrdersRequest = TypedDict("BatchOrdersRequest", {
 })
 
 _BatchBody_answers3 = TypedDict("_BatchBody_answers3", {
-    "code": "Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown']",
+    "code": "Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown']",
 })
 
 BatchBody = TypedDict("BatchBody", {
@@ -3025,6 +3891,10 @@ _HouseBody_settings = TypedDict("_HouseBody_settings", {
     "taxId": "NotRequired[str]",
     "contactEmail": "NotRequired[str]",
     "paymentInstructions": "NotRequired[str]",
+    "organisationKind": "NotRequired[Literal['charity', 'saleroom']]",
+    "paperSize": "NotRequired[Literal['a4', 'letter']]",
+    "receiptWording": "NotRequired[str]",
+    "paymentDays": "NotRequired[int]",
     "logo": "NotRequired[str]",
     "colour": "NotRequired[str]",
     "currency": "NotRequired[str]",
@@ -3057,6 +3927,10 @@ ConfigureHouseRequest = TypedDict("ConfigureHouseRequest", {
     "taxId": "NotRequired[Literal[''] | str]",
     "contactEmail": "NotRequired[str | None]",
     "paymentInstructions": "NotRequired[str | None]",
+    "organisationKind": "NotRequired[Literal['', 'charity', 'saleroom']]",
+    "paperSize": "NotRequired[Literal['', 'a4', 'letter']]",
+    "receiptWording": "NotRequired[str | None]",
+    "paymentDays": "NotRequired[int]",
     "logo": "NotRequired[str]",
     "colour": "NotRequired[str]",
     "currency": "NotRequired[Literal[''] | str]",
@@ -3235,6 +4109,8 @@ _StreamEvent12_auction = TypedDict("_StreamEvent12_auction", {
     "extensions": "int",
     "live": "NotRequired[Literal[True]]",
     "onPaper": "NotRequired[Literal[True]]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
     "lotFee": "NotRequired[int]",
     "version": "NotRequired[int]",
     "relistedSeq": "NotRequired[int]",
