@@ -13,6 +13,7 @@ import { entryVersion } from '../apply.ts'
 import { decodeEntry, encodeEntry } from '../commands.ts'
 import type { Command } from '../domain.ts'
 import type { Book } from '../domains/billing/book.ts'
+import { findAccount } from '../domains/billing/consignors/accounts.ts'
 import { invoicesOf } from '../domains/billing/invoices/invoice.ts'
 import { CatalogueStream } from './catalogue-stream.ts'
 import { type Sale as Scene, terms } from './sale.ts'
@@ -483,6 +484,18 @@ export class BillingStream {
       ...this.some(0.1, { code: this.text(), ownerId: 'sam' }),
     }
     const payout = { amount: this.amount(), method: 'transfer', reference: this.text() }
+    // Random amounts rarely fit a statement, so some payouts are made to fit.
+    const { balance, payouts } = findAccount(book, consignorId as never)
+    if (payouts[0] && random.chance(0.2))
+      return { type: 'undo_payout', consignorId, payoutId: payouts[0].id, reason: '' }
+    if (balance !== 0 && random.chance(0.3))
+      return {
+        type: 'record_payout',
+        consignorId,
+        ...payout,
+        kind: balance > 0 ? 'payout' : 'repayment',
+        amount: Math.abs(balance),
+      }
     return random.pick<Fields>([
       { type: 'set_consignor', consignor },
       { type: 'link_consignors', ...this.some(0.5, { reprice: consignorId }) },

@@ -83,7 +83,7 @@ export function mailAnnouncement(
   queueLetters(context, 'ANNOUNCEMENT', book.append(context, announcementQueued, { by, wording }), recipients)
 }
 
-/** Call this at the end of a log entry. Credit that moves between invoices or sales is no new money, so it gets no receipt. */
+/** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
 export function mailReceipts(context: ApplyContext): void {
   for (const event of context.state.books.written) {
     if (event.type !== 'payment_recorded' || event.partOf !== undefined) continue
