@@ -16,7 +16,7 @@ import type { OpenBackup } from './deployment/backup-routes.ts'
 import type { OfficeSetup } from './deployment/setup-routes.ts'
 import type { NotificationSink } from './jobs/publisher.ts'
 import type { Notifications } from './mail/notification-routes.ts'
-import { type SitePoster } from './marketplace/site-webhooks.ts'
+import type { SitePoster } from './marketplace/site-webhooks.ts'
 import type { SearchLogs } from './reports/routes.ts'
 
 export interface ServerOptions {

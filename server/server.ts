@@ -155,21 +155,11 @@ class Server {
     this.#tokens = opened.tokens
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
-    this.#mailer =
-      options.mailer ??
-      createMailer(config, {
-        ...options,
-        dataFolder: config.dataDir,
-        readLook: () => readLook(cluster, options),
-      })
+    const mail = { ...options, dataFolder: config.dataDir, readLook: () => readLook(cluster, options) }
+    this.#mailer = options.mailer ?? createMailer(config, mail)
+    const hash = (text: string): string => this.#tokens.hashWithKey(text)
     // The webhook key comes first, because it stays the same when the token key is rotated.
-    const sign = options.webhookSecretOf ?? ((text: string) => this.#tokens.hashWithKey(text))
-    this.#mailLinks = new MailLinks(
-      config,
-      () => this.url,
-      sign,
-      (text) => this.#tokens.hashWithKey(text),
-    )
+    this.#mailLinks = new MailLinks(config, () => this.url, options.webhookSecretOf ?? hash, hash)
     this.#bids = new Tally(clock)
     this.#backlog = new Backlog(clock)
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)

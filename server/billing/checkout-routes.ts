@@ -26,6 +26,7 @@ import {
   reads,
   type TakingView,
 } from '../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
 import { readStaffNames } from '../access/staff-names.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
@@ -38,7 +39,6 @@ import { capSum, markCapped } from './capped-sums.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
-import { isFeatureOn } from '../access/features.ts'
 
 /** Buyers in the result of one search. */
 const buyersShown = 20

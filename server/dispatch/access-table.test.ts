@@ -43,13 +43,14 @@ function checkCommands(
   caller: Caller,
   { status }: Sent,
   commands: readonly Command[],
+  isDryRun: boolean,
 ): void {
   const sent = commands.filter((command) => 'subject' in command && command.subject === caller)
   if (isRefusedByDispatcher(operation, caller)) expect.soft(sent, `${label} as ${caller}`).toEqual([])
   if (operation.audit === 'command') return
   // The first request of a caller also issues its token.
   const acts = commands.filter((command) => command.type === 'note_act' && command.act !== 'issue_token')
-  const isAct = operation.audit === 'dispatcher' && status < 300 && isStaffCaller(caller)
+  const isAct = operation.audit === 'dispatcher' && status < 300 && isStaffCaller(caller) && !isDryRun
   const act = { act: snakeCase(label.split(' ')[0] ?? ''), actor: expect.stringContaining(caller) }
   expect.soft(acts, `${label} as ${caller}`).toMatchObject(isAct ? [act] : [])
 }
@@ -66,7 +67,7 @@ test('PERMIT1 every operation gives every kind of caller the recorded status and
       const { body, path } = await row.build(scene)
       server.cluster.applied.length = 0
       const sent = await server.send(caller, method, path, body)
-      checkCommands(row, caller, sent, server.cluster.applied)
+      checkCommands(row, caller, sent, server.cluster.applied, Object(body).dryRun === true)
       const outcome = describeOutcome(row, sent)
       outcomes.set(outcome, [...(outcomes.get(outcome) ?? []), caller])
       if (method !== 'GET' && sent.status < 400) scene = new Scene(server)

@@ -337,7 +337,14 @@ export class FakeHouse {
         return { status: 200, body: this.house }
       case 'POST /house': {
         if (this.#subject(request) !== 'operator') throw new Refusal('role_missing')
-        const { features, increments, organisationKind, paperSize, reason: _, ...settings } = await this.#body('configureHouse', request)
+        const {
+          features,
+          increments,
+          organisationKind,
+          paperSize,
+          reason: _,
+          ...settings
+        } = await this.#body('configureHouse', request)
         const { settings: before, featuresOff } = this.house
         const { outageExtensionMinMs = 1, outageThresholdMs = 1 } = settings
         if (Math.max(outageExtensionMinMs, outageThresholdMs) > 86_400_000) throw new Refusal('terms_invalid')

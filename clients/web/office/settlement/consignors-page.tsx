@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { Commission, ConsignorBody } from '../../../../protocol/billing/consignors.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
 import { addConsignor, changeConsignor, listConsignors } from '../../../core/billing/consignors.ts'
+import { maySell } from '../../base/identity.ts'
 import { plainAmount } from '../../base/money-text.ts'
 import { locale, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -17,11 +18,10 @@ import { formatAmountField, readAmountField } from '../catalogue/typed-values.ts
 import { AccountLink } from '../customers/debt-warning.tsx'
 import { loadHeldSales } from '../held-sales.ts'
 import { Permitted } from '../jobs/permissions.tsx'
-import { Link, Contact, listCurrencies, Name, PageHead, Panel, SelectField } from '../parts.tsx'
+import { Contact, Link, listCurrencies, Name, PageHead, Panel, SelectField } from '../parts.tsx'
 import { blameField, DetailFields, readDetails, useDetails } from '../people/fields.tsx'
 import { Table } from '../table.tsx'
 import { AmountField, Kept, RowButton } from './parts.tsx'
-import { maySell } from '../../base/identity.ts'
 
 export const formatPercent = (basisPoints: number): string =>
   (basisPoints / 10_000).toLocaleString(locale, { style: 'percent', maximumFractionDigits: 2 })
