@@ -26,6 +26,7 @@ import { CatalogueStream } from './testing/catalogue-stream.ts'
 import { recordChargeClasses } from './testing/charge-classes.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
 import { playCopies } from './testing/copies.ts'
+import { playTransfers } from './testing/customers.ts'
 import { playGiving } from './testing/giving.ts'
 import { playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
@@ -677,6 +678,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-consignors': consignors,
   'v1-invoices': () => withFeatures(14, playInvoices),
   'v1-money-corrections': () => withFeatures(22, playMoneyCorrections),
+  'v1-transfers': () => withFeatures(25, playTransfers),
   'v1-cards': () => withFeatures(15, playCards),
   'v1-giving': () => withFeatures(16, playGiving),
   'v1-whole-sale': () => withFeatures(22, playWholeSale),
