@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PaddleBody, PaddlesBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { allPages } from '../base/all-pages.ts'
+import type { App } from '../base/app.ts'
 import { money, typedAmount } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -23,19 +24,26 @@ import { Table } from './table.tsx'
 /** Accounts from an integrator's tokens have no name. */
 const holderOf = ({ name, bidderId }: PaddleBody): string => name ?? bidderId
 
+const debtsColumn = [
+  t`Debts`,
+  ({ bidderId, otherDebts }: PaddleBody) => <DebtWarning personId={bidderId} debts={otherDebts} />,
+] as const
+
+/** Waiting requests come first. */
+async function loadPaddles({ http }: App, { id }: SaleBody): Promise<PaddleBody[]> {
+  const pages = await allPages<number, PaddlesBody>((query) => http.paddles(id, query))
+  return pages
+    .flatMap(({ paddles }) => paddles)
+    .sort((a, b) => Number(b.status === 'waiting') - Number(a.status === 'waiting'))
+}
+
 export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element {
   const app = useApp()
-  const { http } = app
   const { currency, id } = sale
   const hasCards = useAreCardsOn()
   const limited = useSignal<PaddleBody | undefined>(undefined)
   const removed = useSignal<PaddleBody | undefined>(undefined)
-  const list = useLoad(async () => {
-    const pages = await allPages<number, PaddlesBody>((query) => http.paddles(id, query))
-    return pages
-      .flatMap(({ paddles }) => paddles)
-      .sort((a, b) => Number(b.status === 'waiting') - Number(a.status === 'waiting'))
-  }, [sale])
+  const list = useLoad(() => loadPaddles(app, sale), [sale])
 
   function decisions(paddle: PaddleBody): JSX.Element {
     const button = (label: string, onPress: () => Promise<unknown>): JSX.Element => (
@@ -44,7 +52,7 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
     const decision = (label: string, status: PaddleStatus): JSX.Element =>
       button(label, async () => {
         if (status !== 'approved' || (await confirmDespiteDebts(app, paddle.otherDebts, t`Approve anyway`)))
-          await changePaddle(http, sale, paddle, { status }).then(list.reload)
+          await changePaddle(app.http, sale, paddle, { status }).then(list.reload)
       })
     return (
       <div class="actions">
@@ -81,10 +89,7 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
               [t`Name`, (paddle) => <Name name={holderOf(paddle)} />],
               [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
               [t`Status`, ({ status }) => paddleStatusWords[status]],
-              paddles.some(({ otherDebts }) => otherDebts) && [
-                t`Debts`,
-                ({ bidderId, otherDebts }) => <DebtWarning personId={bidderId} debts={otherDebts} />,
-              ],
+              paddles.some(({ otherDebts }) => otherDebts) && debtsColumn,
               hasCards && [t`Saved card`, ({ card }) => (card ? describeSavedCard(card) : t`No card`)],
               [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],
               [
