@@ -1,9 +1,4 @@
-/**
- * The bids for benchmarks of a whole replica: 1,000 auctions with 50 bidders each.
- *
- * Every bid has its own request id, and is high enough to be accepted if the bids are placed in order.
- * Source: ../protocol/money.ts.
- */
+/** The auctions for benchmarks of a whole replica. */
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../protocol/ids.ts'
 import { defaultIncrements } from '../protocol/money.ts'
 import type { Command } from '../state-cluster/index.ts'
@@ -11,7 +6,6 @@ import type { Command } from '../state-cluster/index.ts'
 export const groupId = 0 as GroupId
 export const serverId = 'server-1' as ServerId
 export const auctionCount = 1_000
-const bidderCount = 50
 
 const dayMs = 86_400_000
 
@@ -37,18 +31,5 @@ export function createAuction(
       durationMs: days * dayMs,
       increments: defaultIncrements('EUR'),
     },
-  }
-}
-
-/** Bid number `number`; each auction's bids rise, so that all are accepted. */
-export function placeBid(number: number): Command {
-  const round = Math.floor(number / auctionCount)
-  return {
-    type: 'place_bid',
-    subject: `bidder-${round % bidderCount}` as SubjectId,
-    requestId: `bid-${number}` as RequestId,
-    auctionId: auctionIdOf((number * 7) % auctionCount),
-    amount: 1_000_000 + round * 20_000,
-    kind: 'max',
   }
 }
