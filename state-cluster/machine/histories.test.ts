@@ -15,7 +15,8 @@ import type { ServerId, SubjectId } from '../../protocol/ids.ts'
 import { refusalOf, refusalOfNewer } from './admission.ts'
 import { decodeEntry, type EntryTuple, encodeEntry, type MachineEntry } from './commands.ts'
 import type { Command } from './domain.ts'
-import { encodeEvent } from './events.ts'
+import { domains } from './domains/registry.ts'
+import { decodeEvent, encodeEvent } from './events.ts'
 import { hashPlain, hexOf } from './plain.ts'
 import { buildStandIn } from './stand-in.ts'
 import { stateHash } from './state.ts'
@@ -27,8 +28,10 @@ import { recordChargeClasses } from './testing/charge-classes.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
 import { playCopies } from './testing/copies.ts'
 import { playTransfers } from './testing/customers.ts'
+import { playGala } from './testing/gala.ts'
 import { playGiving } from './testing/giving.ts'
 import { playInvoices, playMoneyCorrections } from './testing/invoices.ts'
+import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
@@ -683,6 +686,8 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-giving': () => withFeatures(16, playGiving),
   'v1-whole-sale': () => withFeatures(22, playWholeSale),
   'v1-copies': () => withFeatures(25, playCopies),
+  'v1-gala': () => withFeatures(25, playGala),
+  'v1-links': () => withFeatures(25, recordLinks),
   'v1-people': people,
   'v1-merged-people': mergedPeople,
   'v1-catalogue': catalogue,
@@ -725,6 +730,28 @@ describe('histories', () => {
     expect([...seen].sort((x, y) => Number(x) - Number(y))).toEqual(
       Object.values(commandCodes).sort((x, y) => x - y),
     )
+  })
+
+  it('ENTRY1, ENTRY4: new replies and events are in them, and decode to equal ones', () => {
+    const seen = new Set<string>()
+    for (const name of names) {
+      const group = new TestGroup(undefined, [])
+      for (const line of readFileSync(pathOf(name), 'utf8').trim().split('\n').slice(0, -1)) {
+        const { events, replies } = group.apply(decodeEntry(JSON.parse(line)))
+        expect(events.map((event) => decodeEvent(encodeEvent(event)))).toEqual(events)
+        expect(replies.map((reply) => replyCodec.decode(replyCodec.encode(reply)))).toEqual(replies)
+        for (const { type } of [...events, ...replies.filter((reply) => reply.ok)]) seen.add(type)
+      }
+    }
+    const all = domains.flatMap(({ events = {}, replies }) => [...replies, ...Object.values(events).flat()])
+    // No history has these yet. Record a new reply or event instead of adding it here.
+    expect(all.map(({ type }) => type).filter((type) => !seen.has(type))).toEqual([
+      'auction_removed',
+      'order_known',
+      'maximum_withdrawn',
+      'commission_set',
+      'consignors_partly_linked',
+    ])
   })
 
   it('ENTRY4: exist for every recorded version', () => {
