@@ -207,7 +207,7 @@ describe('POST /people/import', () => {
       'unchanged 2',
       'added 3',
       'refused -',
-      'refused -',
+      'added 1',
       'added 8',
       'added 9',
     ])
@@ -217,7 +217,7 @@ describe('POST /people/import', () => {
       expect(again.map(({ id }) => id)).toEqual(done.map(({ id }) => id))
       expect(new Set(again.map(({ outcome }) => outcome))).toEqual(new Set(['unchanged', 'refused']))
     }
-    expect(await list(seller)).toHaveLength(5)
+    expect(await list(seller)).toHaveLength(6)
     expect(await signIn('lees@list.example')).toBe(done[0]?.id)
   })
 
