@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { AuctionView } from '../../protocol/auction-view.ts'
+import { noCharges } from '../../protocol/charges.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { featureNumberOf } from '../../state-cluster/index.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
@@ -232,4 +233,30 @@ it.each([false, true])('applies closing times and statuses (draft: %s)', async (
   ])
   await send(600_000, 'Received', '--row', '3=restore')
   expect((await readViews(id))[1]?.status).toBe('open')
+})
+
+it('keeps "Tax class" and "Section" as facts in a sale without classes or sections', async () => {
+  const id = await create()
+  const file = save('old.csv', 'lot,title,opening,Tax class,Section\n1,Lamp,1,B,Stalls')
+  expect(await sale('import', id, file)).toMatchObject({ code: 0 })
+  expect(Object.values((await readViews(id))[0]?.item ?? {})).toEqual(['B', 'Stalls'])
+  expect((await sale('export', id)).stdout).toMatch(/,tax class,section,/i)
+})
+
+it('TAX1 gives lots the classes that a column names, and stops at an unknown one', async () => {
+  const book = {
+    name: 'Book',
+    hammerTaxBasisPoints: 0,
+    premiumTaxBasisPoints: 0,
+    commissionTaxBasisPoints: 0,
+  }
+  const id = await create({ charges: { ...noCharges, classes: [book] } })
+  const loadClass = (name: string) =>
+    sale('import', id, save('classes.csv', `lot,title,opening,Tax class\n1,Atlas,1,${name}\n2,Lamp,1,`))
+  expect(await loadClass('Boko')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('use one of Book'),
+  })
+  expect(await loadClass('book')).toMatchObject({ code: 0 })
+  expect((await readViews(id)).map(({ chargeClass }) => chargeClass)).toEqual(['Book', undefined])
 })

@@ -169,6 +169,7 @@ export async function importCatalogue(
     unknown: 'public',
     existing,
     sections: sale.sections,
+    charges,
   })
   const mapping = { ...applyChoices(proposed, options), ...readAmountOptions(options), sale }
   if (mapping.columns.length > 0) note(io, formatColumns(mapping))

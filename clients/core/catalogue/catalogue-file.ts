@@ -3,7 +3,7 @@ import { lotsPerSaleMax } from '../../../protocol/limits.ts'
 import { decodeTable } from '../tables/decode.ts'
 import { type FileOptions, readTable } from '../tables/read-table.ts'
 import { type Column, columnLetter, type Table, TableError, tableBytesMax } from '../tables/table.ts'
-import { matchHeading } from './fields.ts'
+import { matchHeading, optionalFields } from './fields.ts'
 import type { JsonLots } from './json-lots.ts'
 
 export interface CatalogueFile extends Table {
@@ -27,7 +27,10 @@ export async function readCatalogueFile(
     const { readJsonCatalogue } = await import('./json-lots.ts')
     return readJsonCatalogue(decodeTable(bytes, options.encoding).text, currency)
   }
-  const isHeading = (text: string): boolean => matchHeading(text, currency) !== undefined
+  function isHeading(text: string): boolean {
+    const match = matchHeading(text, currency)
+    return match !== undefined && !optionalFields.includes(match.field)
+  }
   const table = await readTable(bytes, { ...options, isHeading, rowsMax: lotsPerSaleMax + spareRows }).catch(
     (error: unknown) => {
       if (!(error instanceof TableError && /^there are more than \d+ rows/.test(error.message))) throw error

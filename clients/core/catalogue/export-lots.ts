@@ -6,7 +6,7 @@ import type { PurchaseBody } from '../../../protocol/sale-answers.ts'
 import { amountText } from '../amounts.ts'
 import type { OutputCell, OutputSheet } from '../tables/table.ts'
 import { splitPictures } from './cell-values.ts'
-import { headingKey, matchHeading, privateFields } from './fields.ts'
+import { headingKey, matchHeading, optionalFields, privateFields } from './fields.ts'
 import { detailNames, findFlatStep, readItem, type SaleLot, toText } from './lots.ts'
 import { resultColumns, withoutPrefix } from './mapping.ts'
 import { toSaleLot } from './sale-lots.ts'
@@ -23,9 +23,11 @@ const formatCell = (amount: Amount | null | undefined, currency: string): Output
   amount === null || amount === undefined ? undefined : { decimal: amountText(amount, currency) }
 
 /** A fact gets a prefix if its name would be read as a field of the lot. */
-function nameFact(name: string, currency: string): string {
+function nameFact(name: string, currency: string, hasOptionalFields: boolean): string {
   const key = headingKey(name)
   const { field, language } = matchHeading(name, currency) ?? {}
+  if (field !== undefined && optionalFields.includes(field))
+    return hasOptionalFields && field === key ? `public:${name}` : name
   const isField =
     field === 'reserve' ||
     language !== undefined ||
@@ -109,13 +111,14 @@ function findResult(
 export function layOutLots(views: readonly AuctionView[], { terms, winners }: StaffData = {}): OutputSheet {
   const lots = views.map(toSaleLot)
   const currency = views[0]?.currency ?? 'USD'
-  const factNames = new Map<string, string>()
-  const name = (fact: string): string =>
-    factNames.get(fact) ?? (factNames.set(fact, nameFact(fact, currency)).get(fact) as string)
-  const items = alignCells(views.map((view) => listItemCells(view, name)))
-  const secrets = alignCells(lots.map((lot) => listStaffCells(terms?.get(lot.lot) ?? lot, currency)))
   const hasClasses = lots.some(({ chargeClass }) => chargeClass !== undefined)
   const hasSections = lots.some(({ section }) => section !== undefined)
+  const factNames = new Map<string, string>()
+  const name = (fact: string): string =>
+    factNames.get(fact) ??
+    (factNames.set(fact, nameFact(fact, currency, hasClasses || hasSections)).get(fact) as string)
+  const items = alignCells(views.map((view) => listItemCells(view, name)))
+  const secrets = alignCells(lots.map((lot) => listStaffCells(terms?.get(lot.lot) ?? lot, currency)))
   const hasFees = lots.some(({ lotFee }) => lotFee !== undefined)
   const rows = lots.map((lot, at): OutputCell[] => {
     const buyer = winners?.get(lot.lot)

@@ -106,6 +106,8 @@ export const amountFields: readonly Field[] = [
   'high',
   'estimate',
 ]
+/** Fields that only some sales have. In other sales, their headings are unknown ones. */
+export const optionalFields: readonly Field[] = ['section', 'chargeclass']
 /** Fields that several columns can fill. Several reserves must agree. */
 export const repeatableFields: readonly Field[] = ['images', 'tags', 'reserve', 'contact']
 

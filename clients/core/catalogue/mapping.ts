@@ -76,6 +76,8 @@ interface MappingOptions {
   readonly existing?: readonly SaleLot[]
   /** The sale's sections. Without any, a column called "Section" is an unknown column. */
   readonly sections?: SaleBody['sections']
+  /** The sale's charges. Without classes, a column called "Tax class" is an unknown column. */
+  readonly charges?: SaleBody['charges']
 }
 
 type Proposal = Pick<MappedColumn, 'target' | 'language' | 'reason'>
@@ -186,7 +188,7 @@ function isAmountHeading(heading: string, currency: string): boolean {
 /** Gives each field to the column whose heading fits it best. */
 function proposeFields(
   columns: readonly Scanned[],
-  { currency, existing = [], sections }: MappingOptions,
+  { charges, currency, existing = [], sections }: MappingOptions,
   stored: StoredNames,
   proposals: Map<Scanned, Proposal>,
 ): void {
@@ -194,6 +196,7 @@ function proposeFields(
     const match = proposals.has(column) ? undefined : matchHeading(column.heading, currency)
     if (match === undefined) return []
     if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
+    if (match.field === 'chargeclass' && !charges?.classes?.length) return []
     const isNumbers = /^(item|articulo|tag)$/.test(column.key) && isMostly(column, readLotNumber)
     if (isNumbers) return [{ column, ...match, field: 'lot' as const, rank: vagueRank - 1 }]
     return fitsValues(column, match.field, match.rank, currency) ? [{ column, ...match }] : []

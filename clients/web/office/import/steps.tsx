@@ -156,6 +156,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
       currency: sale.currency,
       unknown: 'private',
       sections: sale.sections,
+      charges: sale.charges,
       existing,
     })
     const columns = proposal.columns.map((column) => applyChoice(column, choices.find(column)))
