@@ -33,6 +33,7 @@ export const exportTables = {
     taxPercent: 'string?',
     ...purchase,
     consignor: 'string?',
+    /** Includes the tax on it. */
     commission: 'number?',
   },
   bids: {

@@ -220,11 +220,15 @@ function formatStatement(statement: StatementBody): string {
   const money = (amount: number): string => formatAmount(amount, statement.currency)
   const lots = table(
     [{ title: 'LOT' }, { title: 'TITLE' }, ...right('PRICE', 'COMMISSION'), { title: 'STATUS' }],
-    statement.lots.map(({ commission, isPaid, lot = '-', price, status, title }) => [
+    statement.lots.map(({ commission, isMarginScheme, isPaid, lot = '-', price, status, title }) => [
       lot,
       clip(plain(title), 50),
       ...(status === 'sold'
-        ? [money(price), money(commission), isPaid ? 'paid' : 'not paid yet']
+        ? [
+            money(price),
+            money(commission),
+            `${isPaid ? 'paid' : 'not paid yet'}${isMarginScheme ? ', margin scheme' : ''}`,
+          ]
         : ['-', '-', status]),
     ]),
   )
@@ -235,6 +239,7 @@ function formatStatement(statement: StatementBody): string {
       ({ amount, description, id }) =>
         ['expense', `${money(amount)}, ${plain(description)} (${id})`] as const,
     ),
+    ...(statement.tax ? [['tax', `${money(statement.tax)}, on commission and expenses`] as const] : []),
     ['due', money(statement.due)],
     ...statement.payouts.map(
       ({ amount, kind, method, reference }) =>
@@ -242,22 +247,29 @@ function formatStatement(statement: StatementBody): string {
     ),
     ['balance', money(statement.balance)],
     ['settled', formatSettled(statement)],
+    ...(statement.number ? [['number', statement.number] as const] : []),
   ])
   return `${plain(`${statement.name || statement.consignorId}: ${statement.saleTitle}`)}\n${lots}\n${totals}`
 }
 
 function formatStatements({ statements, unmatched }: StatementsBody): string {
+  const hasTax = statements.some(({ tax }) => tax !== undefined)
   const rows = statements.map((one) => [
     clip(plain(one.name || one.consignorId), 40),
     String(one.lots.length),
-    ...[one.sold, one.commission, one.expenseTotal, one.paidOut, one.balance].map((amount) =>
-      formatAmount(amount, one.currency),
-    ),
+    ...[
+      one.sold,
+      one.commission,
+      one.expenseTotal,
+      ...(hasTax ? [one.tax ?? 0] : []),
+      one.paidOut,
+      one.balance,
+    ].map((amount) => formatAmount(amount, one.currency)),
     formatSettled(one),
   ])
   const columns = [
     { title: 'CONSIGNOR' },
-    ...right('LOTS', 'SOLD', 'COMMISSION', 'EXPENSES', 'PAID OUT', 'BALANCE'),
+    ...right('LOTS', 'SOLD', 'COMMISSION', 'EXPENSES', ...(hasTax ? ['TAX'] : []), 'PAID OUT', 'BALANCE'),
     { title: 'SETTLED' },
   ]
   return [

@@ -11,6 +11,7 @@ import type { TableName, TableRecord } from '../../../protocol/export-tables.ts'
 import type { StreamEvent, StreamKinds } from '../domain.ts'
 import type { Purchase } from '../domains/billing/book.ts'
 import { bookIdOfAuction, bookIdOfRecord } from '../domains/billing/ids.ts'
+import { countShownTax } from '../domains/billing/tax/codecs.ts'
 import type { State } from '../state.ts'
 
 export interface Table<Name extends TableName> {
@@ -66,6 +67,14 @@ function saleOf(event: StreamEvent, state: State): TableRecord<'sales'> | undefi
   return { ...dealOf(event, { id: event.purchaseId }), payer: event.payerId, payee: event.payeeId }
 }
 
+/** `undefined` if no single rate applies. A margin scheme is not a rate of zero. */
+function formatTaxRate({ chargeClass, taxBasisPoints }: Purchase): string | undefined {
+  const isMixed = chargeClass?.hammerTaxBasisPoints !== chargeClass?.premiumTaxBasisPoints
+  return taxBasisPoints === undefined || isMixed || chargeClass?.marginScheme
+    ? undefined
+    : formatPercent(taxBasisPoints)
+}
+
 function billOf(event: StreamEvent, state: State): TableRecord<'bills'> | undefined {
   if (!isDeal(event)) return undefined
   const purchase = findPurchase(state, event)
@@ -73,9 +82,9 @@ function billOf(event: StreamEvent, state: State): TableRecord<'bills'> | undefi
   if (purchase !== undefined) {
     const { consignorId: consignor, payeeId: seller, payerId: buyer, title } = purchase
     const { fee, premium, tax }: Partial<Purchase> = purchase.hasUnknownCharges ? {} : purchase
-    const commission = consignor === undefined ? undefined : purchase.commission
-    const taxPercent =
-      purchase.taxBasisPoints === undefined ? undefined : formatPercent(purchase.taxBasisPoints)
+    const commission =
+      consignor === undefined ? undefined : purchase.commission + countShownTax(purchase.commissionTax)
+    const taxPercent = formatTaxRate(purchase)
     return { ...deal, buyer, seller, title, premium, tax, fee, taxPercent, consignor, commission }
   }
   const auction = state.auctions.get(event.auctionId)
