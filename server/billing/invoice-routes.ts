@@ -206,7 +206,9 @@ async function issueCreditNote(
   if (!reply.ok)
     return refusalAnswer(reply, {
       terms_invalid:
-        'each line must be on this invoice, and a discount can be cancelled only with lines that cover it',
+        reply.field === 'sellersPrice'
+          ? 'the seller would still be owed this amount: correct the price of the purchase, or cancel its line'
+          : 'each line must be on this invoice, and a discount can be cancelled only with lines that cover it',
       state_changed: 'one of these lines is credited already',
       over_balance: `the amount is more than credits and discounts have left of the ${part ?? (lineId ? 'line' : 'invoice')}`,
       balance_changed: 'nothing was credited, because the invoice has had another credit note meanwhile',

@@ -153,3 +153,23 @@ test('SELLER4 two servers deliver each event once and in order, although the rec
     (await house.ask('/marketplace/webhooks/site', { method: 'DELETE', token: house.operatorToken })).body,
   ).toEqual({ webhooks: [] })
 })
+
+test('SELLER5 a price that is given back is no longer owed to the seller', async () => {
+  await setFee(1_000)
+  const id = await sell(await house.tokenFor('zoe', 'seller'), ann)
+  const invoice = await findInvoice(id)
+  const [path, reason] = [`/invoices/${invoice.id}`, 'Chipped']
+  await post(`${path}/payments`, { amount: 10_000, method: 'transfer' })
+  expect((await post(`${path}/credit-notes`, { amount: 2_000, reason })).body['detail']).toContain(
+    'correct the price',
+  )
+  await post(`${path}/refunds`, { amount: 2_000, method: 'transfer', reason })
+  expect(await listStatements('zoe')).toMatchObject([{ lots: [{ isPaid: false }] }])
+  await post(`/purchases/${invoice.lines[0]?.id}/correction`, { price: 8_000, reason })
+  const last = ((await get(`/auctions/${id}/invoices`))['invoices'] as InvoiceBody[]).find(
+    ({ total }) => total === 8_000,
+  )
+  expect(await listStatements('zoe')).toMatchObject([{ balance: 7_200, lots: [{ isPaid: true }] }])
+  await post(`/invoices/${last?.id}/credit-notes`, { lines: [last?.lines[0]?.id], reason })
+  expect(await get(`/sales/${id}/statements/zoe`)).toMatchObject({ balance: 0 })
+})

@@ -12,6 +12,7 @@
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
+import { isMarketplaceBook } from '../../marketplace/platform-fee.ts'
 import type { Book } from '../book.ts'
 import { cardsOf } from '../cards/records.ts'
 import { voidPurchase } from '../purchases.ts'
@@ -84,6 +85,12 @@ export function issueCreditNote(context: ApplyContext, command: IssueCreditNote)
     const isDivided = amount !== undefined && context.state.group.has('corrections')
     const reductions = isDivided ? planCredit(invoice, amount, named[0], part) : []
     if (reductions === undefined) return refuse('over_balance')
+    // The platform would still owe the seller the whole price.
+    const lowersLot = reductions.some(
+      ({ position, price }) => price > 0 && book.purchase(invoice.lines[position]?.id ?? '') !== undefined,
+    )
+    if (lowersLot && isMarketplaceBook(context.state, book))
+      return { ...refuse('terms_invalid'), field: 'sellersPrice' }
     const refusal = refuseFull(invoice)
     if (refusal !== undefined) return refusal
     const note = writeCreditNote(context, book, invoice, { reason, by, positions, amount, reductions })
