@@ -356,6 +356,7 @@ const nullable: readonly string[] = ['item']
 /** In a PATCH, as in a JSON merge patch, null clears these. */
 const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
   setPlatformFee: ['fee'],
+  correctPurchase: ['chargeClass'],
   changeBuyer: ['email', 'phone', 'postalAddress'],
   editAuction: Object.keys(termsChanges),
   editSale: removableSaleTerms,

@@ -309,3 +309,19 @@ test('TAX6, TAX7: a practice sale takes no statement number, and is in no report
   expect([number, settledAt, tax]).toEqual([undefined, expect.any(Number), 10_00])
   expect(await sale.report()).toEqual({})
 })
+
+test.each(['Book', null])(
+  'TAX3: a class corrected to %s reaches a relisted and a moved lot',
+  async (chargeClass) => {
+    const { id, path, purchases, sell } = await openSale(chargeClass ? 'PLN' : 'CZK')
+    for (const lot of ['1', '2'])
+      await must(`/purchases/${await sell(lot, 100_00, 'Art')}/correction`, { chargeClass, reason })
+    for (const one of await purchases()) await must(`/purchases/${one.id}/void`, { reason })
+    await must(`/auctions/${id}:1/relist`, {})
+    const next = await must(`${path}/copy`, { title: 'Next week', lots: 'unsold' })
+    for (const lotId of [`${id}:1A`, `${next.id}:2`])
+      expect((await must<{ chargeClass?: string }>(`/auctions/${lotId}`)).chargeClass ?? null).toBe(
+        chargeClass,
+      )
+  },
+)

@@ -85,11 +85,14 @@ async function copySomeGuests(cluster: Cluster, work: Copying) {
     work,
     page.map(({ bidderId }) => bidderId),
   )
+  const owingNumbers = new Set(
+    page.filter(({ bidderId }) => debtors.has(bidderId)).map(({ number }) => number),
+  )
   const paddles = page.flatMap((paddle, at) => {
     const bidderId = people[at]?.id
     const isKept =
       paddle.status === 'approved' || (paddle.status === 'blocked' && bidderId === paddle.bidderId)
-    const status = paddle.status === 'approved' && debtors.has(paddle.bidderId) ? 'waiting' : paddle.status
+    const status = paddle.status === 'approved' && owingNumbers.has(paddle.number) ? 'waiting' : paddle.status
     return bidderId !== undefined && isKept ? [{ ...paddle, bidderId, status }] : []
   })
   const reply = await proposeStep(cluster, to, { type: 'copy_paddles', saleId: to, paddles })

@@ -6,6 +6,7 @@
  */
 
 import {
+  added,
   count,
   flag,
   id,
@@ -54,6 +55,8 @@ export const copiedPaddles = list(
     limit: optional(count),
     hasJoined: flag,
     isTaxExempt: optional(mark),
+    /** Shares the paddle of an earlier row with this number. */
+    isPartner: added(mark),
   }),
   1_000,
 )

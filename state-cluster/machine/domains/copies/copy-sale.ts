@@ -17,6 +17,7 @@ import { withAnyBook } from '../billing/book-commands.ts'
 import { appealSet, givingSet, saleItemSet } from '../billing/giving/events.ts'
 import { letterSet } from '../billing/letters/records.ts'
 import { taxExemptionSet } from '../billing/resale/offers.ts'
+import { addPartner } from '../links/link-paddles.ts'
 import type { BeginCopy, CopyPaddles } from './commands.ts'
 import { readMoves, saleCopied } from './moves.ts'
 
@@ -51,8 +52,16 @@ export function copyPaddles(context: ApplyContext, { paddles, saleId }: CopyPadd
   const sale = state.sales.get(saleId)
   if (sale === undefined) return refuse('sale_not_found')
   context.searched(paddles.length)
-  for (const { bidderId, hasJoined, isTaxExempt, limit, number, status } of paddles) {
+  const byOldNumber = new Map<number, Paddle>()
+  for (const { bidderId, hasJoined, isPartner, isTaxExempt, limit, number, status } of paddles) {
     if (sale.paddleOf(bidderId) !== undefined) continue
+    const main = isPartner && byOldNumber.get(number)
+    if (main) {
+      const partner = addPartner(context, main, bidderId)
+      if (!(partner instanceof Paddle)) return partner
+      if (hasJoined) join(state, partner)
+      continue
+    }
     const isAwaited = status === 'approved' && sale.terms.requiresCard === true
     const isFree = number >= 1 && number <= paddleNumberMax && sale.paddleNumbered(number) === undefined
     const paddle = paddleFor(
@@ -63,6 +72,7 @@ export function copyPaddles(context: ApplyContext, { paddles, saleId }: CopyPadd
       isFree ? number : undefined,
     )
     if (!(paddle instanceof Paddle)) return paddle
+    byOldNumber.set(number, paddle)
     paddle.limit = limit
     paddle.isTaxExempt = isTaxExempt
     if (hasJoined) join(state, paddle)

@@ -86,11 +86,13 @@ const paddlesToCopy = readOfGroup({
   scope: ofSale,
   run: ({ state }, { after, saleId }) =>
     (state.sales.get(saleId)?.paddlesAfter(after, 200) ?? []).map((paddle) => {
-      const { bidderId, isTaxExempt, limit, number, status } = paddle
+      const { bidderId, main } = paddle
+      const { isTaxExempt, limit, number, status } = main
       return {
         ...{ bidderId, number, status, hasJoined: disclosureOf(paddle) === 'contact' },
         ...(limit !== undefined && { limit }),
         ...(isTaxExempt && { isTaxExempt }),
+        ...(main !== paddle && { isPartner: true as const }),
       }
     }),
 })

@@ -88,6 +88,20 @@ function gather(context: ApplyContext, book: Book, main: Paddle, members: readon
   }
 }
 
+const isFull = ({ limits, sales }: DomainState, sale: Sale): boolean =>
+  sale.paddles.length >= limits.paddlesPerSaleMax || sales.rowCount >= limits.saleRowsMax
+
+/** Puts a person who is new to the sale on a paddle that has no bids yet. */
+export function addPartner(context: ApplyContext, main: Paddle, bidderId: SubjectId): Paddle | Rejected {
+  const { state } = context
+  if (isFull(state, main.sale)) return refuse('limit_exceeded')
+  const partner = addUnnumbered(state, main.sale, bidderId)
+  for (const member of [main, partner]) main.sale.setLink(member, { main: main.place })
+  state.changes.touch(main)
+  state.books.getAny(main.sale.id).append(context, billShared, { bidderId, payerId: main.bidderId })
+  return partner
+}
+
 function regroupLots(
   context: ApplyContext,
   members: readonly Paddle[],
@@ -180,9 +194,7 @@ export function linkPaddles(context: ApplyContext, book: Book, command: LinkPadd
     const refusal = kept === undefined ? refuse('not_admitted') : refuseLink(state, bidderId, known, kept)
     if (refusal !== undefined) return refusal
   }
-  const isFull =
-    sale.paddles.length >= state.limits.paddlesPerSaleMax || state.sales.rowCount >= state.limits.saleRowsMax
-  if (isFull && !(known && kept)) return refuse('limit_exceeded')
+  if (isFull(state, sale) && !(known && kept)) return refuse('limit_exceeded')
   const from = (isDone ? known : known?.person) ?? addUnnumbered(state, sale, bidderId)
   const into = kept ?? addUnnumbered(state, sale, intoId)
   if (!isDone) unite(context, book, from, into, command)

@@ -22,6 +22,7 @@ import { withSaleDefaults } from '../../auctions/sales/schedule.ts'
 import { termsFault } from '../../auctions/terms.ts'
 import { type Book, isLive } from '../book.ts'
 import { voidPurchase } from '../purchases.ts'
+import { withCorrectedClass } from '../tax/classes.ts'
 import { countFreeUnits, refuseField, refuseState, refuseUnits } from './admission.ts'
 import type { RelistAuction } from './commands.ts'
 import { findLot } from './offer-lot.ts'
@@ -46,7 +47,10 @@ export function relistAuction(context: ApplyContext, book: Book, command: Relist
 
   const replaced = replaces === undefined ? undefined : book.purchase(replaces)
   const quantity = countFreeUnits(book, old, replaced)
-  const terms = withSaleDefaults(buildTerms(old, command, quantity, atMs), book.sale)
+  const terms = withSaleDefaults(
+    withCorrectedClass(book, oldId, buildTerms(old, command, quantity, atMs)),
+    book.sale,
+  )
   const fault = termsFault(terms, state.limits)
   if (fault !== undefined) return refuseField(/^[\w.]+/.exec(fault)?.[0] ?? 'terms')
   const fields = state.privates.get(oldId)

@@ -4,9 +4,12 @@
  * Source: docs/reference/spec.md TAX1 to TAX3.
  */
 import { billOf, type Charges, findClass, type LotCharges } from '../../../../../protocol/charges.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../domain.ts'
+import type { AuctionTerms } from '../../auctions/commands.ts'
 import type { Sale } from '../../auctions/sales/sales.ts'
+import type { Book } from '../book.ts'
 import type { PurchaseFacts } from '../events.ts'
 import { type AppliedClass, appliedClass } from './codecs.ts'
 
@@ -43,6 +46,19 @@ export function isSameClass(one: AppliedClass | undefined, other: AppliedClass |
   return (
     JSON.stringify(one && appliedClass.encode(one)) === JSON.stringify(other && appliedClass.encode(other))
   )
+}
+
+/** An ended lot cannot be edited, so its last purchase has its corrected class. */
+export function withCorrectedClass(
+  book: Book | undefined,
+  lotId: AuctionId,
+  terms: AuctionTerms,
+): AuctionTerms {
+  if (book === undefined || (terms.chargeClass ?? book.header.charges?.classes) === undefined) return terms
+  const last = book.purchasesOfLot(lotId).at(-1)
+  if (last === undefined) return terms
+  const { chargeClass: _, ...rest } = terms
+  return { ...rest, ...(last.chargeClass && { chargeClass: last.chargeClass.name }) }
 }
 
 /** Whether new charges lack the class of a live purchase, or of a lot that has not ended. */

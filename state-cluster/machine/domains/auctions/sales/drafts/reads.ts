@@ -21,6 +21,7 @@ import { lotOfId } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import type { DomainState } from '../../../../domain.ts'
 import { readOfGroup } from '../../../../read.ts'
+import { withCorrectedClass } from '../../../billing/tax/classes.ts'
 import { placeholderOwner } from '../../archive.ts'
 import type { Auction } from '../../auction.ts'
 import { type AuctionTerms, auctionTerms, bySchedule, privateFields } from '../../commands.ts'
@@ -107,7 +108,8 @@ function describeDraft(state: DomainState, auctionId: AuctionId): StaffTerms | u
 }
 
 function describeAuction(state: DomainState, auction: Auction): StaffTerms {
-  const terms = currentTerms(auction)
+  const sale = auction.hasEnded ? state.sales.ofLot(auction) : undefined
+  const terms = withCorrectedClass(sale && state.books.get(sale.id), auction.id, currentTerms(auction))
   const usual =
     incrementsOfSale(termsOfLot(state, auction)) ??
     state.house.settings.increments?.[terms.currency] ??
