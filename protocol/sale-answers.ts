@@ -157,6 +157,9 @@ export const paddleBody = z.strictObject({
     .readonly()
     .exactOptional()
     .describe('The other people with this paddle number'),
+  partnerNames: list(z.string())
+    .exactOptional()
+    .describe("On the caller's own paddle: who else sees its bids. An account without a name shows its id"),
   taxExempt: z.literal(true).exactOptional().describe('Present if the bidder pays no tax in this sale'),
   deposit: amount.exactOptional().describe("The bidder's deposit balance, if the sale takes deposits"),
   openLots: list(auctionId).describe(

@@ -153,3 +153,66 @@ test('COUPLE7 an independent seller cannot link bidders, but a guest list links 
     { paddle: 7, name: 'Al Lee' },
   ])
 })
+
+/** A gala with an invited manager, whose token is `staff`. */
+async function openStaffedGala() {
+  const gala = await openGala()
+  const id = String((await gala.post('/staff', { name: 'Kit', role: 'seller' })).body['id'])
+  await house.ask(`${gala.sale}/staff/${id}`, { method: 'PUT', token: seller, body: { jobs: ['manager'] } })
+  return { ...gala, staff: await house.tokenFor(id, 'seller') }
+}
+
+test('COUPLE7 invited staff link guests who have not bid, and each guest is told with whom', async () => {
+  const { bid, get, link, post, sale, staff } = await openStaffedGala()
+  const { id, token } = (await house.ask('/buyers', { body: { name: 'Flo Ray' } })).body
+  await post(`${sale}/paddle`, {}, String(token))
+  expect((await link({ bidderId: id }, staff)).status).toBe(200)
+  expect(await get(`${sale}/paddle`, ann)).toMatchObject({ partnerNames: ['Flo Ray'] })
+  await bid(ann, 1, 5_000)
+  expect((await link({ bidderId: id }, staff)).status).toBe(200)
+  // Flo has not bid, but sees Ann's maximum.
+  expect((await link({ withId: id }, staff)).status).toBe(403)
+  await post(`${sale}/paddles/merge`, { from: 3, into: 2, reason: 'Twice' })
+  expect(await get(`${sale}/paddle`, bob)).toMatchObject({ partnerNames: ['eve'] })
+})
+
+test.each(['open', 'ended'])('COUPLE7 invited staff cannot share a maximum on an %s lot', async (stage) => {
+  const { bid, close, get, id, link, look, post, sale, staff } = await openStaffedGala()
+  const jo = { name: `Jo ${stage}`, paddle: 7 }
+  await post('/people/import', { saleId: id, people: [jo] }, staff)
+  const listGuests = async () => (await get(`${sale}/paddles?after=3`))['paddles'] as { bidderId: string }[]
+  const joId = (await listGuests())[0]?.bidderId ?? ''
+  await bid(await house.tokenFor(joId, 'bidder'), 1, 7_700)
+  if (stage === 'ended') await close(1)
+  expect((await link({ withId: joId }, staff)).status).toBe(403)
+  expect((await link({ bidderId: joId, withId: 'bob' }, staff)).status).toBe(403)
+  const imported = await post(
+    '/people/import',
+    { saleId: id, people: [jo, { name: 'Al Orr', paddle: 7 }] },
+    staff,
+  )
+  expect(imported.text).toContain('only an operator can link')
+  expect(await listGuests()).toHaveLength(1)
+  expect((await post(`${sale}/paddles/merge`, { from: 2, into: 7, reason: 'Twice' }, staff)).status).toBe(200)
+  expect(await look(bob, 1)).not.toHaveProperty('you.maxBid', 7_700)
+})
+
+test('COUPLE7 a refusal does not tell who has left a sealed bid', async () => {
+  const { link, post, sale, staff } = await openStaffedGala()
+  const lot = { lot: '4', title: 'Tender', openingBid: 100, durationMs: 600_000, format: 'sealed' }
+  const made = await post(`${sale}/lots`, lot)
+  expect(made.status, made.text).toBe(201)
+  expect((await link({}, staff)).status).toBe(403)
+})
+
+test('COPY2 a copy keeps a couple on one paddle, and everybody else on their own', async () => {
+  const { get, link, post, sale } = await openGala()
+  await link({ bidderId: 'eve' })
+  await post(`${sale}/paddles`, { bidderId: 'ann', status: 'approved', limit: 5_000 })
+  const { id } = (await post(`${sale}/copy`, { title: 'Next gala', guests: true })).body
+  expect((await get(`/sales/${id}/paddles`))['paddles']).toMatchObject([
+    { bidderId: 'ann', paddle: 1, limit: 5_000 },
+    { bidderId: 'eve', paddle: 1, limit: 5_000, status: 'approved', linkedTo: 'ann' },
+    { bidderId: 'bob', paddle: 2 },
+  ])
+})

@@ -63,7 +63,7 @@ export function linkHandlers(context: Context) {
       const { cluster } = call
       const caller = identityOf(call)
       if (!(await isFeatureOn(cluster, 'one_account'))) return featureOff()
-      if (!(await mayLink(cluster, caller, [bidderId, intoId])))
+      if (!(await mayLink(cluster, caller, { bookId: book.id, bidderId, intoId })))
         return refuse({ ok: false, code: 'not_the_seller' })
       if (bidderId === intoId) return refuse({ ok: false, code: 'terms_invalid', field: 'into' })
       const { intoPaddle, paddle, ...moved } = await cluster.read(reads.linkPreview, {
@@ -122,10 +122,6 @@ export async function joinWithBids(
   // A merge would pass the block on to the paddle that is kept.
   if (from.status === 'blocked') return undefined
   const ids = [from.bidderId, into.bidderId] as const
-  if (!(await mayLink(cluster, identityOf(call), ids))) {
-    const isLeading = (from.publicExposure ?? 0) > from.won
-    return isLeading ? { ok: false, code: 'state_changed', field: 'leading' } : undefined
-  }
   const merge = {
     ...onBook(call, book),
     bidderId: ids[0],
@@ -133,5 +129,9 @@ export async function joinWithBids(
     isMerge: true,
     reason: request.reason,
   } as const
+  if (!(await mayLink(cluster, identityOf(call), merge))) {
+    const isLeading = (from.publicExposure ?? 0) > from.won
+    return isLeading ? { ok: false, code: 'state_changed', field: 'leading' } : undefined
+  }
   return withNewInvoices(context, call, book.id, ids, () => linkPaddles(cluster, merge))
 }

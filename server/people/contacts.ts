@@ -54,6 +54,18 @@ export async function readPeople(
   return await readUnlessUnsupported(cluster.read(reads.people, { ids: [...new Set(ids)], withRetained }))
 }
 
+/** Names the other accounts that see a bidder's maxima. Records that were merged into the bidder's own do not count. */
+export async function readPartnerNames(
+  cluster: Cluster,
+  { bidderId, partnerIds }: PaddleView,
+): Promise<string[]> {
+  if (partnerIds === undefined) return []
+  const [own, ...others] = await cluster.read(reads.presentIds, { ids: [bidderId, ...partnerIds] })
+  const ids = [...new Set(partnerIds.map((id, at) => others[at]?.id ?? id))].filter((id) => id !== own?.id)
+  const people = await readPeople(cluster, ids)
+  return ids.map((id) => people.find((one) => one.id === id)?.name || id)
+}
+
 /** What a member of a sale's staff may see of the holders of these paddles. The caller has checked that they lead the sale. */
 export async function readPaddleHolders(
   sources: DebtSources,

@@ -208,7 +208,7 @@ export class Enrolment {
       operator,
       ...link,
     } as const
-    const reply: Reply = (await mayLink(cluster, caller, [link.bidderId, link.intoId]))
+    const reply: Reply = (await mayLink(cluster, caller, link))
       ? await propose(cluster, cluster.groupOf(sale.id as string as AuctionId), command)
       : { ok: false, code: 'not_the_seller' }
     if (!reply.ok) refuseStep(step, explainLinkRefusal(reply))

@@ -6,17 +6,33 @@ import { may } from '../access/policy.ts'
 import type { Identity } from '../auth/auth.ts'
 import { isAccountInUse } from './account-use.ts'
 
-/** Linked people see each other's maxima, so an independent seller could read a bidder's through an account of their own. */
+interface Link {
+  readonly bookId: string
+  readonly bidderId: SubjectId
+  readonly intoId: SubjectId
+  readonly isMerge?: boolean
+}
+
+/**
+ * Linked people see each other's maxima, so staff could read a bidder's through an account of their own. An operator can sign in
+ * as anybody, and so learns nothing new.
+ */
 export async function mayLink(
   cluster: Cluster,
   caller: Identity,
-  ids: readonly SubjectId[],
+  { bidderId, bookId, intoId, isMerge }: Link,
 ): Promise<boolean> {
   if (may(caller, 'people.manage')) return true
-  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)) return true
-  for (const buyerId of ids) {
+  const stakes = await cluster.read(reads.linkStakes, { bookId, personIds: [bidderId, intoId] })
+  if (stakes.isLinked && !isMerge) return true
+  if (stakes.hasBids) return false
+  const isInvited = (await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)
+  // A guest who sees an unwanted link can have it undone before bidding, but a merge is final.
+  if (isInvited && !isMerge && !stakes.hasUncheckedLots) return true
+  for (const buyerId of stakes.memberIds) {
     const person = await cluster.read(reads.person, { buyerId })
-    if (person?.addedBy !== caller.subject || (await isAccountInUse(cluster, person))) return false
+    if (person === undefined || !(isInvited || person.addedBy === caller.subject)) return false
+    if (await isAccountInUse(cluster, person)) return false
   }
   return true
 }
@@ -28,7 +44,7 @@ const causes: Readonly<Record<string, string>> = {
   'not_admitted bidderId': 'add this person to the sale first',
   not_admitted: 'the person whose paddle is shared needs an approved paddle in this sale',
   not_the_seller:
-    'you can link only people whom you added and who have not used their accounts: ask an operator',
+    'only an operator can link these people, because each would see any hidden bids of the other',
   own_auction: 'the staff of a sale cannot share a paddle in it',
   bidder_blocked: 'one of these people is blocked',
   related_account:

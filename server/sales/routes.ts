@@ -39,7 +39,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose, requestOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import { refuseSellerDeposit } from '../marketplace/sellers.ts'
-import { pickContact, readPaddleHolders, readPeople } from '../people/contacts.ts'
+import { pickContact, readPaddleHolders, readPartnerNames, readPeople } from '../people/contacts.ts'
 import type { DebtSources } from '../people/debts.ts'
 import { maySeePerson } from '../people/person-access.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -332,9 +332,13 @@ async function listPaddles(
 
 async function showOwnPaddle(call: Call, saleId: SaleId, status = 200): Promise<HttpAnswer> {
   const paddle = await call.cluster.read(reads.paddle, { saleId, bidderId: identityOf(call).subject })
-  return paddle === undefined
-    ? problemAnswer('not_admitted', { detail: 'you have no paddle: request one with POST /sales/:id/paddle' })
-    : jsonAnswer(status, (await addCards(call.cluster, [ownPaddleBody(saleId, paddle)]))[0])
+  if (paddle === undefined)
+    return problemAnswer('not_admitted', {
+      detail: 'you have no paddle: request one with POST /sales/:id/paddle',
+    })
+  const [body] = await addCards(call.cluster, [ownPaddleBody(saleId, paddle)])
+  const partnerNames = await readPartnerNames(call.cluster, paddle)
+  return jsonAnswer(status, { ...body, ...(partnerNames.length > 0 && { partnerNames }) })
 }
 
 async function showPaddleToStaff(

@@ -375,6 +375,7 @@ describe('the link on the wire', () => {
       ownBill: { bookId: 'spring', guestId: 'bob' as SubjectId },
       openInvoicesTotal: { bookId: 'spring', payerId: 'bob' as SubjectId },
       paddleHolder: { bookId: 'spring', number: 1 },
+      linkStakes: { bookId: 'spring', personIds: [] },
       billedPayers: { bookId: 'spring', personIds: [] },
       bookPayers: { bookId: 'spring', after: 7 },
       cardsOn: { groupId: group(0) },

@@ -62,6 +62,8 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   const office = await open(house.operatorToken(), `manage/${id}`, screens.desktop)
   await link(office)
   await waitForText(bob, 'You are in the lead')
+  await waitForText(bob, 'maximum bids with Ann Lee')
+  await waitForText(ann, 'maximum bids with Bob Lee')
   await office.getByRole('button', { name: /^Unlink/ }).click()
   await findButton(office, 'Undo the link').click()
   await waitForText(bob, /outbid/i)

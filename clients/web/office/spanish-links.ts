@@ -23,5 +23,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esta persona recupera su paleta, sus pujas y sus cargos sin pagar. El precio vuelve a subir en los lotes abiertos en que compitieron. Las facturas pagadas no cambian.',
   'Undo the link': 'Deshacer el vínculo',
   'Unlink…': 'Desvincular…',
-  'You share this paddle and its bill.': 'Compartes esta paleta y su cuenta.',
+  'You share your paddle, bill and maximum bids with {0}.':
+    'Compartes tu paleta, tu cuenta y tus pujas máximas con {0}.',
+  'Ask an operator to link these two, because each would see any hidden bids of the other.':
+    'Pide a un operador que los vincule, porque cada cual vería las pujas ocultas del otro.',
 }

@@ -76,6 +76,12 @@ export function JoinButton({ visit }: JoinSaleProps): JSX.Element | null {
   return null
 }
 
+/** Tells the reader who else sees their maxima. */
+function Partners({ visit }: JoinSaleProps): JSX.Element | null {
+  const names = visit?.paddle?.partnerNames?.join(', ')
+  return names ? <span> {t`You share your paddle, bill and maximum bids with ${names}.`}</span> : null
+}
+
 /** The paddle's status, with the button for the next step. */
 export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
   const { identity } = useApp()
@@ -98,7 +104,7 @@ export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
         )}
         <span>
           <strong>{title}</strong> <span class="hint">{text}</span>
-          {paddle?.linkedWith && <span class="hint"> {t`You share this paddle and its bill.`}</span>}
+          <Partners visit={visit} />
         </span>
       </p>
       <JoinButton visit={visit} />

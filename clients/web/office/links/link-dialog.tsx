@@ -10,6 +10,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { findCode } from '../../giving/words.ts'
 import { SelectField } from '../parts.tsx'
 
 interface Person {
@@ -24,6 +25,14 @@ interface Props {
 
 const pathOf = (saleId: SaleId): string => `/sales/${encodeURIComponent(saleId)}/links`
 
+function explainRefusal(error: unknown): never {
+  if (findCode(error) !== 'not_the_seller') throw error
+  throw new FieldError(
+    'withId',
+    t`Ask an operator to link these two, because each would see any hidden bids of the other.`,
+  )
+}
+
 function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const app = useApp()
   const [joining, holder] = [useSignal(''), useSignal('')]
@@ -37,7 +46,7 @@ function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const [bidderId, withId] = [joining.value, holder.value]
   const isChosen = bidderId !== '' && withId !== '' && bidderId !== withId
   const send = (dryRun: boolean): Promise<LinkBody> =>
-    app.http.send('POST', pathOf(saleId), { bidderId, withId, dryRun })
+    app.http.send<LinkBody>('POST', pathOf(saleId), { bidderId, withId, dryRun }).catch(explainRefusal)
   const preview = useLoad(async () => (isChosen ? send(true) : undefined), [bidderId, withId]).data
   async function link(): Promise<void> {
     if (!isChosen) throw new FieldError('withId', t`Choose two different people.`)

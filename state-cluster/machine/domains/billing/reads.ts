@@ -20,7 +20,7 @@ import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { timelineOf } from '../../../../protocol/ids.ts'
 import { placedEvent } from '../../events.ts'
 import { readOfGroup } from '../../read.ts'
-import { billedPayers, linkPreview, paddleHolder } from '../links/reads.ts'
+import { billedPayers, linkPreview, linkStakes, paddleHolder } from '../links/reads.ts'
 import { listAffectedSharers, listSharedPurchases } from '../links/shared-bills.ts'
 import { siteWebhooks } from '../marketplace/reads.ts'
 import { debtCodec, findDebt } from './debts.ts'
@@ -210,6 +210,7 @@ export const billingReads = {
   debtsOfPerson,
   personPurchases,
   billedPayers,
+  linkStakes,
   paddleHolder,
   linkPreview,
   purchase,

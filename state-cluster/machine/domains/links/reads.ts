@@ -61,6 +61,39 @@ export const linkPreview = readOfGroup({
   },
 })
 
+/** What a link of these people could show. It depends on no amount. */
+export const linkStakes = readOfGroup({
+  code: 547,
+  args: record('stakes of a link', { bookId, personIds: list(id<SubjectId>(), 2) }),
+  answer: message('stakes of a link', {
+    /** These people, and everybody who shares a paddle with one of them. */
+    memberIds: list(id<SubjectId>()),
+    isLinked: flag,
+    /** Ended lots count too, because a winner's maximum stays hidden. */
+    hasBids: flag,
+    /** The sale has sealed or archived lots, which `hasBids` leaves out. */
+    hasUncheckedLots: flag,
+  }),
+  scope: ofBook,
+  run({ state: { auctions, sales } }, { bookId, personIds }) {
+    const sale = sales.get(bookId as SaleId)
+    const parties = personIds.map(
+      (one) => sale?.paddleOf(one)?.party.map(({ bidderId }) => bidderId) ?? [one],
+    )
+    const memberIds = [...new Set(parties.flat())]
+    const lots = (sale?.lotsAfter(undefined, sale.lots.size) ?? [])
+      .filter((lotId) => sales.draftOf(lotId) === undefined)
+      .map((lotId) => auctions.inMemory(lotId))
+    const checked = lots.flatMap((lot) => (lot === undefined || lot.format.isSealed ? [] : [lot]))
+    return {
+      memberIds,
+      isLinked: memberIds.length === parties[0]?.length,
+      hasBids: checked.some((lot) => memberIds.some((one) => lot.bidderOf(one) !== undefined)),
+      hasUncheckedLots: checked.length < lots.length,
+    }
+  },
+})
+
 /** The paddle that has this number as its own, even if it now shares another. */
 export const paddleHolder = readOfGroup({
   code: 545,

@@ -92,6 +92,8 @@ export const paddleViewCodec = message('paddle', {
   linkedTo: added(id<SubjectId>()),
   /** The other people with this paddle. */
   linkedWith: added(list(id<SubjectId>())),
+  /** Every other id that bids with this paddle, merged ones included. */
+  partnerIds: added(list(id<SubjectId>())),
 })
 export type PaddleView = ValueOf<typeof paddleViewCodec>
 
@@ -122,6 +124,7 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
     disclosure: disclosureOf(paddle),
     ...(main !== person && { linkedTo: main.bidderId }),
     ...(linkedWith.length > 0 && { linkedWith }),
+    ...(party.length > 1 && { partnerIds: party.filter((one) => one !== paddle).map((one) => one.bidderId) }),
   }
 }
 
