@@ -17,6 +17,7 @@ import { emptyState, rows } from './state.ts'
 import { commandCodes, rejectionCodes, replyCodec, streamCodes, streamKindOf } from './tables.ts'
 import { accessCommands } from './testing/access.ts'
 import { cardCommands } from './testing/cards.ts'
+import { recordChargeClasses } from './testing/charge-classes.ts'
 import { consignorCommands } from './testing/consignors.ts'
 import { copyCommands } from './testing/copies.ts'
 import { transferCommands } from './testing/customers.ts'
@@ -42,6 +43,14 @@ const throughBytes = (value: unknown): unknown => unpackr.unpack(packr.pack(valu
 const draftCommands = Array.from({ length: draftCommandKinds - 1 }, (_, at) =>
   buildDraftCommand(at + 1, at, at),
 )
+
+/** Without the commands that create their sale, so that they emit no events. */
+const linkCommands = recordLinks()
+  .flatMap((entry) => decodeEntry(entry).commands)
+  .filter((command) => 'bookId' in command || command.type === 'save_site_webhook')
+const premiumCommands = recordChargeClasses()
+  .flatMap((entry) => decodeEntry(entry).commands)
+  .filter(({ type }) => type === 'set_buyer_premium')
 
 /** Entries in which every command occurs. */
 function entries(count = 1_500, seed = 1) {
@@ -82,7 +91,8 @@ function entries(count = 1_500, seed = 1) {
       ...givingCommands(),
       ...guestCommands,
       ...letterCommands,
-      ...recordLinks().flatMap((entry) => decodeEntry(entry).commands),
+      ...premiumCommands,
+      ...linkCommands,
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
         .filter((command) => 'bookId' in command),
