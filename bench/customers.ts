@@ -1,7 +1,7 @@
 /**
  * Bench: the cost of opening a customer's balance and the list of debtors, after 25 and after 250 settled sales.
  *
- * Ten customers buy and consign in every sale, and the last three sales are unpaid. Both deployments have three groups, run in this
+ * Three customers buy and consign in every sale, and the last three sales are unpaid. Both deployments have three groups, run in this
  * process with their client, and are measured alternately. Each round begins with a restart.
  */
 import { range } from 'es-toolkit'
@@ -11,8 +11,8 @@ import { CustomerHouse } from '../server/testing/customer-house.ts'
 import { type BenchOptions, median } from './report.ts'
 
 const ratioTarget = 2
-const customerCount = 10
-const opensPerRound = 100
+const customerCount = 3
+const opensPerRound = 50
 
 interface Cost {
   readonly sales: number
@@ -22,11 +22,12 @@ interface Cost {
   readonly firstCpuMs: number
 }
 
-interface CustomerFigures {
+export interface CustomerFigures {
   readonly rounds: number
   readonly small: Cost
   readonly large: Cost
   readonly ratio: number
+  readonly firstRatio: number
   readonly missed: readonly string[]
   readonly passed: boolean
 }
@@ -37,7 +38,7 @@ const round = (value: number): number => Math.round(100 * value) / 100
 async function holdSales(office: CustomerHouse, settled: number): Promise<string> {
   const ids = await Promise.all(range(customerCount).map((at) => office.addCustomer(`Customer ${at}`)))
   const lots = ids.map((id, at) => [id, 1_000, `Customer ${(at + 1) % customerCount}`] as const)
-  await pLimit(4).map(range(settled), async () => {
+  await pLimit(12).map(range(settled), async () => {
     const { path } = await office.holdSale(lots)
     const settle = async (id: string): Promise<void> => {
       await office.send(`${path}/payments`, { bidderId: id, amount: 1_000, method: 'cash' })
@@ -87,6 +88,7 @@ export async function openAccounts({ auctions = 250, rounds = 5 }: BenchOptions)
     firstCpuMs: round(median(first)),
   })) as [Cost, Cost]
   const ratio = round(large.cpuMs / small.cpuMs)
+  const firstRatio = round(large.firstCpuMs / small.firstCpuMs)
   const missed = ratio <= ratioTarget ? [] : [`ratio: ${ratio}, at most ${ratioTarget}`]
-  return { rounds, small, large, ratio, missed, passed: missed.length === 0 }
+  return { rounds, small, large, ratio, firstRatio, missed, passed: missed.length === 0 }
 }

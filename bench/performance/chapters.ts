@@ -309,6 +309,16 @@ const invoices = defineChapter(
   }),
 )
 
+const accountCost = z.object({ sales: count, cpuMs: count, firstCpuMs: count })
+const customers = defineChapter(
+  z.object({ rounds: count, small: accountCost, large: accountCost, ratio: count, firstRatio: count }),
+  ({ firstRatio, large, ratio, rounds: times, small }) => ({
+    title: 'Customer accounts',
+    text: `After ${format(large.sales)} settled sales, opening a customer's balance and the debtors list took ${formatTime(large.cpuMs)} of CPU: ${ratio} times as much as after ${format(small.sales)}. The first opening after a restart took ${formatTime(large.firstCpuMs)} (${firstRatio} times). Medians of ${times} rounds, including the client's CPU. **With a higher request limit.**`,
+  }),
+  [[/^ratio: .* at most (\S+)/, 'at most $1 times the CPU after ten times the sales']],
+)
+
 const exchange = defineChapter(
   z.object({
     traders: count,
@@ -428,6 +438,7 @@ export const chapters: Readonly<Record<string, Write>> = {
   scale,
   sockets,
   invoices,
+  customers,
   exchange,
   'mass-cancel': massCancel,
   replicas,

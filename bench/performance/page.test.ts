@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
+import type { CustomerFigures } from '../customers.ts'
 import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
 import type { ConsumersFigures } from '../experiments/consumers.ts'
@@ -156,6 +157,14 @@ const figures = {
     large: { lots: 5_000, cpuMs: 700, slowestBidMs: 30 },
     idleSlowestBidMs: 10,
   },
+  customers: {
+    ...good,
+    rounds: 5,
+    small: { sales: 25, cpuMs: 4, firstCpuMs: 10 },
+    large: { sales: 250, cpuMs: 5, firstCpuMs: 15 },
+    ratio: 1.25,
+    firstRatio: 1.5,
+  } satisfies CustomerFigures,
   'after-sale': {
     orders: 1_000,
     runs: [{ bus: 'direct', seconds: 2, faults: [] }, { leftOut: 'no broker' }],
