@@ -63,7 +63,8 @@ export function composeAccount(
         ({ amount, at, balance, invoiceId, kind, method, number, reference, title }): Row => {
           const debt = kind === 'invoice' && open.get(invoiceId)
           const isSetOff = method === 'set_off' && kind !== 'undone'
-          const label = [!isSetOff && own.kinds[kind], method && words.methods[method], number]
+          const record = number ?? (method === 'set_off' && own.kinds.proceeds)
+          const label = [!isSetOff && own.kinds[kind], method && words.methods[method], record]
             .filter(Boolean)
             .join(' · ')
           const detail = [title, reference, debt && own.open(format(debt.amount), formatDate(debt.atMs))]

@@ -52,15 +52,16 @@ export function BalancesPage(): JSX.Element {
         {({ debtors, inCredit, totals }) => (
           <>
             <Panel title={t`Debtors`}>
-              {totals.map(({ byAge, currency, owed }) => (
-                <Figures
-                  key={currency}
-                  figures={[
-                    ...ages.map((age, at) => [age, money(byAge[at] ?? 0, currency)] as const),
-                    [t`Total`, money(owed, currency)],
-                  ]}
-                />
-              ))}
+              {wanted === '' &&
+                totals.map(({ byAge, currency, owed }) => (
+                  <Figures
+                    key={currency}
+                    figures={[
+                      ...ages.map((age, at) => [age, money(byAge[at] ?? 0, currency)] as const),
+                      [t`Total`, money(owed, currency)],
+                    ]}
+                  />
+                ))}
               <Table<Debtor>
                 rows={debtors.filter(isWanted)}
                 keyOf={keyOf}

@@ -39,7 +39,11 @@ export const formatDay = (atMs: number, timeZone: string): string =>
   createDateFormat(timeZone, language, { dateStyle: 'medium' })(atMs)
 
 const describe = ({ kind, method, number }: Listed): string =>
-  [(method !== 'set_off' || kind === 'undone') && kindWords[kind], method && methodWords[method], number]
+  [
+    (method !== 'set_off' || kind === 'undone') && kindWords[kind],
+    method && methodWords[method],
+    number ?? (method === 'set_off' && kindWords.proceeds),
+  ]
     .filter(Boolean)
     .join(' · ')
 
