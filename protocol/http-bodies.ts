@@ -353,10 +353,11 @@ const aliasesOf: {
  * Fields for which null is a real value. Elsewhere null means "absent", as many client libraries write it.
  */
 const nullable: readonly string[] = ['item']
-/** In a PATCH, as in a JSON merge patch, null clears these. */
+/** As in a JSON merge patch, null clears these. */
 const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
   setPlatformFee: ['fee'],
-  correctPurchase: ['chargeClass'],
+  correctPurchase: ['chargeClass', 'value'],
+  relistAuction: ['reserve'],
   changeBuyer: ['email', 'phone', 'postalAddress'],
   editAuction: Object.keys(termsChanges),
   editSale: removableSaleTerms,
@@ -364,7 +365,7 @@ const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
 
 type Fields = Readonly<Record<string, unknown>>
 
-function withoutNulls(body: HttpBodyName, fields: Fields): Fields {
+export function withoutNulls(body: HttpBodyName, fields: Fields): Fields {
   const kept = keptNulls[body] ?? nullable
   return Object.fromEntries(
     Object.entries(fields).filter(([name, value]) => value !== null || kept.includes(name)),
