@@ -108,6 +108,12 @@ export function composeReceipt(paper: Stationery, invoice: InvoiceBody): Sheet {
 
 export function composeCreditNote(paper: Stationery, invoice: InvoiceBody, note: CreditNoteBody): Sheet {
   const { words } = paper
+  const credited = new Set(note.lines.map(({ appliesTo, id }) => appliesTo ?? id))
+  const schemes = new Set(
+    invoice.lines.flatMap(({ chargeClass, id }) =>
+      credited.has(id) && chargeClass?.marginScheme ? words.margin[chargeClass.marginScheme.goods] : [],
+    ),
+  )
   return {
     ...composeHead(paper, invoice, words.creditNote, words.issuedTo, [
       [words.number, note.number],
@@ -123,6 +129,7 @@ export function composeCreditNote(paper: Stationery, invoice: InvoiceBody, note:
         ],
       },
       { heading: words.reason, text: note.reason },
+      ...(schemes.size > 0 ? [{ text: [...schemes, words.marginNote].join('. ') }] : []),
     ],
   }
 }

@@ -229,8 +229,11 @@ function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.El
   const isAdding = useSignal(false)
   async function switchExemption(): Promise<void> {
     const label = taxExempt ? t`Charge tax` : t`Exempt from tax`
-    const question = t`This changes the tax on all of this buyer’s lots in the sale. Lots already invoiced are credited and invoiced again.`
-    if (!(await app.ask(question, label))) return
+    const question = t`This changes the tax on this buyer’s lots in the sale. Lots already invoiced are credited and invoiced again.`
+    const lines = [...uninvoiced.purchases, ...buyer.invoices.flatMap((invoice) => invoice.lines)]
+    const keepsTax = !taxExempt && lines.some((line) => line.chargeClass?.marginScheme && !line.credited)
+    const exception = t`Margin-scheme lots keep their tax. To exempt one, press Change beside it under Results, and choose a charge class outside the scheme.`
+    if (!(await app.ask(keepsTax ? `${question} ${exception}` : question, label))) return
     await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(reload)
   }
   function closeDialog(): void {
