@@ -81,6 +81,8 @@ const entry = z.strictObject({
     'bounced',
     'uninvoiced',
     'proceeds',
+    'proceeds_changed',
+    'expense',
     'payout',
     'repayment',
   ]),
@@ -92,7 +94,9 @@ const entry = z.strictObject({
 })
 export type CustomerEntry = z.infer<typeof entry>
 
-export const customerHistoryBody = z.strictObject({ entries: list(entry).describe('Oldest first') })
+export const customerHistoryBody = z.strictObject({
+  entries: list(entry).describe('Oldest first, and then what is not invoiced yet'),
+})
 export type CustomerHistoryBody = z.infer<typeof customerHistoryBody>
 
 const aged = balanceBody.extend({

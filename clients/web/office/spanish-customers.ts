@@ -35,6 +35,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'Credit note': 'Nota de crédito',
   Undone: 'Anulado',
   'Net proceeds': 'Importe neto',
+  'Change to proceeds': 'Ajuste del importe neto',
+  'Payment for this consignor’s lots could not be checked.':
+    'No se ha podido comprobar el pago de los lotes de este consignante.',
+  'This records money in this sale only. If the payment also covered other sales, enter all of it on the customer’s account instead.':
+    'Esto solo registra dinero en esta venta. Si el pago también cubría otras, anótalo completo en la cuenta del cliente.',
   Payout: 'Pago al consignante',
   Repayment: 'Devolución',
   'This account has no entries.': 'Esta cuenta no tiene movimientos.',

@@ -99,7 +99,9 @@ export async function readEntries(cluster: Cluster, personIds: readonly SubjectI
       const { book, disclosure, entries } = history
       found.push(entries.map((entry) => ({ ...entry, book, disclosure, personId })))
     }
-  return found.flat().sort((one, other) => one.atMs - other.atMs)
+  // What is not invoiced yet can still change, so no other entry's running balance may include it.
+  const rank = ({ kind }: Entry): number => Number(kind === 'uninvoiced')
+  return found.flat().sort((one, other) => rank(one) - rank(other) || one.atMs - other.atMs)
 }
 
 export async function readHistory(

@@ -289,6 +289,9 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
   }
   return (
     <Dialog title={isRefund ? t`Record a refund` : t`Record a payment`} onClose={onClose}>
+      {like && (
+        <p class="hint">{t`This records money in this sale only. If the payment also covered other sales, enter all of it on the customer’s account instead.`}</p>
+      )}
       {isRefund && <ReservedCredit invoice={invoice} />}
       {isRefund && balance >= 0 && (
         <p class="office-warning">{t`No refund is due, so the buyer will owe this amount again. For a returned lot, credit its line first.`}</p>

@@ -7,6 +7,8 @@ import type {
   CustomerEntry,
   OpenItem,
 } from '../../../../protocol/billing/customers.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { showStatement } from '../../../core/billing/consignors.ts'
 import {
   accountPath,
   payCustomerAccount,
@@ -14,6 +16,7 @@ import {
   showAccount,
   showHistory,
 } from '../../../core/billing/customers.ts'
+import type { HouseHttp } from '../../../core/http.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -21,6 +24,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { SelectField } from '../../base/ui/select-field.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned } from '../../invoices/words.ts'
@@ -79,6 +83,7 @@ export function CustomerPage({ personId }: { readonly personId: string }): JSX.E
             <PaymentDialog
               personId={personId}
               balance={paying.value}
+              items={account.items}
               entries={history.data?.entries ?? []}
               onClose={closePayment}
             />
@@ -87,6 +92,26 @@ export function CustomerPage({ personId }: { readonly personId: string }): JSX.E
       )}
     </Loaded>
   )
+}
+
+/** Proceeds can be set off before the buyers have paid, at the house's risk. Empty if there is no such risk. */
+async function warnOfUnpaidLots(
+  http: HouseHttp,
+  { items, personId }: CustomerAccountBody,
+  currency: string,
+): Promise<string> {
+  const proceeds = items.filter(
+    (item) => item.kind === 'statement' && item.amount < 0 && item.currency === currency,
+  )
+  try {
+    const statements = await Promise.all(proceeds.map(({ bookId }) => showStatement(http, bookId, personId)))
+    const unpaid = statements
+      .flatMap(({ lots }) => lots)
+      .filter(({ status, isPaid }) => status === 'sold' && !isPaid).length
+    return unpaid > 0 ? t`Sold lots that their buyers have not paid for: ${unpaid}.` : ''
+  } catch {
+    return t`Payment for this consignor’s lots could not be checked.`
+  }
 }
 
 interface BalanceProps {
@@ -109,7 +134,8 @@ function BalancePanel({
   async function confirmSetOff(): Promise<void> {
     const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(owed - amount, currency)}, and you will owe ${money(credit - amount, currency)}.`
     const request = { currency, owed }
-    if (await app.ask(question, label))
+    const warning = await warnOfUnpaidLots(app.http, account, currency)
+    if (await app.ask(`${question} ${warning}`.trim(), label))
       await sendOnce(request, (key) => setOff(app.http, account.personId, request, key)).finally(onChanged)
   }
   return (
@@ -147,6 +173,7 @@ interface PaymentProps {
   readonly personId: string
   /** As it was when the dialog opened, so that a payment at another desk is noticed. */
   readonly balance: CustomerBalance
+  readonly items: readonly OpenItem[]
   readonly entries: readonly CustomerEntry[]
   readonly onClose: () => void
 }
@@ -154,13 +181,25 @@ interface PaymentProps {
 function PaymentDialog({
   personId,
   balance: { currency, owed },
+  items,
   entries,
   onClose,
 }: PaymentProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
+  const saleId = useSignal('')
+  // Like the balance, these stay as they were when the dialog opened.
+  const debts = useSignal(items.filter((item) => item.currency === currency && item.amount > 0)).value
+  const sales = new Map(debts.map(({ bookId, title }) => [bookId, title]))
+  const chosen = debts.filter(({ bookId }) => bookId === saleId.value)
+  const due = saleId.value === '' ? owed : chosen.reduce((sum, { amount }) => sum + amount, 0)
   async function pay(tender: Tender, change: number): Promise<void> {
-    const request = { ...tender, currency, owed }
+    const request = {
+      ...tender,
+      currency,
+      owed,
+      ...(saleId.value !== '' && { saleIds: [saleId.value as SaleId] }),
+    }
     await sendOnce(request, (key) => payCustomerAccount(app.http, personId, request, key))
     const recorded = t`Recorded ${money(tender.amount, currency)}.`
     app.say(change > 0 ? `${recorded} ${t`Change: ${money(change, currency)}`}` : recorded, 'good')
@@ -168,11 +207,14 @@ function PaymentDialog({
   }
   return (
     <Dialog title={t`Enter a payment`} onClose={onClose}>
+      {sales.size > 1 && (
+        <SelectField label={t`Sale`} name="saleId" value={saleId} options={[['', t`All sales`], ...sales]} />
+      )}
       <MoneyForm
         kind="payment"
         currency={currency}
-        suggested={owed}
-        limit={owed}
+        suggested={due}
+        limit={due}
         earlier={listPayments(entries, currency)}
         onSubmit={pay}
       >

@@ -31,6 +31,8 @@ const kindWords: Readonly<Record<Listed['kind'], string>> = {
   uninvoiced: t`Not invoiced yet`,
   statement: t`Consignor’s statement`,
   proceeds: t`Net proceeds`,
+  proceeds_changed: t`Change to proceeds`,
+  expense: t`Expense`,
   payout: t`Payout`,
   repayment: t`Repayment`,
 }

@@ -226,6 +226,19 @@ export const listAccounts = (book: Book): Iterable<ConsignorAccount> => book.par
 export const findAccount = (book: Book, id: SubjectId): ConsignorAccount =>
   book.part(part).byConsignor.get(id) ?? new ConsignorAccount(id)
 
+/** The events that changed what is due to a consignor, in order, each with the difference. */
+export function* listDueChanges(book: Book, id: SubjectId): Iterable<readonly [BookEvent, number]> {
+  if (!book.part(part).byConsignor.has(id)) return
+  const replayed = new Accounts()
+  let before = 0
+  for (const event of book.events) {
+    replayed.fold(event)
+    const due = replayed.byConsignor.get(id)?.due ?? 0
+    if (due !== before) yield [event, due - before]
+    before = due
+  }
+}
+
 export const takeSnapshot = (book: Book, account: ConsignorAccount): Snapshot =>
   book.part(part).takeSnapshot(account, 0)
 

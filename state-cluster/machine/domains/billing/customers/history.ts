@@ -15,9 +15,10 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { BookEvent } from '../../../domain.ts'
 import type { Book } from '../book.ts'
 import { compact } from '../cards/views.ts'
-import { findAccount } from '../consignors/accounts.ts'
+import { findAccount, listDueChanges } from '../consignors/accounts.ts'
 import { recordId } from '../ids.ts'
 import { settlementMethod } from '../invoices/events.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
@@ -40,6 +41,8 @@ export const entryView = message('entry of an account', {
     proceeds: 8,
     payout: 9,
     repayment: 10,
+    proceeds_changed: 11,
+    expense: 12,
   }),
   /** Positive if it raises what the customer owes. */
   amount: number,
@@ -120,10 +123,45 @@ function* listPayouts(book: Book, personId: SubjectId): Iterable<AccountEntryVie
   }
 }
 
+/** The lot or the expense through which an event changed a consignor's proceeds. */
+function findCause(book: Book, event: BookEvent) {
+  if (event.type === 'expense_added' || event.type === 'expense_removed')
+    return {
+      key: event.id,
+      kind: 'expense',
+      reference: event.type === 'expense_added' ? event.description : '',
+    } as const
+  const isChange = event.type === 'purchase_voided' || event.type === 'commission_set'
+  const purchaseId = isChange ? event.purchaseId : event.type === 'purchase_recorded' ? event.id : ''
+  const { auctionId, lot, title } = book.purchase(purchaseId) ?? {}
+  return { key: auctionId, kind: 'proceeds', reference: [lot, title].filter(Boolean).join(' · ') } as const
+}
+
+/** One entry for each lot and expense, and one for each later change, so that earlier entries stay as they were. */
+function listProceeds(book: Book, personId: SubjectId): AccountEntryView[] {
+  const entries = new Map<string, AccountEntryView>()
+  const references = new Map<string | undefined, string>()
+  for (const [event, change] of listDueChanges(book, personId)) {
+    const { atMs } = event
+    const { key, kind, reference } = findCause(book, event)
+    // A correction voids a purchase and records another at the same instant.
+    const place = `${atMs} ${key}`
+    const entry: AccountEntryView = entries.get(place) ?? {
+      side: 'statement',
+      atMs,
+      kind: references.has(key) ? 'proceeds_changed' : kind,
+      amount: 0,
+      reference: references.get(key) ?? reference,
+    }
+    entries.set(place, { ...entry, amount: entry.amount - change })
+    references.set(key, reference)
+  }
+  return [...entries.values()].filter(({ amount }) => amount !== 0)
+}
+
 export function* listEntries(book: Book, personId: SubjectId): Iterable<AccountEntryView> {
-  const { statementAtMs, uninvoiced, uninvoicedAtMs } = viewPosition(book, personId)
-  const { due } = findAccount(book, personId)
-  if (due !== 0) yield { side: 'statement', atMs: statementAtMs, kind: 'proceeds', amount: -due }
+  const { uninvoiced, uninvoicedAtMs } = viewPosition(book, personId)
+  yield* listProceeds(book, personId)
   for (const invoice of listPayable(book, personId)) yield* listOfInvoice(book, invoice)
   if (uninvoiced !== 0)
     yield { side: 'invoices', atMs: uninvoicedAtMs, kind: 'uninvoiced', amount: uninvoiced }
