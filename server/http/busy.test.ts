@@ -29,6 +29,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     const context = {
       arrivals: { of: () => undefined },
       config: {},
+      intents: { define: () => {} },
       admission: { bid: () => 0, worked: () => {} },
       backlog,
       clock,

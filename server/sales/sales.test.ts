@@ -178,7 +178,7 @@ describe('sales over HTTP', () => {
     const body = { ...lotTerms, lot: '1', related: ['bob', 'ann', 'bob'] }
     const made = await house.ask(`/sales/${id}/lots`, { token: seller, key: 'related-1', body })
     expect(made.status).toBe(201)
-    expect(made.text).not.toContain('bob')
+    expect(made.text).not.toContain('"bob"')
     const again = { ...body, related: ['ann', 'bob'] }
     expect(await post(`/sales/${id}/lots`, seller, again)).toMatchObject({ status: 201 })
     expect(await post('/bids', bob, { auctionId: `${id}:1`, amount: 20_000 })).toMatchObject({

@@ -65,14 +65,14 @@ export class CheckoutQueue {
   }
 
   /**
-   * Follows returns, corrections and new lines from elsewhere. A payment alone is left for the warning on the next attempt,
-   * because this cashier may already be holding the same money.
+   * Follows returns and allowances from elsewhere. A payment or a higher total is left for the warning on the next attempt,
+   * because this cashier may already be holding the amount on the screen.
    */
   async followCharges(): Promise<void> {
     const shown = this.served.value?.buyer
     if (shown === undefined) return
     const { buyer } = await this.#read(shown.bidderId)
-    if (this.served.value?.buyer === shown && sumCharges(buyer) !== sumCharges(shown))
+    if (this.served.value?.buyer === shown && sumCharges(buyer) < sumCharges(shown))
       this.#update(buyer.bidderId, { buyer, payment: undefined })
   }
 
