@@ -60,7 +60,14 @@ function expanded(path: string): string[] {
 }
 
 /** Example names that look like paths but are not files. */
-const placeholders = new Set(['x.test.ts', 'kebab-case.ts', 'martillo.v1.json', 'sell.mjs', 'site.mjs'])
+const placeholders = new Set([
+  'x.test.ts',
+  'kebab-case.ts',
+  'martillo.v1.json',
+  'sell.mjs',
+  'site.mjs',
+  'payouts.mjs',
+])
 
 /** Whether inline code is meant as a path: it names a file of ours, or a folder with a slash at its end. */
 function isPath(code: string): boolean {
