@@ -76,6 +76,7 @@ export const doorBodies = {
     name: text.exactOptional(),
     email: detail,
     phone: detail,
+    table: detail,
     approve: flag.exactOptional().describe('Approves a paddle that is waiting'),
     again: flag
       .exactOptional()

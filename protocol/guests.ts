@@ -22,6 +22,10 @@ const personBody = z.strictObject({
   postalAddress: z.string().exactOptional(),
   emailStatus: z.enum(['unverified', 'vouched', 'verified']).exactOptional(),
   paddle: count.exactOptional().describe('The paddle number in the requested sale'),
+  sharedPaddle: z
+    .strictObject({ number: count, names: list(z.string()) })
+    .exactOptional()
+    .describe('The linked people whom the caller may see. A new number applies to them too'),
   ...seatShape,
   paddleStatus: z.enum(['waiting', 'approved', 'refused', 'blocked']).exactOptional(),
   invitedAt: count

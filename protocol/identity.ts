@@ -23,7 +23,16 @@ export const identityBodies = {
       .exactOptional()
       .describe('Further choices that are the same person. They are merged, which cannot be undone'),
   }),
-  useInvitation: z.object({ invitation: signedText.describe('The last part of the link in the invitation') }),
+  useInvitation: z.object({
+    invitation: signedText.describe('The last part of the link in the invitation'),
+    attempt: z
+      .string({ error: 'must be text' })
+      .regex(/^[A-Za-z0-9_-]{22,64}$/, { error: 'must be 22 to 64 random letters, digits or hyphens' })
+      .exactOptional()
+      .describe(
+        'A random secret of this device. With the same one, it can accept again for an hour if the response was lost',
+      ),
+  }),
   mergePeople: z.object({
     duplicateId: subjectId.describe(
       "The other record. Where both have a detail or a paddle, the path's record keeps its own",

@@ -28,7 +28,7 @@ export const signInBodies = {
     saleId: saleId
       .exactOptional()
       .describe(
-        "The only sale in which a clerk's link works. Default: the person's newest sale. An operator's link works everywhere",
+        "The only sale in which a clerk's link works. Default: the person's newest sale. An operator's link works everywhere, unless the person is checked in to this sale",
       ),
   }),
   setSaleStaff: z.object({ jobs }),

@@ -47,7 +47,8 @@ export const doorOperations = {
     ...atDoor,
     method: 'DELETE',
     path: '/sales/:id/arrivals/:subject',
-    summary: "Takes back a guest's arrival. The paddle stays",
+    summary:
+      "Takes back a guest's arrival, with its sign-in code and that code's session. The paddle and bids stay",
     refusals: changes,
   },
   approvePledge: {

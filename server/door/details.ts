@@ -1,5 +1,6 @@
 /** Decides which of a guest's details the door may correct. Source: docs/reference/spec.md GUEST1. */
 import { pick, pickBy } from 'es-toolkit'
+import type { SaleId } from '../../protocol/ids.ts'
 import { checkGuest } from '../../protocol/same-guest.ts'
 import type { Command, PersonView } from '../../state-cluster/index.ts'
 import { may } from '../access/policy.ts'
@@ -11,11 +12,12 @@ import { isUsedElsewhere } from '../sign-in/sign-in-links.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
 const fields = ['name', 'email', 'phone'] as const
-type Details = Partial<Record<(typeof fields)[number], string>>
+type Details = Partial<Record<(typeof fields)[number] | 'table', string>>
 
 /** Returns the command, a refusal, or `undefined` if nothing differs. */
 export async function planCorrection(
   call: Call,
+  saleId: SaleId,
   person: PersonView,
   given: Details,
 ): Promise<Extract<Command, { readonly type: 'change_buyer' }> | HttpAnswer | undefined> {
@@ -23,19 +25,23 @@ export async function planCorrection(
   if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)
   const wanted = { email: '', phone: '', ...checked.guest }
   const changed = fields.filter((field) => field in given && wanted[field] !== (person[field] ?? ''))
-  if (changed.length === 0) return undefined
+  // The table belongs to the sale, so the door can change it for any guest.
+  const seating = 'table' in given ? { seat: { saleId, table: wanted.table ?? '' } } : undefined
+  if (changed.length === 0) return seating && { type: 'change_buyer', buyerId: person.id, ...seating }
   const changes: Details = pick(wanted, changed)
   const command = {
     type: 'change_buyer',
     buyerId: person.id,
     ...changes,
+    ...seating,
     ...(changes.email && { vouchFor: changes.email }),
   } as const
   if (may(call.identity, 'people.manage')) return command
   if (person.addedBy !== undefined && !(await isClaimed(call, person, changes)))
     return { ...command, onlyIfAddedBy: person.addedBy }
   return problemAnswer('role_missing', {
-    detail: 'this guest uses their account, so only they or an operator can change these details',
+    detail:
+      'this account or its shared paddle is in use, so only the guest or an operator can change these details',
   })
 }
 

@@ -101,6 +101,8 @@ test('GUEST1 of two volunteers who name one placeholder, one succeeds', async ()
     ['zoe', 1],
     ['acm', 2],
     ['7', 2],
+    ['Table%207', 2],
+    ['table%201', 0],
     ['2', 1],
     ['nobody', 0],
   ] as const)
@@ -128,6 +130,57 @@ test('GUEST1 of two volunteers who name one placeholder, one succeeds', async ()
   const blocked = { bidderId: (await join('Pat')).id }
   await staff(`POST ${sale}/paddles`, { ...blocked, status: 'blocked' })
   expect((await checkIn({ ...blocked, approve: true })).code).toBe('bidder_blocked')
+})
+
+async function openDoor() {
+  const { id: saleId, sale } = await openSale()
+  const people = ['Ann', 'Bob'].map((name, at) => ({ name, paddle: 101 + at, table: '13' }))
+  const [ann, bob] = (await staff('POST /people/import', { saleId, people })).results
+  await staff(`PUT ${sale}/staff/dora`, { jobs: ['door'] })
+  const bid = (token: string) => sendAs(token)('POST /bids', { auctionId: `${saleId}:1`, amount: 15_000 })
+  return { saleId, sale, ann, bob, bid, door: sendAs(await house.tokenFor('dora', 'seller')) }
+}
+
+test.each(['volunteer', 'operator'])(
+  'GUEST1 an undo ends the code that the %s showed, and only its session',
+  async (who) => {
+    const { ann, bid, door, sale, saleId } = await openDoor()
+    const send = who === 'operator' ? staff : door
+    const showCode = async () => (await send(`POST /buyers/${ann.id}/sign-in-link`, { saleId })).code
+    const scan = async (code: string) =>
+      (await house.ask('/sign-in/redeem', { body: { code } })).body['token'] as string
+    const checkIn = () => send(`POST ${sale}/arrivals`, { bidderId: ann.id }).then(showCode)
+    const undo = () => door(`DELETE ${sale}/arrivals/${ann.id}`)
+    const own = await house.tokenFor(ann.id, 'bidder')
+    const earlier = await scan(await showCode())
+    const unused = await checkIn()
+    await undo()
+    expect(await scan(unused)).toBeUndefined()
+    expect((await sendAs(earlier)('GET /bids')).code).toBeUndefined()
+
+    const wrong = await scan(await checkIn())
+    const { token: renewed } = await sendAs(wrong)('POST /tokens/renew', {})
+    await undo()
+    for (const token of [wrong, renewed]) expect((await bid(token)).code).toBe('token_invalid')
+    expect((await sendAs(own)('GET /bids')).code).toBeUndefined()
+    expect((await bid(await scan(await checkIn()))).code).toBeUndefined()
+    if (who === 'operator') expect(await scan(await showCode())).toBeDefined()
+  },
+)
+
+test('GUEST1 the door sees who shares a paddle, and changes a table after a bid', async () => {
+  const { ann, bid, bob, door, sale, saleId } = await openDoor()
+  await staff(`POST ${sale}/links`, { bidderId: bob.id, withId: ann.id })
+  await bid(await house.tokenFor(ann.id, 'bidder'))
+  const seat = (table: string) => door(`POST ${sale}/arrivals`, { bidderId: bob.id, table, again: true })
+  await seat('3')
+  expect((await door(`GET ${sale}/door?q=table%203`)).guests).toMatchObject([
+    { name: 'Bob', table: '3', sharedPaddle: { number: 101, names: ['Ann'] } },
+  ])
+  expect((await door(`POST /buyers/${bob.id}/sign-in-link`, { saleId })).code).toBe('role_missing')
+  expect((await seat('x'.repeat(2_000))).code).toBe('field_invalid')
+  const { name, table } = await seat('')
+  expect([name, table]).toEqual(['Bob', undefined])
 })
 
 test('GUEST2 self-registration has its own numbers, and a restart loses nothing at the door', async () => {

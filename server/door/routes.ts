@@ -3,7 +3,7 @@ import type { DoorBody, DoorGuestBody } from '../../protocol/door.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
-import { isStandIn } from '../../protocol/same-guest.ts'
+import { foldWords, isStandIn } from '../../protocol/same-guest.ts'
 import { matchPerson } from '../../protocol/search.ts'
 import { type Rejected, reads, type SaleView } from '../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../access/features.ts'
@@ -20,16 +20,18 @@ import { parseQuery } from '../people/search.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { planCorrection } from './details.ts'
 
-type Context = Pick<PeopleContext, 'emailSignIn'>
+type Context = Pick<PeopleContext, 'emailSignIn'> & { readonly revoked: () => Promise<unknown> }
 
 const guestsShown = 30
+/** A table as the pages name it, in each of their languages. */
+const tablePattern = /^(?:table|mesa) ?(.+)$/
 const collator = new Intl.Collator('en', { numeric: true })
 
 export function doorHandlers(context: Context) {
   return {
     showDoor: (call, _, sale) => whenOn(call, () => showDoor(call, sale)),
     checkIn: (call, body, sale) => whenOn(call, () => checkIn(context, call, sale, body)),
-    undoCheckIn: (call, _, sale) => whenOn(call, () => undoCheckIn(call, sale)),
+    undoCheckIn: (call, _, sale) => whenOn(call, () => undoCheckIn(context, call, sale)),
   } satisfies Partial<Handlers>
 }
 
@@ -68,10 +70,16 @@ async function describe(
 function search(directory: Directory, entries: readonly Entry[], text: string): Entry[] {
   const query = parseQuery(text)
   const matches = matchPerson(query.text)
+  const [, wantedTable] = tablePattern.exec(foldWords(text)) ?? []
   const rank = ({ paddle, person }: Entry): number => {
     const { party = '', table = '' } = directory.findSeat(person.seats)
     const isPaddle = paddle?.paddle === query.paddle
     if (query.isPaddleOnly) return [isPaddle, table.replace(/\D/g, '') === query.text].indexOf(true)
+    if (wantedTable !== undefined) {
+      if (foldWords(table).replace(tablePattern, '$1') === wantedTable) return 0
+      // Table 3 is not table 13.
+      if (/^\d+$/.test(wantedTable)) return table.replace(/\D/g, '') === wantedTable ? 0 : -1
+    }
     const seated = { ...person, name: `${person.name} ${party} ${table}` }
     return [isPaddle, matches({ name: person.name }), matches(seated)].indexOf(true)
   }
@@ -140,7 +148,7 @@ async function checkIn(
   const person =
     (await findGuest(call, sale, guestId)) && (await cluster.read(reads.person, { buyerId: guestId }))
   if (person === undefined) return noSuchGuest()
-  const correction = await planCorrection(call, person, details)
+  const correction = await planCorrection(call, sale.id, person, details)
   if (correction !== undefined && 'headers' in correction) return correction
   const reply = await proposeToBook(call, {
     type: 'check_in',
@@ -157,9 +165,22 @@ async function checkIn(
   return await showGuest(call, sale, guestId)
 }
 
-async function undoCheckIn(call: Call, sale: SaleView): Promise<HttpAnswer> {
+/** The code ends before the arrival does, so that a failure leaves an undo to retry. */
+async function undoCheckIn({ revoked }: Context, call: Call, sale: SaleView): Promise<HttpAnswer> {
   const guestId = call.params['subject'] as SubjectId
-  if ((await findGuest(call, sale, guestId)) === undefined) return noSuchGuest()
+  const guest = await findGuest(call, sale, guestId)
+  if (guest === undefined) return noSuchGuest()
+  if (guest.arrivedAt !== undefined) {
+    const { subject } = identityOf(call)
+    const ended = await propose(call.cluster, firstGroup(call.cluster), {
+      type: 'revoke_links',
+      issuer: subject,
+      by: { subject },
+      ofCheckIn: { guestId: guest.id, saleId: sale.id, atMs: guest.arrivedAt },
+    })
+    if (!ended.ok) return rejectionAnswer(ended)
+    await revoked()
+  }
   const undo = { guestId, hasArrived: false, approves: false, again: false }
   const reply = await proposeToBook(call, { type: 'check_in', ...onBook(call, sale), ...undo })
   return reply.ok ? await showGuest(call, sale, guestId) : explain(reply)

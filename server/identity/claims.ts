@@ -26,6 +26,8 @@ export interface Proof {
   /** When the code was entered, or the invitation queued. A later revocation voids the proof. */
   readonly atMs: number
   readonly isInvitation?: boolean
+  /** A claim that repeats the record's latest attempt succeeds, and changes nothing. */
+  readonly attemptId?: string | undefined
   readonly signsOutOthers?: boolean
 }
 
@@ -42,7 +44,7 @@ export const staleProofAnswer = (): HttpAnswer =>
 export async function claimAccount(
   { clock, cluster, emailSignIn, merger }: ClaimContext,
   call: Call,
-  { atMs, email, isInvitation, signsOutOthers }: Proof,
+  { atMs, attemptId, email, isInvitation, signsOutOthers }: Proof,
   kept: PersonView,
   others: readonly PersonView[] = [],
 ): Promise<SignedInAccount | HttpAnswer> {
@@ -50,7 +52,13 @@ export async function claimAccount(
   for (const { id } of [kept, ...others]) {
     const reply = await cluster.propose(firstGroup(cluster), {
       type: 'claim_record',
-      ...{ buyerId: id, email, nowMs, attemptId: newRequestId(), hasToken: call.identity?.subject === id },
+      ...{
+        buyerId: id,
+        email,
+        nowMs,
+        attemptId: attemptId ?? newRequestId(),
+        hasToken: call.identity?.subject === id,
+      },
       ...(signsOutOthers && { endsTokens: true }),
       ...(isInvitation && id === kept.id && { invitedAtMs: atMs }),
     })

@@ -92,6 +92,36 @@ test('PERSON3 an invitation survives a scanner, works once, and its owner can si
   await expect(accept(reminder)).rejects.toThrow('token_invalid')
 })
 
+test.each([false, true])(
+  'PERSON3 only the same device can accept again (registered there: %s)',
+  async (isRegistered) => {
+    const id = await venue.list(sale, ann)
+    const token = isRegistered ? (await venue.register(ann, sale)).token : undefined
+    const link = await venue.invite(id)
+    const own = { ...link, attempt: 'a'.repeat(22) }
+    await accept(own, token)
+    expect(await preview(own)).toBe('open')
+    // The first acceptance ended the registration's token, so the page retries without it.
+    const again = await accept(own)
+    expect([again.id, await statusOf(again.token)]).toEqual([id, 200])
+    for (const other of [link, { ...link, attempt: 'b'.repeat(22) }])
+      await expect(accept(other)).rejects.toThrow('token_invalid')
+    await venue.enterCode(email, undefined, 'check', { signOutOthers: true })
+    await expect(accept(own)).rejects.toThrow('token_invalid')
+  },
+)
+
+test('PERSON3 staff sign out the stranger who used an invitation, and invite the guest', async () => {
+  const id = await venue.list(sale, { ...ann, email: 'stranger@example.org' })
+  const astray = { ...(await venue.invite(id)), attempt: 'a'.repeat(22) }
+  const { token } = await accept(astray)
+  await venue.operate(`/buyers/${id}`, { email, vouch: true }, 'PATCH')
+  await venue.operate('/tokens/revoke', { subject: id })
+  expect(await statusOf(token)).toBe(401)
+  await expect(accept(astray)).rejects.toThrow('token_invalid')
+  expect(await statusOf((await accept(await venue.invite(id))).token)).toBe(200)
+})
+
 test('PERSON3 an invitation ends with its address, and merges the registration on the same phone', async () => {
   const id = await venue.list(sale, { ...ann, email: 'mistyped@example.org', paddle: 106 })
   const astray = await venue.invite(id)

@@ -38,10 +38,8 @@ export function identityHandlers(parts: MergerContext & Omit<ChoiceContext, 'mer
       return 'status' in result ? result : jsonAnswer(200, result)
     },
     chooseAccount: (call, body) => chooseAccount(context, call, body),
-    previewInvitation: (call, { invitation }) =>
-      whenOn(call, () => previewInvitation(context, call, invitation)),
-    acceptInvitation: (call, { invitation }) =>
-      whenOn(call, () => acceptInvitation(context, call, invitation)),
+    previewInvitation: (call, body) => whenOn(call, () => previewInvitation(context, call, body)),
+    acceptInvitation: (call, body) => whenOn(call, () => acceptInvitation(context, call, body)),
     listDuplicates: (call, _, sale) =>
       whenOn(call, async () =>
         jsonAnswer(200, await listDuplicates(new Directory(call.cluster, identityOf(call), sale))),

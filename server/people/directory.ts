@@ -77,6 +77,16 @@ export class Directory {
     })
   }
 
+  async #describeSharing(paddle: PaddleView | undefined): Promise<Pick<PersonBody, 'sharedPaddle'>> {
+    const saleId = this.sale?.id
+    if (saleId === undefined || paddle?.linkedWith === undefined) return {}
+    const others = await Promise.all(
+      paddle.linkedWith.map((bidderId) => this.cluster.read(reads.paddle, { saleId, bidderId })),
+    )
+    const holders = await this.readHolders(others.flatMap((one) => one ?? []))
+    return { sharedPaddle: { number: paddle.paddle, names: holders.map(({ person }) => person.name) } }
+  }
+
   async readRoster(): Promise<Roster> {
     const paddles = new Map<SubjectId, PaddleView>()
     const people: Person[] = []
@@ -137,8 +147,9 @@ export class Directory {
 
   async describe(entries: readonly Entry[]): Promise<PersonBody[]> {
     const blocked = await this.findBlocked(entries.map(({ person }) => person.id))
+    const sharing = await Promise.all(entries.map(({ paddle }) => this.#describeSharing(paddle)))
     return entries.map(
-      ({ paddle, person: { email, emailStatus, id, name, phone, postalAddress, seats, ...mail } }) => ({
+      ({ paddle, person: { email, emailStatus, id, name, phone, postalAddress, seats, ...mail } }, at) => ({
         id,
         name,
         ...(email !== undefined && { email }),
@@ -146,6 +157,7 @@ export class Directory {
         ...(phone !== undefined && { phone }),
         ...(postalAddress !== undefined && { postalAddress }),
         ...(paddle !== undefined && { paddle: paddle.paddle, paddleStatus: paddle.status }),
+        ...sharing[at],
         ...this.findSeat(seats),
         ...this.#describeMail(mail),
         blocked: blocked.has(id) || paddle?.status === 'blocked',

@@ -86,13 +86,15 @@ async function refuseBuyerLink(call: Call, buyerId: SubjectId): Promise<HttpAnsw
   return isOutside(buyerId) ? outsideAnswer() : undefined
 }
 
-/** Limits a clerk's link to a sale in which the clerk admits guests. An operator's link has no limit. */
+/** Limits a clerk's link to a sale in which the clerk admits guests. An operator's link is limited only at check-in, so that an undo can end it. */
 async function chooseSale(
   { cluster, identity }: Call,
   holder: SubjectId,
   saleId: SaleId | undefined,
 ): Promise<Pick<Grant, 'saleId'> | HttpAnswer> {
-  if (may(identity, 'people.manage') || !(await isFeatureOn(cluster, 'staff_jobs'))) return {}
+  if (!(await isFeatureOn(cluster, 'staff_jobs'))) return {}
+  if (may(identity, 'people.manage'))
+    return saleId && (await hasArrived(cluster, saleId, holder)) ? { saleId } : {}
   const sales = saleId ? [await cluster.read(reads.sale, { saleId })] : await readJoinedSales(cluster, holder)
   const sale = sales.find((one) => may(identity, 'paddles.admit', one))
   if (sale !== undefined) return { saleId: sale.id }
@@ -100,6 +102,11 @@ async function chooseSale(
     detail:
       'your link works in one sale: add this person to a sale in which you admit guests, or ask an operator',
   })
+}
+
+async function hasArrived(cluster: Cluster, bookId: SaleId, holder: SubjectId): Promise<boolean> {
+  if (!(await isFeatureOn(cluster, 'one_account'))) return false
+  return (await cluster.read(reads.arrivals, { bookId })).some(({ guestId }) => guestId === holder)
 }
 
 async function needsOperator(cluster: Cluster, sellerId: SubjectId, buyerId: SubjectId): Promise<boolean> {
@@ -184,7 +191,12 @@ export async function redeemLink(
   // Using a link ends the guest's earlier session, so a link that will be refused must stay unused.
   const hasJobs = await isFeatureOn(cluster, 'staff_jobs')
   const unused = hasJobs ? await cluster.read(reads.unusedLink, { hash: hashCode(code) }) : undefined
-  if (unused?.saleId && (await needsOperator(cluster, unused.issuer, unused.holder))) return undefined
+  if (
+    unused?.saleId &&
+    unused.issuerRole === 'seller' &&
+    (await needsOperator(cluster, unused.issuer, unused.holder))
+  )
+    return undefined
   const startedMs = clock.nowMs()
   const reply = await cluster.propose(firstGroup(cluster), { type: 'use_sign_in_link', hash: hashCode(code) })
   if (!reply.ok || reply.type !== 'sign_in_link') return undefined

@@ -3,8 +3,10 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { InvitationBody } from '../../../protocol/identity.ts'
 import type { SignedInAccount } from '../../../protocol/sign-in.ts'
-import { ProblemError } from '../../core/index.ts'
+import { connectHttp, newId, ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
+import { houseUrlOf } from '../base/route.ts'
+import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Form } from '../base/ui/form.tsx'
@@ -14,12 +16,29 @@ import { openDialog } from './open-dialog.tsx'
 
 const isRefused = (error: unknown): boolean => error instanceof ProblemError && error.problem.status === 401
 
-export async function openInvitation(app: App, invitation: string): Promise<void> {
+/** Holds this device's secret until a response arrives, so that a retry works also in a new tab. */
+const attemptKey = 'martillo.invitation-attempt'
+
+/** An acceptance whose response was lost may have ended this device's token, so a refusal is tried again without it. */
+async function post<Body>(app: App, path: string, body: object): Promise<Body> {
   try {
-    const found = await app.http.send<InvitationBody>('POST', '/sign-in/invitation/preview', { invitation })
+    return await app.http.send<Body>('POST', path, body)
+  } catch (error) {
+    if (!isRefused(error) || app.identity === undefined) throw error
+    return await connectHttp(houseUrlOf(location.href)).send<Body>('POST', path, body)
+  }
+}
+
+export async function openInvitation(app: App, invitation: string): Promise<void> {
+  const attempt = localStore.getItem(attemptKey) ?? newId()
+  try {
+    const found = await post<InvitationBody>(app, '/sign-in/invitation/preview', {
+      invitation,
+      attempt,
+    })
     if (found.id === app.identity?.id) return
     openDialog(app, t`Invitation for ${found.name}`, (close) => (
-      <Invitation {...found} invitation={invitation} close={close} />
+      <Invitation {...found} invitation={invitation} attempt={attempt} close={close} />
     ))
   } catch (error) {
     app.say(
@@ -33,23 +52,23 @@ export async function openInvitation(app: App, invitation: string): Promise<void
 
 interface InvitationProps extends InvitationBody {
   readonly invitation: string
+  readonly attempt: string
   readonly close: () => void
 }
 
-function Invitation({ close, email, invitation, name, status }: InvitationProps): JSX.Element {
+function Invitation({ attempt, close, email, invitation, name, status }: InvitationProps): JSX.Element {
   const app = useApp()
   const step = useSignal<InvitationBody['status'] | 'code'>(status)
   const next = location.hash || '#/'
   function finish(): void {
+    localStore.removeItem(attemptKey)
     awaitCode()
     close()
   }
   async function accept(): Promise<void> {
+    localStore.setItem(attemptKey, attempt)
     try {
-      await app.signInWith(
-        app.http.send<SignedInAccount>('POST', '/sign-in/invitation', { invitation }),
-        next,
-      )
+      await app.signInWith(post<SignedInAccount>(app, '/sign-in/invitation', { invitation, attempt }), next)
       finish()
       app.say(t`Welcome, ${name}.`, 'good')
     } catch (error) {

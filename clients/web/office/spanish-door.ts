@@ -15,18 +15,30 @@ export const spanish: Readonly<Record<string, string>> = {
   'Bid for this guest': 'Pujar por este invitado',
   'Another volunteer has just checked this guest in. Nothing was changed.':
     'Otra persona acaba de registrar la llegada de este invitado. No se ha cambiado nada.',
-  'This guest uses their account, so only they or an operator can change these details.':
-    'Este invitado usa su cuenta, así que solo él o un operador pueden cambiar estos datos.',
+  'This account or its shared paddle is in use, so only the guest or an operator can change these details.':
+    'Esta cuenta o su paleta compartida está en uso, así que solo el invitado o un operador pueden cambiar estos datos.',
   'This person may not bid. Ask the manager of the sale.':
     'Esta persona no puede pujar. Consulta al responsable del remate.',
   'Check in': 'Registrar llegada',
   'Ask this guest for their own name and details. Leave all three empty to keep the list’s.':
     'Pide al invitado su nombre y sus datos. Deja los tres vacíos para conservar los de la lista.',
+  'This guest already uses their account.': 'Este invitado ya usa su cuenta.',
+  'This guest shares a paddle with {0}, and at least one of them has bid or used their account.':
+    'Este invitado comparte paleta con {0}, y al menos uno de ellos ha pujado o usado su cuenta.',
+  'The check-in is undone. Its sign-in code no longer works, and a phone that used it is signed out. Any bids stay until staff remove them.':
+    'Se ha deshecho la llegada. Su código de acceso ya no sirve y, si un teléfono lo usó, se ha cerrado su sesión. Las pujas siguen hasta que el personal las quite.',
+  'another guest': 'otro invitado',
+  '{0} shares paddle {1} with {2}. Change it to {3} for all of them? For separate paddles, unlink them first.':
+    '{0} comparte la paleta {1} con {2}. ¿Cambiarla a {3} para todos? Para darles paletas distintas, desvincúlalos primero.',
+  'Change the shared number': 'Cambiar el número compartido',
+  'The address is changed, but somebody has signed in as {0} with {1}. If that was the wrong person, sign them out and check their bids.':
+    'Se ha cambiado la dirección, pero alguien ha entrado como {0} con {1}. Si era otra persona, cierra su sesión y revisa sus pujas.',
+  'Sign out all their devices': 'Cerrar todas sus sesiones',
   'Approve this paddle': 'Aprobar esta paleta',
-  'This guest already uses their account. Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.':
-    'Este invitado ya usa su cuenta. Si no tiene su teléfono, un operador puede darle acceso en otro, o el personal de mesa puede pujar por él. Ambas cosas se hacen en esta página.',
-  'This guest already uses their account. This code opens the sale, where they sign in with {0}.':
-    'Este invitado ya usa su cuenta. Este código abre el remate, donde puede entrar con {0}.',
+  'Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.':
+    'Si no tiene su teléfono, un operador puede darle acceso en otro, o el personal de mesa puede pujar por él. Ambas cosas se hacen en esta página.',
+  'This code opens the sale, where they sign in with {0}.':
+    'Este código abre el remate, donde puede entrar con {0}.',
   'This sale has no lot with that number.': 'Este remate no tiene ningún lote con ese número.',
   'Bid {0} on “{1}” for paddle {2}?': '¿Pujar {0} por «{1}» con la paleta {2}?',
   'Another bidder’s maximum is higher. The next bid is {0}.':

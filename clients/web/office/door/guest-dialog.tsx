@@ -24,6 +24,7 @@ import { Permitted } from '../jobs/permissions.tsx'
 import { LocalLinkWarning, SignInLink } from '../parts.tsx'
 import { blameField, readDetails, readPaddle, useDetails } from '../people/fields.tsx'
 import { describeSeat } from '../people/people-list.tsx'
+import { confirmNumber, nameSharers, offerSignOut } from '../people/questions.ts'
 import { StaffBidForm } from './staff-bid.tsx'
 
 interface GuestProps {
@@ -36,12 +37,20 @@ export function GuestDialog({
   guest: first,
   onClose,
 }: GuestProps & { readonly onClose: () => void }): JSX.Element {
-  const { http } = useApp()
+  const app = useApp()
   const current = useSignal(first)
   const step = useSignal<'details' | 'code' | 'bid'>(first.arrivedAt === undefined ? 'details' : 'code')
   const guest = current.value
   const goTo = (next: typeof step.value) => async (): Promise<void> => {
     step.value = next
+  }
+  async function undo(): Promise<void> {
+    await undoCheckIn(app.http, sale.id, guest.id)
+    onClose()
+    app.say(
+      t`The check-in is undone. Its sign-in code no longer works, and a phone that used it is signed out. Any bids stay until staff remove them.`,
+      'good',
+    )
   }
   function showSaved(saved: DoorGuestBody): void {
     current.value = saved
@@ -65,10 +74,7 @@ export function GuestDialog({
           <WayIn sale={sale} guest={guest} />
           <div class="actions">
             <ActionButton label={t`Edit`} onPress={goTo('details')} />
-            <ActionButton
-              label={t`Undo check-in`}
-              onPress={() => undoCheckIn(http, sale.id, guest.id).then(onClose)}
-            />
+            <ActionButton label={t`Undo check-in`} onPress={undo} />
           </div>
         </>
       )}
@@ -83,7 +89,7 @@ export function GuestDialog({
 
 const refusals: Readonly<Record<string, string>> = {
   state_changed: t`Another volunteer has just checked this guest in. Nothing was changed.`,
-  role_missing: t`This guest uses their account, so only they or an operator can change these details.`,
+  role_missing: t`This account or its shared paddle is in use, so only the guest or an operator can change these details.`,
   bidder_blocked: t`This person may not bid. Ask the manager of the sale.`,
   not_admitted: t`This person may not bid. Ask the manager of the sale.`,
 }
@@ -99,13 +105,15 @@ function DetailsForm({
   guest,
   onSaved,
 }: GuestProps & { readonly onSaved: (guest: DoorGuestBody) => void }): JSX.Element {
-  const { http } = useApp()
+  const app = useApp()
+  const { http } = app
   const sendOnce = useSendOnce()
   const again = guest.arrivedAt !== undefined
   const isUnnamed = isStandIn(guest.name)
   // A placeholder's contact details are its host's.
   const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
   const typed = useSignal(String(guest.paddle ?? ''))
+  const table = useSignal(guest.table ?? '')
   const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
   // In a field, the focus would bring up a phone's keyboard over the button.
   useEffect(() => {
@@ -116,18 +124,22 @@ function DetailsForm({
     const keepsPlaceholder =
       isUnnamed && [details.name, details.email, details.phone].every(({ value }) => value.trim() === '')
     const paddle = readPaddle(typed)
+    if (!(await confirmNumber(app, guest, paddle))) return
     const request = {
       bidderId,
       again,
       approve: approves.value,
       ...(paddle && { paddle }),
+      ...(table.value !== (guest.table ?? '') && { table: table.value }),
       ...(!keepsPlaceholder && readDetails(details, guest)),
     }
     if (guest.paddleStatus === undefined)
       await http
         .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
         .catch(explain)
-    onSaved(await sendOnce(request, (key) => checkIn(http, sale.id, request, key).catch(explain)))
+    const saved = await sendOnce(request, (key) => checkIn(http, sale.id, request, key).catch(explain))
+    await offerSignOut(app, guest, saved.email ?? '')
+    onSaved(saved)
   }
   return (
     <Form submit={again ? t`Save` : t`Check in`} onSubmit={save}>
@@ -145,13 +157,15 @@ function DetailsForm({
       <TextField label={t`E-mail`} name="email" value={details.email} inputMode="email" optional />
       <TextField label={t`Phone`} name="phone" value={details.phone} type="tel" optional />
       <TextField label={t`Paddle number`} name="paddle" value={typed} inputMode="numeric" />
+      <TextField label={t`Table`} name="table" value={table} optional />
       {guest.paddleStatus === 'waiting' && <Checkbox label={t`Approve this paddle`} checked={approves} />}
     </Form>
   )
 }
 
 /** Only an operator gets a sign-in link for an account that is in use. */
-function WayIn({ sale, guest: { email, id, name } }: GuestProps): JSX.Element {
+function WayIn({ sale, guest }: GuestProps): JSX.Element {
+  const { email, id, name, sharedPaddle } = guest
   const { http } = useApp()
   const load = useLoad(() =>
     http
@@ -170,9 +184,12 @@ function WayIn({ sale, guest: { email, id, name } }: GuestProps): JSX.Element {
         ) : (
           <>
             <p>
+              {sharedPaddle
+                ? t`This guest shares a paddle with ${nameSharers(guest)}, and at least one of them has bid or used their account.`
+                : t`This guest already uses their account.`}{' '}
               {email === undefined
-                ? t`This guest already uses their account. Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.`
-                : t`This guest already uses their account. This code opens the sale, where they sign in with ${email}.`}
+                ? t`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.`
+                : t`This code opens the sale, where they sign in with ${email}.`}
             </p>
             <QrCode text={url} label={sale.title} />
             <LocalLinkWarning url={url} />

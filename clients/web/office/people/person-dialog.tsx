@@ -27,6 +27,7 @@ import {
   useDetails,
   useSaleId,
 } from './fields.tsx'
+import { confirmNumber, offerSignOut } from './questions.ts'
 
 interface PersonProps extends SaleChoice {
   readonly person: PersonBody
@@ -35,22 +36,31 @@ interface PersonProps extends SaleChoice {
   readonly onClose: () => void
 }
 
+async function findInSale(
+  http: HouseHttp,
+  sale: SaleBody,
+  { id, name }: PersonBody,
+): Promise<PersonBody | undefined> {
+  const q = name.slice(0, searchLengthMax).replace(/\p{Surrogate}/gu, '')
+  const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, q, saleId: sale.id }))
+  return pages.flatMap(({ people }) => people).find((person) => person.id === id)
+}
+
 /** Reads a person's paddle in a sale, if they have one. */
 async function findPaddle(
   http: HouseHttp,
   sale: SaleBody,
-  { id, name }: PersonBody,
+  person: PersonBody,
 ): Promise<PaddleBody | undefined> {
-  const q = name.slice(0, searchLengthMax).replace(/\p{Surrogate}/gu, '')
-  const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, q, saleId: sale.id }))
-  const number = pages.flatMap(({ people }) => people).find((person) => person.id === id)?.paddle
+  const number = (await findInSale(http, sale, person))?.paddle
   if (number === undefined) return undefined
   const { paddles } = await http.paddles(sale.id, { after: number - 1, limit: 1 })
-  return paddles.find(({ bidderId }) => bidderId === id)
+  return paddles.find(({ bidderId }) => bidderId === person.id)
 }
 
 export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Element {
-  const { http } = useApp()
+  const app = useApp()
+  const { http } = app
   const details = useDetails(person)
   const vouch = useSignal(false)
   const email = details.email.value.trim()
@@ -61,6 +71,7 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
       ...(needsVouching && vouch.value && { email, vouch: true }),
     }
     if (Object.keys(change).length > 0) await http.changeBuyer(person.id, change).catch(blameField)
+    await offerSignOut(app, person, email)
     onDone(t`Saved.`)
   }
   return (
@@ -80,7 +91,8 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
 
 export function PaddleDialog(props: PersonProps & { readonly number?: number | undefined }): JSX.Element {
   const { person, sales, onDone, onClose } = props
-  const { http } = useApp()
+  const app = useApp()
+  const { http } = app
   const saleId = useSaleId(props)
   const typed = useSignal(String(props.number ?? ''))
   const sale = sales.find(({ id }) => id === saleId.value) as SaleBody
@@ -89,6 +101,8 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
     const number = readPaddle(typed)
     const change = number === undefined ? {} : { number }
     const before = await findPaddle(http, sale, person)
+    if (before?.linkedWith && !(await confirmNumber(app, await findInSale(http, sale, person), number)))
+      return
     const { paddle } = await (before === undefined
       ? http.admitBidder(sale.id, { bidderId: person.id, status: 'approved', ...change })
       : changePaddle(http, sale, before, { status: 'approved', ...change })

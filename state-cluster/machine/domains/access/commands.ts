@@ -7,10 +7,19 @@
  * | remove_staff | done | act_done |
  * | add_sign_in_link | done · limit_exceeded | act_done |
  * | use_sign_in_link | sign_in_link · state_changed (unknown, used or expired) | act_done |
- * | revoke_links | done | act_done |
+ * | revoke_links | done | act_done, unless it is for one check-in |
  */
-import { added, count, id, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import {
+  added,
+  count,
+  id,
+  record,
+  text,
+  type ValueOf,
+  type VariantOf,
+  variant,
+} from '../../../../lib/wire/codec.ts'
+import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { type ApplyContext, accepted, type Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { publishAct, publishOperatorAct, sender } from '../house/acts.ts'
@@ -25,7 +34,13 @@ export const signInLinkUsed = accepted('sign_in_link', 208, {
   /** When the session of a clerk's link begins. */
   sinceMs: added(count),
 })
-export const revokeLinks = variant('revoke_links', 213, { issuer: id<SubjectId>(), by: sender })
+const checkIn = record('check-in', { guestId: id<SubjectId>(), saleId: id<SaleId>(), atMs: count })
+export const revokeLinks = variant('revoke_links', 213, {
+  issuer: id<SubjectId>(),
+  by: sender,
+  /** Revokes the links of this check-in instead, whoever issued them. */
+  ofCheckIn: added(checkIn),
+})
 
 declare module '../../domain.ts' {
   interface CommandTypes {
@@ -118,12 +133,27 @@ export function runUseSignInLink(
 /** Ends a clerk's unused links for guests, and the sessions that came from the used ones. */
 export function runRevokeLinks(
   context: ApplyContext,
-  { type: act, by, issuer }: VariantOf<typeof revokeLinks>,
+  { type: act, by, issuer, ofCheckIn }: VariantOf<typeof revokeLinks>,
 ): Reply {
+  if (ofCheckIn !== undefined) return revokeCheckInLinks(context, ofCheckIn)
   const { access } = context.state
   access.links = access.links.filter((link) => link.issuer !== issuer || link.roles.join() !== 'bidder')
   endLinkSessions(context, issuer)
   publishOperatorAct(context, { act, object: issuer }, by)
+  return done
+}
+
+/** A session that began before the check-in is the guest's own, and stays. */
+function revokeCheckInLinks(
+  context: ApplyContext,
+  { atMs, guestId, saleId }: ValueOf<typeof checkIn>,
+): Reply {
+  const { access, buyers, changes } = context.state
+  const ids = new Set([guestId, ...buyers.listFamily(guestId).map((one) => one.id)])
+  access.links = access.links.filter((link) => !ids.has(link.holder) || link.saleId !== saleId)
+  changes.touch(access)
+  if (access.cutoffs.some(([subject, sinceMs]) => ids.has(subject) && sinceMs >= atMs))
+    for (const subject of ids) endLinkSessions(context, subject)
   return done
 }
 

@@ -41,7 +41,12 @@ export const access: Domain = {
     },
     { ...commands.useSignInLink, run: commands.runUseSignInLink, feature },
     { ...setSaleStaff, run: runSetSaleStaff, request: setSaleStaffRequest, feature: () => 'staff_jobs' },
-    { ...commands.revokeLinks, run: commands.runRevokeLinks, feature: () => 'staff_jobs' },
+    {
+      ...commands.revokeLinks,
+      run: commands.runRevokeLinks,
+      feature: ({ ofCheckIn }: VariantOf<typeof commands.revokeLinks>) =>
+        ofCheckIn ? 'one_account' : 'staff_jobs',
+    },
   ],
   replies: [commands.signInLinkUsed],
   parts: () => ({ access: new Access() }),

@@ -1,5 +1,15 @@
 /** Reads of aliases and erased people. */
-import { type Codec, count, flag, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  type Codec,
+  count,
+  flag,
+  id,
+  list,
+  message,
+  record,
+  text,
+} from '../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { readOfGroup } from '../../read.ts'
 
@@ -10,7 +20,12 @@ const buyerId = id<SubjectId>()
 const family = readOfGroup({
   code: 512,
   args: record('family', { buyerId }),
-  answer: message('family', { ids: list(buyerId), addresses: list(text()), signedInAtMs: count }),
+  answer: message('family', {
+    ids: list(buyerId),
+    addresses: list(text()),
+    signedInAtMs: count,
+    attemptId: added(id()),
+  }),
   scope: () => 'first',
   run({ state }, args) {
     const records = state.buyers.listFamily(args.buyerId)
@@ -18,6 +33,7 @@ const family = readOfGroup({
       ids: records.length === 0 ? [args.buyerId] : records.map((one) => one.id),
       addresses: records.flatMap(({ contact }) => contact?.email ?? []),
       signedInAtMs: records[0]?.lastSignIn?.atMs ?? 0,
+      ...(records[0]?.lastSignIn && { attemptId: records[0].lastSignIn.attemptId }),
     }
   },
 })
