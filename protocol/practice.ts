@@ -8,3 +8,7 @@ export const practicePrefix = 'practice-'
 
 /** Takes the id of a sale, a book, a lot, or a record of a book. */
 export const isPractice = (id: string | undefined): boolean => id?.startsWith(practicePrefix) === true
+
+/** The id of a record's practice sale, or `undefined` for a real record. */
+export const findPracticeSale = (id: string | undefined): string | undefined =>
+  isPractice(id) ? id?.split(':')[0] : undefined

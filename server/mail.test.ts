@@ -177,6 +177,27 @@ it('OUTBOX10: outbid notices are combined into one a minute, without the lots th
   expect(ana.subjects()).toHaveLength(3)
 })
 
+it('COPY3: real outbid and closing messages leave out the lots of a practice sale', async () => {
+  const [ana, rival] = [await addPerson(), await addPerson({ mailOptOut: true, email: '' })]
+  const closesAt = Date.now() + 500_000
+  const { id: real } = await operate('/sales', { title: 'Gala', closesAt })
+  await operate(`/sales/${real}/lots`, { lot: '1', title: 'Vase', openingBid: 100 })
+  const copy = { title: 'Rehearsal', practice: true, lots: 'all', closesAt }
+  const { id: practice } = await operate(`/sales/${real}/copy`, copy)
+  await operate(`/sales/${practice}/publish`, {})
+  for (const id of [practice, real]) {
+    for (const { token } of [ana, rival]) await house.ask(`/sales/${id}/paddle`, { token, body: {} })
+    await ana.bid(`${id}:1`, 1_000)
+    await rival.bid(`${id}:1`, 2_000)
+    await command({ type: 'watch_lot', buyerId: ana.id, auctionId: `${id}:1`, isWatching: true })
+  }
+  for (const subject of [/outbid/, /^Closing soon/]) {
+    const { text } = await ana.next(subject)
+    expect(text).toContain(real)
+    expect(text).not.toContain(practice)
+  }
+})
+
 it('PROOF5: a correction is mailed to earlier absentee and sealed bidders, and to nobody else', async () => {
   const [ana, later] = [await addPerson(), await addPerson()]
   const { id: saleId } = await operate('/sales', { title: 'Autumn', conditions: 'Cash only' })

@@ -5,6 +5,7 @@
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import { closingNoticeMs } from '../../protocol/mail.ts'
+import { findPracticeSale } from '../../protocol/practice.ts'
 import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
 
 const checkEveryMs = 5_000
@@ -47,9 +48,10 @@ async function queueReminders(context: ReminderContext, before: ReadonlySet<stri
     for (const { auctionId, buyerId } of watches) {
       const watch = `${buyerId} ${auctionId}`
       queued.add(watch)
-      // One entry is enough: the message lists all of the buyer's closing lots.
-      if (before.has(watch) || reminded.has(buyerId)) continue
-      reminded.add(buyerId)
+      // One entry is enough: the message lists all of the buyer's closing lots. A practice sale has its own message.
+      const message = `${buyerId} ${findPracticeSale(auctionId) ?? ''}`
+      if (before.has(watch) || reminded.has(message)) continue
+      reminded.add(message)
       const command = {
         type: 'queue_mail',
         kind: 'CLOSING_SOON',

@@ -6,6 +6,7 @@ import { billOf } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
+import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
 
 export const outbidPaceMs = 60_000
@@ -84,34 +85,46 @@ async function addsCharges(
 const takesBids = (lot: Lot): boolean =>
   (lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined
 
+/** A message lists either real lots or those of one practice sale. */
+const belongsIn = ({ about }: MailNotice, lotId: AuctionId): boolean =>
+  findPracticeSale(lotId) === findPracticeSale(about)
+
 async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
   const { history, groupTimeMs } = await source.readHistory(notice.recipient)
   const last = history.outbid
+  // `coversUntilMs` is about real lots only.
+  const isReal = !isPractice(notice.about)
   if (last !== undefined && Math.abs(nowMs - last.sentAtMs) < outbidPaceMs)
-    return notice.atMs < last.coversUntilMs - groupSkewMs
+    return isReal && notice.atMs < last.coversUntilMs - groupSkewMs
       ? undefined
       : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
   const beaten: OwnBid[] = []
   for await (const own of source.listOwnBids(notice.recipient)) {
-    if (own.you.status === 'outbid' && takesBids(own.auction)) beaten.push(own)
+    if (own.you.status === 'outbid' && takesBids(own.auction) && belongsIn(notice, own.auction.id))
+      beaten.push(own)
     if (beaten.length === lotsRememberedByMail) break
   }
   // Being outbid on a lot is news again only after the reader has bid again.
   const told = new Map(last?.lots.map(({ auctionId, bid }) => [auctionId, bid]))
   const fresh = beaten.filter(({ auction, you }) => told.get(auction.id) !== (you.maxBid ?? 0))
   if (fresh.length === 0) return undefined
-  const lots = beaten.map(({ auction, you }) => ({ auctionId: auction.id, bid: you.maxBid ?? 0 }))
+  const lots = [
+    ...beaten.map(({ auction, you }) => ({ auctionId: auction.id, bid: you.maxBid ?? 0 })),
+    ...(last?.lots.filter(({ auctionId }) => !belongsIn(notice, auctionId)) ?? []),
+  ].slice(0, lotsRememberedByMail)
+  const coversUntilMs = isReal ? groupTimeMs : (last?.coversUntilMs ?? 0)
   return {
     news: { kind: 'OUTBID', lots: sortByClose(fresh.map(({ auction }) => auction)) },
-    remember: (sentAtMs) => ({ outbid: { sentAtMs, coversUntilMs: groupTimeMs, lots } }),
+    remember: (sentAtMs) => ({ outbid: { sentAtMs, coversUntilMs, lots } }),
   }
 }
 
 /** Includes lots that will need a reminder soon, so that a sale with staggered closes sends few messages. */
-async function findClosing(source: MailSource, { recipient }: MailNotice, nowMs: number): Promise<Finding> {
+async function findClosing(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
+  const { recipient } = notice
   const { closing: told = [] } = (await source.readHistory(recipient)).history
   const lots = (await source.listWatchedLots(recipient)).filter(
-    (lot) => lot.status === 'open' && takesBids(lot) && !told.includes(lot.id),
+    (lot) => lot.status === 'open' && takesBids(lot) && !told.includes(lot.id) && belongsIn(notice, lot.id),
   )
   const closing = sortByClose(lots.filter((lot) => lot.closesAt <= nowMs + 2 * closingNoticeMs))
   if (closing.length === 0) return undefined
