@@ -14,6 +14,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Bidding is over': 'Pujas cerradas',
   'Close everything': 'Cerrar todo',
   'Current lot': 'Lote actual',
+  'E-mail “{0}”? In a practice sale, only staff get e-mail.':
+    '¿Enviar «{0}» por correo? En un ensayo, solo el personal recibe correos.',
   'E-mail “{0}” to every guest? An e-mail cannot be taken back.':
     '¿Enviar «{0}» por correo a todos los invitados? Un correo no se puede retirar.',
   'End the bidding on lot {0} before its time?': '¿Cerrar las pujas del lote {0} antes de su hora?',

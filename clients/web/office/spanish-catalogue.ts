@@ -46,6 +46,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Escribe un porcentaje de 0 a 100, con hasta {0} decimales.',
   'Enter a whole number of seconds, at most 86400.': 'Escribe un número entero de segundos, hasta 86400.',
   'Everyone sees these on the lot’s page.': 'Todos los ven en la página del lote.',
+  'Only people with its link will find this practice sale. It cannot become a draft again.':
+    'Solo quienes tengan el enlace encontrarán este remate de prueba. No podrá volver a ser un borrador.',
   'Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.':
     'Todos verán el remate, y no podrá volver a ser un borrador. Aún podrás añadir lotes y corregirlos.',
   'Fact {0}': 'Dato {0}',

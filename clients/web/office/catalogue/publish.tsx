@@ -101,7 +101,11 @@ export function PublishDialog({
         <p class="office-warning">{t`The sale has no conditions of sale.`}</p>
       )}
       <Form submit={t`Publish now`} onSubmit={publish}>
-        <p>{t`Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.`}</p>
+        <p>
+          {sale.practice
+            ? t`Only people with its link will find this practice sale. It cannot become a draft again.`
+            : t`Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.`}
+        </p>
         {published.value !== undefined && (
           <label>
             {t`Published lots: ${published.value} of ${lots.length}`}

@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { EveningBody } from '../../../../protocol/evening.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../../protocol/limits.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
 import { messageOf } from '../../base/errors.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -29,7 +30,7 @@ export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
       .catch((error: unknown) => say(messageOf(error), 'bad'))
   return (
     <>
-      <Announce path={`${path}/announce`} evening={evening} />
+      <Announce path={`${path}/announce`} evening={evening} practice={isPractice(saleId)} />
       <Panel title={t`Projector`}>
         <div class="actions">
           <fieldset class="segments" aria-label={t`The projector shows`}>
@@ -60,7 +61,9 @@ export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
 function Announce({
   path,
   evening,
+  practice,
 }: {
+  readonly practice: boolean
   readonly path: string
   readonly evening: EveningBody | undefined
 }): JSX.Element {
@@ -71,7 +74,9 @@ function Announce({
   const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
   async function announce(): Promise<void> {
     if (text.value.trim() === '') throw new FieldError('announcement', t`Write the announcement first.`)
-    const question = t`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
+    const question = practice
+      ? t`E-mail “${text.value}”? In a practice sale, only staff get e-mail.`
+      : t`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
     if (byMail.value && !(await app.ask(question, t`Announce`))) return
     await app.http.send('POST', path, { text: text.value, email: byMail.value })
     text.value = ''

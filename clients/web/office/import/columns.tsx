@@ -8,6 +8,7 @@ import {
 } from '../../../core/catalogue/fields.ts'
 import { isPublished, type MappedColumn, type Mapping, type Target } from '../../../core/catalogue/mapping.ts'
 import type { FileLots } from '../../../core/catalogue/read-lots.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
 import { ColumnList } from './column-list.tsx'
@@ -71,6 +72,8 @@ export function Columns({ columns, onChoose }: ColumnsProps): JSX.Element | null
 }
 
 function listOptions({ language, target }: MappedColumn): JSX.Element {
+  const isOffered = (field: LotField): boolean =>
+    field === target || !isSaleroom() || (field !== 'donor' && field !== 'contact')
   const option = (field: LotField): JSX.Element => (
     <option key={field} value={field}>
       {fieldNames[field]}
@@ -89,7 +92,7 @@ function listOptions({ language, target }: MappedColumn): JSX.Element {
           </option>
         ))}
       </optgroup>
-      <optgroup label={t`Only staff see`}>{secretFields.map(option)}</optgroup>
+      <optgroup label={t`Only staff see`}>{secretFields.filter(isOffered).map(option)}</optgroup>
     </>
   )
 }

@@ -62,6 +62,7 @@ export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element 
           <p>{t`People to invite: ${guests.length}. Left out because they have no e-mail address or are blocked: ${people.length - guests.length}.`}</p>
         )}
       </Loaded>
+      {sale?.practice && <p>{t`In a practice sale, only staff get e-mail.`}</p>}
       {guests.length > 0 && !isDone && (
         <Form submit={t`Send invitations`} onSubmit={inviteAll}>
           <QuotaWarning of="noticesLeft" count={() => guests.length} />
