@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { SaleId } from '../../protocol/ids.ts'
 import type { PaddleBody, PurchaseBody } from '../../protocol/sale-answers.ts'
+import { indexWinners } from '../core/catalogue/export-lots.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { outputTable, type TableOutputOptions, withTableOutput } from './table-output.ts'
@@ -83,7 +84,7 @@ export async function readWinners(
     note(io, "paddle and name are empty: they need a token of the sale's staff")
     return undefined
   }
-  return new Map((await readPurchases(http, saleId)).map((purchase) => [purchase.lot, purchase]))
+  return indexWinners(await readPurchases(http, saleId))
 }
 
 function purchasesText(purchases: readonly PurchaseBody[], currency: string): string {

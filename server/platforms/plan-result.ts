@@ -32,7 +32,7 @@ export async function planResult(
     ...(buyer.paddle !== undefined && { paddle: buyer.paddle }),
     ...(buyer.detail !== undefined && { detail: buyer.detail }),
   }
-  const live = purchases.find(({ voided }) => voided === undefined)
+  const live = purchases.find(({ via, voided }) => voided === undefined && via !== 'second_one')
   if (live?.price === hammerPrice && live.bidderId === buyer.id) {
     const isSame = premiumBasisPoints === undefined || premiumBasisPoints === live.premiumBasisPoints
     return { ...about, outcome: isSame ? 'unchanged' : 'repriced' }

@@ -19,6 +19,12 @@ export interface StaffData {
   readonly terms?: ReadonlyMap<string, SaleLot>
 }
 
+/** The purchase for each lot's row. A second one counts only if the lot has no other buyer. */
+export function indexWinners(purchases: readonly PurchaseBody[]): Map<string, PurchaseBody> {
+  const firsts = purchases.filter(({ via }) => via !== 'second_one')
+  return new Map([...purchases, ...firsts].map((one) => [one.lot, one]))
+}
+
 const formatCell = (amount: Amount | null | undefined, currency: string): OutputCell =>
   amount === null || amount === undefined ? undefined : { decimal: amountText(amount, currency) }
 

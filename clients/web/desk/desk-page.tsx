@@ -101,6 +101,10 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
 function Progress({ sale, rostrum, results }: ResultsProps): JSX.Element {
   const count = rostrum.all.value.length
   const { hammer, over, sold } = sumLots(rostrum.all.value.map(results.amend))
-  const sum = shortMoney(hammer, sale.currency)
-  return <p class="hint">{t`${over} of ${count} lots closed, ${sold} sold for a total of ${sum}`}</p>
+  const { seconds } = results
+  const total = seconds.reduce((sum, { hammerPrice }) => sum + hammerPrice, hammer)
+  const sum = shortMoney(total, sale.currency)
+  return (
+    <p class="hint">{t`${over} of ${count} lots closed, ${sold + seconds.length} sold for a total of ${sum}`}</p>
+  )
 }

@@ -16,6 +16,8 @@ export type AmendedLot = AuctionView & { readonly purchase?: Purchase }
 export interface Results {
   /** Returns the lot with its present buyer and price. For display only: actions depend on the real view. */
   amend(lot: AuctionView): AmendedLot
+  /** The live purchases of second ones, which no lot's result includes. */
+  readonly seconds: readonly Purchase[]
   reload(): Promise<void>
 }
 
@@ -33,26 +35,28 @@ function applyPurchase(lot: AuctionView, purchase: Purchase): AmendedLot {
 /** Loads again when `tab` changes. */
 export function useResults(sale: SaleBody, rostrum: Rostrum, tab: string): Results {
   const app = useApp()
-  async function load(): Promise<ReadonlyMap<string, AmendedLot>> {
+  async function load(): Promise<{ lots: ReadonlyMap<string, AmendedLot>; seconds: Purchase[] }> {
     // The lots are read first, so that the purchases are at least as new.
     const ended = rostrum.lots.all.filter(
       (lot) => isEnded(lot) && lot.status !== 'cancelled' && lot.format === 'english',
     )
-    if (sale.mode === undefined || ended.length === 0) return new Map()
-    const purchases = (await listPurchases(app, sale.id, true)).filter(({ via }) => via !== 'second_one')
+    if (sale.mode === undefined || ended.length === 0) return { lots: new Map(), seconds: [] }
+    const all = await listPurchases(app, sale.id, true)
+    const purchases = all.filter(({ via }) => via !== 'second_one')
     // A live purchase takes the place of the cancelled ones.
     const byLot = new Map([...purchases, ...purchases.filter(isLive)].map((one) => [one.lot, one]))
-    return new Map(
+    const lots = new Map(
       ended.map((lot) => {
         const purchase = byLot.get(numberOf(lot))
         return [lot.id, purchase ? applyPurchase(lot, purchase) : lot]
       }),
     )
+    return { lots, seconds: all.filter((one) => one.via === 'second_one' && isLive(one)) }
   }
   const { data, reload } = useReloaded('office', sale.id, load, [tab, rostrum.all.value.length])
   function amend(lot: AuctionView): AmendedLot {
-    const amended = data?.get(lot.id)
+    const amended = data?.lots.get(lot.id)
     return amended?.seq === lot.seq ? amended : lot
   }
-  return { amend, reload }
+  return { amend, reload, seconds: data?.seconds ?? [] }
 }

@@ -1,4 +1,5 @@
 /** A sale's totals, and its workbook of winners, donors and totals. The amounts are the balances of the sale's accounts. */
+import { groupBy } from 'es-toolkit'
 import type { OutputCell } from '../../../clients/core/tables/write.ts'
 import type { LazySheet } from '../../../clients/core/tables/write-workbook.ts'
 import type { SaleTotalsBody } from '../../../protocol/billing/accounts.ts'
@@ -10,7 +11,7 @@ import type { BillingBookView, StaffTerms } from '../../../state-cluster/index.t
 import type { Details } from '../../people/contacts.ts'
 import { capSum, markCapped } from '../capped-sums.ts'
 import { findDonorContact } from './donor-contact.ts'
-import { accounts, type Bookkeeper, type Entry, type KeptPurchase } from './entries.ts'
+import { accounts, type Bookkeeper, type Entry } from './entries.ts'
 import { toDecimalCell } from './formats.ts'
 
 export interface SaleRecords {
@@ -102,6 +103,11 @@ const winnerHeadings = [
   'Status',
 ]
 
+function addKnown(amounts: readonly (number | undefined)[]): number | undefined {
+  const known = amounts.filter((amount) => amount !== undefined)
+  return known.length === 0 ? undefined : addUp(known)
+}
+
 type Rows = Iterable<readonly OutputCell[]>
 
 /** `invoiceIds` has the invoice of each purchase that is on one. */
@@ -147,19 +153,20 @@ export function layOutWorkbook(
 
   /** Lists the donors of lots (from the private field `donor`), and then the people who gave money. */
   function* listDonors(): Rows {
-    const byLot = new Map<AuctionId, KeptPurchase>(purchases.map((one) => [one.auctionId, one]))
+    const byLot = groupBy(purchases, ({ auctionId }): string => auctionId)
     for (const { id, private: fields, terms } of lots) {
       const donor = fields.find(([heading]) => heading === 'donor')?.[1]
       if (!donor) continue
       const { email, phone, postalAddress } = findDonorContact(fields)
+      const sold = byLot[id]
       yield [
         donor,
         email,
         'lot',
         findNumber(id),
         terms.title,
-        money(byLot.has(id) ? byLot.get(id)?.value : readFairValue(terms.item, book.currency)),
-        money(byLot.get(id)?.price),
+        money(sold ? addKnown(sold.map(({ value }) => value)) : readFairValue(terms.item, book.currency)),
+        money(sold && addUp(sold.map(({ price }) => price))),
         phone,
         postalAddress,
       ]

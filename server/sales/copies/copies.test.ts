@@ -1,4 +1,6 @@
+import readWorkbook from 'read-excel-file/node'
 import { expect, test } from 'vitest'
+import { indexWinners } from '../../../clients/core/catalogue/export-lots.ts'
 import type { Command } from '../../../state-cluster/index.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 
@@ -252,4 +254,22 @@ test('SECOND1: the underbidder buys a second one at their own bid, and the winne
   expect(await must(lot)).toMatchObject({ winner: result.winner, hammerPrice: result.hammerPrice })
   await must(`/purchases/${created[0]}/void`, { reason: 'The donor withdrew' })
   expect((await offer(`${id}:1`)).body['detail']).toContain('is sold')
+})
+
+test('SECOND1: the donor is credited with both purchases, and exports and imports keep to the winner', async () => {
+  const { id } = await must('/sales', { title: 'Gala', mode: 'silent', closesAt: Date.now() + hourMs })
+  await must(`/sales/${id}/lots`, { lot: '1', title: 'Villa', openingBid: 100, private: { donor: 'Pat' } })
+  await sellFirstLot(id)
+  await must(`/auctions/${id}:1/second`, { accepted: true })
+  const { purchases } = await must(`/sales/${id}/purchases`)
+  expect(indexWinners(purchases).get('1')?.paddle).toBe(40)
+  await must(`/purchases/${purchases[0].id}/correction`, { price: 21_000, reason: 'Misheard' })
+  const headers = { authorization: `Bearer ${seller}` }
+  const file = await fetch(`${house.server.url}/sales/${id}/workbook`, { headers })
+  const [, donors] = await readWorkbook(Buffer.from(await file.arrayBuffer()))
+  expect(donors?.data[1]).toEqual(expect.arrayContaining(['Pat', 360]))
+  const results = [{ lot: '1', hammerPrice: 30_000, buyer: { name: 'Cy', email: 'cy@example.org' } }]
+  expect(await must(`/sales/${id}/results/import`, { results, dryRun: true })).toMatchObject({
+    results: [{ conflict: { paddle: 40, price: 21_000 } }],
+  })
 })

@@ -11,7 +11,7 @@ import { loadCatalogue } from './catalogue.ts'
 export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.Element {
   const app = useApp()
   async function save(format: 'xlsx' | 'csv'): Promise<void> {
-    const [{ sale, lots }, { layOutLots }, { writeCsv, writeWorkbook }] = await Promise.all([
+    const [{ sale, lots }, { indexWinners, layOutLots }, { writeCsv, writeWorkbook }] = await Promise.all([
       loadCatalogue(app, id),
       import('../../../core/catalogue/export-lots.ts'),
       import('../../../core/tables/write.ts'),
@@ -23,7 +23,7 @@ export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.El
       lots.map(({ view }) => view),
       {
         terms: new Map(lots.map(({ terms }) => [terms.lot, terms])),
-        winners: new Map(sold.flatMap(({ purchases }) => purchases).map((one) => [one.lot, one])),
+        winners: indexWinners(sold.flatMap(({ purchases }) => purchases)),
       },
     )
     const content =

@@ -63,7 +63,8 @@ function UnsoldLots({
   const { currency } = catalogue.sale
   const search = useSignal('')
   const chosen = useSignal<{ readonly lot: Lot; readonly action: Action } | undefined>(undefined)
-  const cancelled = new Map(purchases.filter(isRecorded).map((one) => [one.lot, one]))
+  const firsts = purchases.filter(({ via }) => via !== 'second_one')
+  const cancelled = new Map(firsts.filter(isRecorded).map((one) => [one.lot, one]))
   if (unsold.length === 0 && chosen.value === undefined) return null
   const text = unsold.length < searchFrom ? '' : search.value.trim().toUpperCase()
   const found = unsold.filter(({ terms }) => terms.lot === text || terms.title.toUpperCase().includes(text))

@@ -16,7 +16,7 @@ import type { AuctionView } from '../../auctions/view.ts'
 import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
-import { listRelistings } from './offers.ts'
+import { findWinningPurchase, listRelistings } from './offers.ts'
 
 export function findBookOfLot({ books }: DomainState, { id, lot }: Auction): Book | undefined {
   return books.isReady ? books.get(lot === undefined ? id : bookIdOfAuction(id)) : undefined
@@ -75,7 +75,7 @@ export function withOutcome(state: DomainState, auction: Auction, view: AuctionV
     atClose,
     status: 'sold',
     ...sold,
-    ...(book.purchasesOfLot(auction.id).find(isLive)?.via === 'paper' && { onPaper: true }),
+    ...(findWinningPurchase(book, auction.id)?.via === 'paper' && { onPaper: true }),
     ...(hasUnits && { allocations: holdings }),
   }
 }
