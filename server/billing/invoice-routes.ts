@@ -12,28 +12,20 @@ import type {
 } from '../../protocol/billing/invoices.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
-import { isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
+import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { invoicesPerPageMax } from '../../protocol/limits.ts'
-import { type BillingBookView, bookIdOfRecord, payersPerIssue, reads } from '../../state-cluster/index.ts'
+import { type BillingBookView, bookIdOfRecord, reads } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { may } from '../access/policy.ts'
-import { firstGroup } from '../access/revoked.ts'
-import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
-import { identityOf, invalid, propose } from '../http/call-parts.ts'
+import { identityOf, invalid } from '../http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { missingBookAnswer, proposeToBook, readBookIdsOf } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, refusalAnswer } from './invoice-commands.ts'
 import { findInvoice, readInvoices, readRecipients } from './invoice-reader.ts'
-import {
-  type Issued,
-  issueIfStandalone,
-  issueInvoices,
-  keepRecipientsMs,
-  readParties,
-} from './issue-invoices.ts'
-import { noteSent } from './note-sent.ts'
+import { issueIfStandalone, issueInvoices, keepRecipientsMs, readParties } from './issue-invoices.ts'
+import { mailInvoices } from './mail-invoices.ts'
 import { type PaymentContext, paymentHandlers } from './payment-routes.ts'
 
 interface InvoiceContext extends PaymentContext {
@@ -82,28 +74,9 @@ async function issueAndList(
   const by = identityOf(call).subject
   const issued = await issueInvoices({ cluster, config }, book.id, { by, payerId: bidderId })
   if (!issued.ok) return rejectionAnswer(issued)
-  if (send) await queueMail(config, call, book.id, issued)
+  if (send) await mailInvoices({ cluster, config }, book.id, issued)
   const page = pageOf(await readInvoices(call, book, { bidderId, limit: invoicesPerPageMax }))
   return jsonAnswer(201, { ...page, issued: issued.invoices.length } satisfies InvoicesIssuedBody)
-}
-
-/** Queues an e-mail for each invoice. If a payer has no buyer record, only that invoice stays unsent. */
-async function queueMail(
-  config: ServerConfig,
-  { cluster }: Call,
-  bookId: string,
-  { invoices }: Issued,
-): Promise<void> {
-  const mail = { type: 'queue_mail', kind: 'INVOICE', serverId: config.serverId as ServerId } as const
-  for (let from = 0; from < invoices.length; from += payersPerIssue) {
-    const some = invoices.slice(from, from + payersPerIssue)
-    await noteSent(cluster, bookId, { invoiceIds: some.map(({ id }) => id) })
-    await Promise.all(
-      some.map(({ id, payerId }) =>
-        propose(cluster, firstGroup(cluster), { ...mail, buyerId: payerId, about: id }),
-      ),
-    )
-  }
 }
 
 async function listOfBook(

@@ -17,10 +17,10 @@ import { explainLinkRefusal, mayLink } from '../people/link-rules.ts'
 import { maySeePerson } from '../people/person-access.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { onBook } from './find-book.ts'
-import { type Issuer, issueInvoices } from './issue-invoices.ts'
+import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
 import { proposeInSteps } from './resale.ts'
 
-type Context = Pick<Issuer, 'config'>
+type Context = Pick<InvoiceSender, 'config'>
 type Link = Omit<Extract<Command, { readonly type: 'link_paddles' }>, 'type'>
 
 /** Calling it again finishes a link or a merge that was interrupted. */
@@ -53,7 +53,12 @@ async function withNewInvoices(
   const reply = await change()
   if (reply.ok && (await countCreditNotes()) > before)
     for (const payerId of payerIds)
-      await issueInvoices({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
+      await issueReplacements(
+        { cluster, config },
+        bookId,
+        { payerId, by: identityOf(call).subject },
+        payerIds,
+      )
   return reply
 }
 

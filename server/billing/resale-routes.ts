@@ -33,7 +33,7 @@ import { readPaddleHolders } from '../people/contacts.ts'
 import type { DebtSources } from '../people/debts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { findBook, onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
-import { type Issuer, issueInvoices } from './issue-invoices.ts'
+import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
 import { joinWithBids } from './paddle-links.ts'
 import { readPages } from './read-pages.ts'
 import { proposeInSteps, readOffer, relistAuction } from './resale.ts'
@@ -186,7 +186,9 @@ async function invoiceReplacements(
   const { bookId, payerId } = moved
   const [account] = await cluster.read(reads.payerAccounts, { bookId, payerIds: [old.payerId] })
   if (account && isDue(account, voided))
-    await issueInvoices({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
+    await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject }, [
+      old.payerId,
+    ])
 }
 
 function changeAnswer(reply: Reply, isOfRecord = false): HttpAnswer {
@@ -198,7 +200,7 @@ function changeAnswer(reply: Reply, isOfRecord = false): HttpAnswer {
 /** Sets a buyer's tax exemption, for `POST /sales/:id/paddles`. `first` is the rest of that request, which may create the paddle. */
 export async function withTaxExemption(
   call: Call,
-  { config, reinvoice }: Pick<Issuer, 'config'> & { readonly reinvoice: boolean },
+  { config, reinvoice }: Pick<InvoiceSender, 'config'> & { readonly reinvoice: boolean },
   exemption: { readonly bidderId: SubjectId; readonly isExempt: boolean; readonly reason?: string },
   first: () => Promise<HttpAnswer | undefined>,
   then: () => Promise<HttpAnswer>,
@@ -220,7 +222,7 @@ export async function withTaxExemption(
     const payerId = exemption.bidderId
     const [account] = await cluster.read(reads.payerAccounts, { bookId: book.id, payerIds: [payerId] })
     if (account && (hasInvoiced(account, reply.voided) || hasReplacedOrder(account)))
-      await issueInvoices({ cluster, config }, book.id, { payerId, by: identityOf(call).subject })
+      await issueReplacements({ cluster, config }, book.id, { payerId, by: identityOf(call).subject })
   }
   return then()
 }

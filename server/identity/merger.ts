@@ -12,7 +12,7 @@ import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError, type Rejected, reads } from '../../state-cluster/index.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { readConsignors, saveConsignor } from '../billing/consignor-register.ts'
-import { type Issuer, issueInvoices } from '../billing/issue-invoices.ts'
+import { type InvoiceSender, issueReplacements } from '../billing/mail-invoices.ts'
 import { linkPaddles } from '../billing/paddle-links.ts'
 import { newRequestId } from '../derived-ids.ts'
 import { deriveStepRequest, type IntentJob, type Intents } from '../intents.ts'
@@ -23,7 +23,7 @@ import type { MergePlan } from './merge-plan.ts'
 /** Other servers learn of an alias within this time. Until then, they may give it a paddle. */
 const aliasSpreadMs = 1_500
 
-export interface MergerContext extends Pick<Issuer, 'config'> {
+export interface MergerContext extends Pick<InvoiceSender, 'config'> {
   readonly clock: Clock
   readonly cluster: Cluster
   readonly intents: Intents
@@ -146,7 +146,7 @@ export class Merger {
       ...(merge.prefersFrom && bidderId === merge.fromId && { keepsNumber: true }),
     })
     if (!reply.ok) return { ...merge, left, problems: { ...merge.problems, [bookId]: reply.code } }
-    if (isInvoiced) await issueInvoices(this.#context, bookId, { payerId: intoId, by: merge.actor })
+    if (isInvoiced) await issueReplacements(this.#context, bookId, { payerId: intoId, by: merge.actor })
     return { ...merge, left }
   }
 }

@@ -13,6 +13,7 @@ import { findInvoice, readIssuer } from '../invoice-reader.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
+import { readMailedBalance } from './mailed-balance.ts'
 import { type Printer, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
@@ -62,6 +63,7 @@ async function writeInvoice(
   const instructions = [...(issuer?.paymentInstructions?.split('\n') ?? []), words.quote(number)]
   const card = balance > 0 ? invoice.card : undefined
   const isWaiting = card?.status === 'pending'
+  const { isContinued, rows } = await readMailedBalance(cluster, invoice, words, money)
   const corrections = [
     ...creditNotes.slice(-5).map((note) => `${words.creditNote} ${note.number}: ${isolate(note.reason)}`),
     ...describeUndone(words, invoice, money),
@@ -69,6 +71,7 @@ async function writeInvoice(
   const blocks: MailBlock[] = [
     ...(replaces === undefined ? [] : [`${words.replaces} ${replaces.number}.`]),
     ...corrections,
+    ...(isContinued ? [words.mail.continued] : []),
     ...(card === undefined ? [] : [words.mail.card[card.status]]),
     ...(card?.payBy === undefined || isWaiting
       ? []
@@ -90,13 +93,13 @@ async function writeInvoice(
         { ...row(words.total, invoice.total), isStrong: true },
         ...rowIf(words.credited, -credited),
         ...listMoney(words, invoice).map(([label, amount]) => row(label, amount)),
-        { ...row(balance < 0 ? words.refundDue : words.balanceDue, Math.abs(balance)), isStrong: true },
+        ...rows,
       ],
     },
     ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
     ...(balance > 0 && !isWaiting && payUrl !== undefined ? [{ button: words.payByCard, url: payUrl }] : []),
     ...(balance > 0 && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
-    ...(balance === 0 ? [words.nothingDue] : []),
+    ...(balance === 0 && !isContinued ? [words.nothingDue] : []),
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
     ...(issuer?.email === undefined ? [] : [words.mail.questions(issuer.email)]),
   ]

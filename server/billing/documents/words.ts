@@ -146,6 +146,9 @@ const english = {
   mail: {
     invoiceLead: 'Here is your invoice.',
     withCharges: 'Each line includes any charges and tax.',
+    continued:
+      'The corrected charges go on a new invoice. Anything that you have paid for them counts towards it.',
+    carried: 'Carried over to your next invoice',
     corrected: (number: string) => `Correction to invoice ${number}`,
     moreLines: (count: number) => `${count} more lines`,
     openInvoice: 'Open the invoice',
@@ -319,6 +322,9 @@ const spanish: Words = {
   mail: {
     invoiceLead: 'Aquí tienes tu factura.',
     withCharges: 'Cada línea incluye los cargos y los impuestos, si los hay.',
+    continued:
+      'Los cargos corregidos pasan a una nueva factura. Lo que hayas pagado por ellos se aplica a esa factura.',
+    carried: 'Traspasado a tu próxima factura',
     corrected: (number) => `Corrección de la factura ${number}`,
     moreLines: (count) => `${count} líneas más`,
     openInvoice: 'Abrir la factura',

@@ -280,3 +280,31 @@ it('LETTER5: a donor is named only while the sale shows donors, and never with c
     'Pat',
   ])
 })
+
+it.each([
+  [{ value: 4_000, reinvoice: true }, 'Balance due: $0.00', '$0.00'],
+  [{ price: 12_000, reinvoice: true }, 'Balance due: $0.00', '$20.00'],
+  [{ price: 7_000, reinvoice: true }, 'Refund due to you: $30.00', '$0.00'],
+  [{ price: 7_000 }, 'next invoice: $70.00\nRefund due to you: $30.00', undefined],
+])('INVOICE17: correcting a paid lot with %j mails what is really owed', async (change, onOld, onNew) => {
+  const ana = await (await openGala()).addGuest()
+  await ana.win()
+  const payment = { amount: 10_000, method: 'cash' }
+  const { lines } = (await operate(`/invoices/${await ana.invoice()}/payments`, payment)) as InvoiceBody
+  await operate(`/purchases/${lines[0]?.id}/correction`, { ...change, reason: 'A slip' })
+  const { text } = await ana.next(/^Correction to invoice/)
+  expect(text).toContain('go on a new invoice')
+  expect(text).toContain(onOld)
+  if (onNew !== undefined) expect((await ana.next(/^Invoice/)).text).toContain(`Balance due: ${onNew}`)
+})
+
+it('INVOICE17: linking a guest who was mailed an invoice mails the shared bill', async () => {
+  const { addGuest, path } = await openGala()
+  const [ana, ben] = [await addGuest(), await addGuest()]
+  await ana.win()
+  await operate(`${path}/invoices`, {})
+  await ana.next(/^Invoice/)
+  await operate(`${path}/links`, { bidderId: ana.bidderId, withId: ben.bidderId })
+  expect((await ana.next(/^Correction to invoice/)).text).toMatch(/go on a new invoice.*Balance due: \$0.00/s)
+  expect((await ben.next(/^Invoice/)).text).toContain('Balance due: $100.00')
+})

@@ -8,6 +8,7 @@ import { type PurchaseView, reads } from '../../../state-cluster/index.ts'
 import { theServer } from '../../access/policy.ts'
 import { composeReceipt, isSimulated } from '../documents/invoice-sheets.ts'
 import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
+import { readMailedBalance } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { findInvoice, readIssuer } from '../invoice-reader.ts'
@@ -72,15 +73,19 @@ async function writeReceipt(
   const last = invoices.at(-1)
   if (last === undefined) return undefined
   const { receipt, received, updated, updatedReceipt } = letterWords[language]
-  const row = (label: string, value: number) => ({ label, amount: formatMoney(value, currency, language) })
+  const money = (value: number): string => formatMoney(value, currency, language)
+  const row = (label: string, value: number) => ({ label, amount: money(value) })
+  const balances = await Promise.all(
+    invoices.map((one) => readMailedBalance(parts.cluster, one, words, money)),
+  )
   const blocks = [
     isCorrection ? updated : received(formatMoney(amount, currency, language)),
     ...(invoices.some(isSimulated) ? [words.noMoneyMoved] : []),
-    ...invoices.map(({ balance, credited, number, paid, refunded, total }) => ({
+    ...invoices.map(({ credited, number, paid, refunded, total }, at) => ({
       amounts: [
         row(`${words.invoice} ${number}`, total - credited),
         row(words.totalReceived, paid - refunded),
-        { ...row(balance < 0 ? words.refundDue : words.balanceDue, Math.abs(balance)), isStrong: true },
+        ...(balances[at]?.rows ?? []),
       ],
     })),
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(last.id)}` },

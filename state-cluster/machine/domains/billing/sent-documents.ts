@@ -5,14 +5,14 @@
  * Source: docs/reference/spec.md INVOICE17.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { ApplyContext, BookEvent, Reply } from '../../domain.ts'
+import type { ApplyContext, BookEvent, DomainState, Reply } from '../../domain.ts'
 import { queueMailEntry } from '../buyers/mail.ts'
 import type { Book, BookPart } from './book.ts'
 import { withBook } from './book-commands.ts'
 import { findAccount } from './consignors/accounts.ts'
 import type { NoteSent } from './invoices/commands.ts'
 import { documentSent } from './invoices/events.ts'
-import { invoicesOf } from './invoices/invoice.ts'
+import { type Invoice, invoicesOf } from './invoices/invoice.ts'
 
 interface Sent {
   readonly invoices: Set<string>
@@ -29,6 +29,11 @@ const sent: BookPart<Sent> = {
     if (event.consignorId !== undefined) statements.set(event.consignorId, event.due ?? 0)
   },
 }
+
+/** Whether the payer was e-mailed the invoice, or holds a receipt for it. */
+export const isWithPayer = ({ group }: DomainState, book: Book, { acts, id }: Invoice): boolean =>
+  book.part(sent).invoices.has(id) ||
+  (group.has('whole_gala') && acts.some(({ type }) => type === 'payment_recorded'))
 
 /** Returns whether the consignor was last told another amount, or none. */
 function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId): boolean {
@@ -80,16 +85,13 @@ export function resendCorrected(context: ApplyContext): void {
 function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEvent[]): void {
   const through = context.state.servers.leastLoaded()?.id
   if (through === undefined) return
-  const { invoices, statements } = book.part(sent)
+  const { statements } = book.part(sent)
   const changed = new Map<string, SubjectId>()
   for (const event of events) {
     if (event.type !== 'credit_note_issued' && event.type !== 'payment_undone') continue
     const hasBounced = event.type === 'payment_undone' && event.cause === 'bounced'
     const invoice = invoicesOf(book).byId.get(event.invoiceId)?.findLatest()
-    // The payer holds a receipt that is no longer true.
-    const hasReceipt =
-      context.state.group.has('whole_gala') && invoice?.acts.some(({ type }) => type === 'payment_recorded')
-    if (invoice !== undefined && (hasBounced || hasReceipt || invoices.has(invoice.id)))
+    if (invoice !== undefined && (hasBounced || isWithPayer(context.state, book, invoice)))
       changed.set(invoice.id, event.payerId)
   }
   for (const [about, recipient] of changed)

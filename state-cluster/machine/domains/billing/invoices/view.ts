@@ -147,6 +147,15 @@ export const accountView = message('account', {
   purchases: list(lineView),
   lines: list(lineView),
   invoices: list(invoiceView),
+  /** Present if the payer was told of a credit note. */
+  corrected: added(
+    message('corrected account', {
+      /** What is left to refund after all charges, invoiced or not, of this account and those merged with it. */
+      refundDue: count,
+      /** The invoices with a cancelled line whose corrected charge is on a later invoice, or waits for one. */
+      continuedIds: list(text()),
+    }),
+  ),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

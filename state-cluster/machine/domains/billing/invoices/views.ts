@@ -10,6 +10,7 @@ import type { Book } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
 import { compact, viewCardsOn, viewSource } from '../cards/views.ts'
 import { holderIn } from '../view.ts'
+import { viewCorrections } from './corrected-account.ts'
 import type { CreditNoteIssued, PaymentRecorded } from './events.ts'
 import { freeDepositOf, type Invoice, invoicesOf, isDiscount, type Line, Standing } from './invoice.ts'
 import { formatNumber } from './series.ts'
@@ -213,5 +214,6 @@ export function viewAccount(
     purchases: waiting.filter(({ kind }) => kind === 'lot'),
     lines: waiting.filter(({ kind }) => kind !== 'lot'),
     invoices: account?.invoices.map((invoice) => viewInvoice(state, book, invoice)) ?? [],
+    ...(account && viewCorrections(state, book, account)),
   }
 }
