@@ -198,7 +198,7 @@ test("the auctioneer's book lists the bids that clerks entered", async () => {
   await must(`/auctions/${id}:1/written-bid`, { paddle: 1, amount: 30_000 })
   await must('/bids', { auctionId: `${id}:1`, amount: 55_000 }, bob.token)
   expect((await download(`/sales/${id}/papers/auctioneers-book`)).text).toMatch(
-    /1 Clock Written bid · Paddle 1 · \$300 \$100 Auctioneer/,
+    /1 Clock Written bid Paddle 1 · \$300 \$100 Auctioneer/,
   )
 })
 

@@ -146,9 +146,9 @@ export class SalePapers {
   composeLabels(lots: readonly PaperLot[]): Printable {
     const placards = lots.map(
       ({ number, view }): Placard => ({
-        issuer: this.#sale.terms.title,
+        issuer: abridge(this.#sale.terms.title, 50),
         caption: `${this.#paper.words.lot} ${number}`,
-        title: summarise(view.title, 100),
+        title: abridge(view.title, 100),
         text: this.#listEstimate(view).flat().join(' '),
         facts: [],
         url: this.#link('auction', view.id),
@@ -262,11 +262,12 @@ export class SalePapers {
         ...(hasEnded(status) ? [words.statuses[status]] : []),
         ...facts.map((fact) => fact.join(' ')),
       ]
-      const bids = (written.get(view.id) ?? []).map(({ amount, holder, kind }) =>
-        [words.bidKinds[kind], `${common.paddle} ${holder.paddle}`, this.#money(amount)]
-          .filter(Boolean)
-          .join(' · '),
-      )
+      const ranked = (written.get(view.id) ?? []).toSorted((a, b) => (b.amount ?? 0) - (a.amount ?? 0))
+      // The kind has a line of its own, so that no amount wraps away from its paddle.
+      const bids = ranked.flatMap(({ amount, holder, kind }, at) => [
+        ...(kind === ranked[at - 1]?.kind ? [] : [words.bidKinds[kind]]),
+        [`${common.paddle} ${holder.paddle}`, this.#money(amount)].filter(Boolean).join(' · '),
+      ])
       return {
         cells: [number, title, ...[openingBid, reserve, hammerPrice].map((amount) => this.#money(amount))],
         detail: state.join(' · '),
@@ -373,4 +374,10 @@ export class SalePapers {
   #link(page: 'sale' | 'auction', id: string): string {
     return `${this.#site.url}/#/${page}/${encodeURIComponent(id)}`
   }
+}
+
+/** Shortens a title for a label, and marks the cut. */
+function abridge(title: string, lengthMax: number): string {
+  const short = summarise(title, lengthMax)
+  return title.length <= lengthMax || short.endsWith('…') ? short : `${short.trimEnd()}…`
 }
