@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { RequestId } from '../../protocol/ids.ts'
-import { listHistory } from './bid-history.ts'
+import { hasPriceFallen, listHistory } from './bid-history.ts'
 
 const bid = (seq: number, bidder: string, highBidder: string, price: number) => ({
   seq,
@@ -32,4 +32,11 @@ it('shows no bidder at an amount that it did not bid', () => {
     'room bid 900 true',
     'room bid 900',
   ])
+})
+
+it('a price has fallen only if it is below the last standing bid', () => {
+  expect(hasPriceFallen([{ price: 3_000 }, { price: 8_500 }], 3_000)).toBe(true)
+  expect(hasPriceFallen([{ price: 3_000 }, { price: 8_500 }], 8_500)).toBe(false)
+  expect(hasPriceFallen([{ price: 3_000 }, { price: 8_500, retracted: true }], 3_000)).toBe(false)
+  expect(hasPriceFallen([], 3_000)).toBe(false)
 })

@@ -9,14 +9,14 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { areBidsSealed } from '../../../protocol/formats.ts'
-import { type HistoryLine, listHistory } from '../../core/bid-history.ts'
+import { type HistoryLine, hasPriceFallen, listHistory } from '../../core/bid-history.ts'
 import { ago } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { aliasInWords, sentenceOf } from '../base/words.ts'
 import type { LotFeed } from './lot-feed.ts'
-import type { LotState } from './lot-model.ts'
+import { isOwnAlias, type LotState } from './lot-model.ts'
 import { useModule } from './use-module.ts'
 
 const bidsAtFirst = 8
@@ -37,7 +37,7 @@ export function BidHistory({
   readonly auction: AuctionView
 }): JSX.Element {
   const state = feed.state.value
-  const { alias, hasEarlier, history } = state
+  const { hasEarlier, history } = state
   const count = useSignal(bidsAtFirst)
   const isLoading = useSignal(false)
   const oldest = history.at(-count.value)?.seq ?? 0
@@ -64,11 +64,11 @@ export function BidHistory({
     <li
       key={`${seq} ${kind}`}
       class="history-row"
-      data-own={bidder === alias || undefined}
+      data-own={isOwnAlias(state, bidder) || undefined}
       data-retracted={retracted}
     >
       <div class="history-name">
-        <span class="history-who">{bidder === alias ? t`You` : aliasInWords(bidder)}</span>
+        <span class="history-who">{isOwnAlias(state, bidder) ? t`You` : aliasInWords(bidder)}</span>
         <span class="history-note">{retracted ? t`retracted` : notes[kind]}</span>
       </div>
       <span class="history-price">{amount !== undefined && money(amount, auction.currency)}</span>
@@ -81,6 +81,9 @@ export function BidHistory({
     <section class="lot-section" aria-labelledby="bids-title">
       <h2 id="bids-title">{t`Bids`}</h2>
       {history.length === 0 && <p class="hint">{explainNoBids(state, auction)}</p>}
+      {auction.format === 'english' && auction.price != null && hasPriceFallen(bids, auction.price) && (
+        <p class="hint">{t`The price has since been lowered, for example because two bidders now share a paddle.`}</p>
+      )}
       <ol class="history" aria-label={t`Bids, newest first`}>
         {rows.reverse()}
       </ol>

@@ -10,7 +10,7 @@ import { viewAt, type WatchEvent } from '../../core/index.ts'
 import type { LotApp } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { throttled } from '../base/throttle.ts'
-import { emptyLot, isStale, type LotAction, type LotState, lotReducer } from './lot-model.ts'
+import { emptyLot, isStale, type LotAction, type LotState, lotReducer, outdatesMaximum } from './lot-model.ts'
 import { LotRequests } from './lot-requests.ts'
 
 const idleMs = 1_000
@@ -89,6 +89,7 @@ export class LotFeed {
   }
 
   #dispatch(action: LotAction): void {
+    if (outdatesMaximum(this.#latest, action)) void this.requests.loadStanding()
     this.#latest = lotReducer(this.#latest, action)
     // Bids can arrive by the hundred, so they are throttled. A change in the reader's standing is not.
     const isBid = action.type === 'event' && action.event.type === 'bid_placed'

@@ -49,6 +49,8 @@ export interface LotState {
   readonly youSeq: number
   /** The reader's own alias, once a bid of its own was seen. */
   readonly alias?: string
+  /** The aliases on the reader's own bids. They outlast a link or a new paddle number. */
+  readonly usedAliases?: readonly string[]
   readonly pending?: PendingBid
   /** The outcome of the last bid sent from this page. */
   readonly outcome?: BidOutcome
@@ -162,7 +164,7 @@ function afterEvent(state: LotState, event: PublicEventFrame): LotState {
     const history = merged(state.history, [historyBid(event)])
     const { outcome } = state
     const isOwn = outcome?.type === 'bid_accepted' && outcome.seq === seq
-    return inferred(isOwn ? { ...state, history, alias: bidder } : { ...state, history })
+    return inferred(isOwn ? withUsed({ ...state, history, alias: bidder }, [bidder]) : { ...state, history })
   }
   if (event.type !== 'bid_retracted') return inferred(state)
   // A page of history may already have brought later bids.
@@ -180,7 +182,7 @@ function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
   if (outcome.you.status === 'none')
     return { ...state, you: { ...outcome.you, ...latestRank(state.you, {}) } }
   const own = state.history.find(({ seq }) => seq === outcome.seq)
-  const named = own === undefined ? state : { ...state, alias: own.bidder }
+  const named = own === undefined ? state : withUsed({ ...state, alias: own.bidder }, [own.bidder])
   // Later events can arrive before the response. They then decide who leads.
   const isOvertaken = (state.auction?.seq ?? 0) > outcome.seq
   return isOvertaken
@@ -193,8 +195,27 @@ function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = s
   if (bids.some(({ seq }) => seq < (state.auction?.relistedSeq ?? 0))) return state
   const alias = state.alias ?? bids.find(({ you }) => you !== undefined)?.bidder
   const history = merged(state.history, bids.map(historyBid))
-  const next = { ...state, history, hasEarlier: hasEarlier && history.length < historyMax }
+  const used = bids.flatMap(({ bidder, you }) => (you ? [bidder] : []))
+  const next = { ...withUsed(state, used), history, hasEarlier: hasEarlier && history.length < historyMax }
   return alias === undefined ? next : inferred({ ...next, alias })
+}
+
+function withUsed(state: LotState, aliases: readonly string[]): LotState {
+  if (aliases.length === 0) return state
+  return { ...state, usedAliases: [...new Set([...(state.usedAliases ?? []), ...aliases])] }
+}
+
+export function isOwnAlias({ alias, usedAliases = [] }: LotState, bidder: string): boolean {
+  return bidder === alias || usedAliases.includes(bidder)
+}
+
+/** Whether a link, a partner or another phone may have changed the maximum, which events do not carry. */
+export function outdatesMaximum({ alias, outcome, pending, you }: LotState, action: LotAction): boolean {
+  if (action.type !== 'event' && action.type !== 'private') return false
+  const { event } = action
+  if (event.type === 'bid_retracted') return you.status !== 'none'
+  if (event.type !== 'leading' && !(event.type === 'bid_placed' && event.bidder === alias)) return false
+  return pending === undefined && !(outcome?.type === 'bid_accepted' && outcome.seq === event.seq)
 }
 
 /** The standing that public events imply, once the reader's alias is known. */

@@ -58,6 +58,7 @@ export class LotRequests {
   readonly #app: LotApp
   readonly #auctionId: AuctionId
   readonly #store: LotStore
+  #standingsDue = 0
 
   constructor(app: LotApp, auctionId: AuctionId, store: LotStore) {
     this.#app = app
@@ -81,6 +82,22 @@ export class LotRequests {
       this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier })
       if (page.next === undefined) return
       from = page.next
+    }
+  }
+
+  /** Reads the reader's standing again. Calls during a read share one further read. */
+  async loadStanding(): Promise<void> {
+    this.#standingsDue += 1
+    if (this.#standingsDue > 1) return
+    while (this.#standingsDue > 0 && !this.#store.hasLeft()) {
+      const due = this.#standingsDue
+      const view = await this.#answered(this.#app.http.auction(this.#auctionId))
+      this.#standingsDue -= due
+      if (view?.you === undefined) continue
+      const { auction, you } = this.#store.state()
+      // Events that overtook the response decide who leads.
+      const { status } = (auction?.seq ?? 0) > view.seq ? you : view.you
+      this.#store.dispatch({ type: 'standing', you: { ...view.you, status }, seq: view.seq })
     }
   }
 

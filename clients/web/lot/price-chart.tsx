@@ -22,7 +22,13 @@ interface PriceChartProps {
 function plotPrices(state: LotState, untilMs: number): uPlot.AlignedData {
   const retracted = retractedBids(state)
   const bids = state.history.filter(({ seq }) => !retracted.has(seq))
-  const last = bids.at(-1)
+  let last = bids.at(-1)
+  const { format, price } = state.auction ?? {}
+  // A link changes the price without a bid.
+  if (last !== undefined && format === 'english' && price != null && price !== last.price) {
+    last = { ...last, price, atMs: last.atMs + 1 }
+    bids.push(last)
+  }
   // Extends the line to the present, because a price holds until the next bid.
   if (last !== undefined && untilMs > last.atMs) bids.push({ ...last, atMs: untilMs })
   return [bids.map(({ atMs }) => atMs / 1_000), bids.map(({ price }) => price)]
