@@ -82,7 +82,7 @@ test.runIf(hasChromium())(
     const { invoices } = await till.send<InvoicesBody>('POST', `/sales/${id}/invoices`, {})
     await till.send('POST', `/invoices/${invoices[0]?.id}/payments`, { amount: 50, method: 'cash' })
     await openSaleAs(cashier)
-    expect(await listTabs('This sale')).toEqual(['Giving', 'Checkout', 'Invoices'])
+    expect(await listTabs('This sale')).toEqual(['Giving', 'Checkout', 'Invoices', 'Letters'])
 
     const consigned = { lot: '2', title: 'Jug', openingBid: 100, durationMs: 600_000 }
     await http.send('POST', `/sales/${id}/lots`, { ...consigned, private: { consignor: 'A stranger' } })

@@ -188,22 +188,14 @@ export function layOutWorkbook(
   const orderHeadings = ['Item', 'Quantity', 'Paddle', 'Buyer', 'E-mail', 'Price', 'Tax', 'Total']
 
   return [
-    {
-      name: 'Winners',
-      headings: winnerHeadings,
-      rows: listWinners(),
-    },
+    { name: 'Winners', headings: winnerHeadings, rows: listWinners() },
     {
       name: 'Donors',
       headings: ['Donor', 'E-mail', 'Gift', 'Lot', 'Description', 'Value', 'Raised', 'Phone', 'Address'],
       rows: listDonors(),
     },
     ...(orders.length === 0 ? [] : [{ name: 'Items', headings: orderHeadings, rows: listOrders() }]),
-    {
-      name: 'Totals',
-      headings: ['Item', 'Value'],
-      rows: listTotals(computeTotals(records)),
-    },
+    { name: 'Totals', headings: ['Item', 'Value'], rows: listTotals(computeTotals(records)) },
   ]
 }
 

@@ -679,7 +679,7 @@ class Api:
         return cast(models.CheckInResponse, await self._house.request("POST", path_of("sales", id, "arrivals"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def undo_check_in(self, id: str, subject: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckInResponse:
-        """Takes back a guest's arrival. The paddle stays."""
+        """Takes back a guest's arrival, with its sign-in code and that code's session. The paddle and bids stay."""
         return cast(models.CheckInResponse, await self._house.request("DELETE", path_of("sales", id, "arrivals", subject), result="json", key=idempotency_key, headers=headers))
 
     async def approve_pledge(self, id: str, pledge_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PledgeMadeBody:

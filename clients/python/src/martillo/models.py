@@ -872,6 +872,7 @@ PaddleBody = TypedDict("PaddleBody", {
     "card": "NotRequired[SavedCardBody]",
     "linkedTo": "NotRequired[str]",
     "linkedWith": "NotRequired[list[str]]",
+    "partnerNames": "NotRequired[list[str]]",
     "taxExempt": "NotRequired[Literal[True]]",
     "deposit": "NotRequired[int]",
     "openLots": "list[str]",
@@ -904,6 +905,7 @@ _PaddlesBody_paddles = TypedDict("_PaddlesBody_paddles", {
     "card": "NotRequired[SavedCardBody]",
     "linkedTo": "NotRequired[str]",
     "linkedWith": "NotRequired[list[str]]",
+    "partnerNames": "NotRequired[list[str]]",
     "taxExempt": "NotRequired[Literal[True]]",
     "deposit": "NotRequired[int]",
     "openLots": "list[str]",
@@ -2222,7 +2224,7 @@ _ShowCustomerHistoryResponse_entries = TypedDict("_ShowCustomerHistoryResponse_e
     "number": "NotRequired[str]",
     "amount": "int",
     "at": "int",
-    "kind": "Literal['invoice', 'credit_note', 'payment', 'refund', 'undone', 'bounced', 'uninvoiced', 'proceeds', 'payout', 'repayment']",
+    "kind": "Literal['invoice', 'credit_note', 'payment', 'refund', 'undone', 'bounced', 'uninvoiced', 'proceeds', 'proceeds_changed', 'expense', 'payout', 'repayment']",
     "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']]",
     "reference": "NotRequired[str]",
     "transferId": "NotRequired[str]",
@@ -2383,6 +2385,11 @@ ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
     "note": "NotRequired[str]",
 })
 
+_PersonAddedBody_sharedPaddle = TypedDict("_PersonAddedBody_sharedPaddle", {
+    "number": "int",
+    "names": "list[str]",
+})
+
 PersonAddedBody = TypedDict("PersonAddedBody", {
     "id": "str",
     "name": "str",
@@ -2391,6 +2398,7 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "postalAddress": "NotRequired[str]",
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "paddle": "NotRequired[int]",
+    "sharedPaddle": "NotRequired[_PersonAddedBody_sharedPaddle]",
     "table": "NotRequired[str]",
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
@@ -2506,6 +2514,7 @@ CheckInResponse = TypedDict("CheckInResponse", {
     "postalAddress": "NotRequired[str]",
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "paddle": "NotRequired[int]",
+    "sharedPaddle": "NotRequired[_PersonAddedBody_sharedPaddle]",
     "table": "NotRequired[str]",
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
@@ -2532,6 +2541,7 @@ CheckInRequest = TypedDict("CheckInRequest", {
     "name": "NotRequired[str]",
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
+    "table": "NotRequired[str]",
     "approve": "NotRequired[bool]",
     "again": "NotRequired[bool]",
 })
@@ -2884,6 +2894,7 @@ ChooseAccountRequest = TypedDict("ChooseAccountRequest", {
 
 UseInvitationRequest = TypedDict("UseInvitationRequest", {
     "invitation": "str",
+    "attempt": "NotRequired[str]",
 })
 
 PreviewInvitationResponse = TypedDict("PreviewInvitationResponse", {
@@ -3073,6 +3084,7 @@ _BuyerExportBody_paddles = TypedDict("_BuyerExportBody_paddles", {
     "card": "NotRequired[SavedCardBody]",
     "linkedTo": "NotRequired[str]",
     "linkedWith": "NotRequired[list[str]]",
+    "partnerNames": "NotRequired[list[str]]",
     "taxExempt": "NotRequired[Literal[True]]",
     "deposit": "NotRequired[int]",
     "openLots": "list[str]",
