@@ -24,6 +24,7 @@ export interface TopicValues {
   /** Counts the public bids of the listener since it began to listen on this socket. */
   readonly bids: number
   readonly customer: CustomerAccountBody
+  readonly paddles: number
   readonly office: number
   readonly purchases: number
   readonly listings: number

@@ -4,9 +4,9 @@
  * Billing events are not in the feed, so each server reads them twice a second for all its sockets, while anyone listens.
  */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
-import type { GroupId } from '../../protocol/ids.ts'
+import type { GroupId, SaleId } from '../../protocol/ids.ts'
 import { type Cluster, type FeedBatch, reads } from '../../state-cluster/index.ts'
-import { anyAccount, anyListing, bidsKey } from './sources.ts'
+import { anyAccount, anyListing, bidsKey, paddlesKey } from './sources.ts'
 
 const pauseMs = 500
 
@@ -49,8 +49,21 @@ export class RecordChanges {
       if (event.type === 'sale_undone') this.#report(event)
       else if (event.type === 'leading') this.#context.changed(bidsKey(event.bidderId))
       else if (event.type === 'bid_placed') this.#context.changed(bidsKey(event.secret.bidderId))
-      else if (event.type === 'act_done') this.#context.changed(event.object?.split(/[:/]/)[0] ?? '')
+      else if (event.type === 'act_done') this.#reportAct(event.object ?? '')
     }
+  }
+
+  /** An audit event names a paddle as `SALE/NUMBER`, and not the people who hold it. */
+  #reportAct(object: string): void {
+    const { changed, cluster, failed } = this.#context
+    changed(object.split(/[:/]/)[0] ?? '')
+    const [, saleId, number] = /^([^:/]+)\/([1-9]\d{0,8})$/.exec(object) ?? []
+    if (saleId === undefined) return
+    cluster
+      .read(reads.paddles, { saleId: saleId as SaleId, after: Number(number) - 1, limit: 1 })
+      .then((holders = []) => {
+        for (const { bidderId } of holders) changed(paddlesKey(bidderId))
+      }, failed)
   }
 
   #report(event: object): void {
@@ -67,6 +80,9 @@ export class RecordChanges {
         after ??= (await cluster.read(reads.stream, { groupId, kind: 'house', key: '', limit: 1 }))?.end ?? 0
         const page = await cluster.read(reads.billingFeed, { groupId, after: after as number, limit: 256 })
         for (const { event } of page.events) this.#report(event)
+        for (const { event } of page.events)
+          if (event.type === 'bill_shared')
+            for (const id of [event.bidderId, event.payerId]) changed(paddlesKey(id))
         if (page.events.some(({ event }) => event.type === 'offer_ended' && event.status === 'withdrawn'))
           changed(anyAccount)
         for (const id of page.sharers ?? []) changed(id)

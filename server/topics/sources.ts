@@ -46,6 +46,7 @@ export const anyAccount = 'any account'
 /** The key for an event that may add a sale or an auction to a list, or take one away. */
 export const anyListing = 'any listing'
 
+export const paddlesKey = (subject: string): string => `paddles ${subject}`
 export const bidsKey = (subject: string): string => `bids ${subject}`
 
 const countOwnChanges = async ({ changes, id, identity }: Reading): Promise<number | null> =>
@@ -107,6 +108,7 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
   customer: { everyMs: 10_000, keys: (id) => [id], read: (reading) => run('showCustomerAccount', reading) },
   account: { keys: (_, subject) => [subject, anyAccount], read: countOwnChanges },
   bids: { keys: (_, subject) => [bidsKey(subject)], read: countOwnChanges },
+  paddles: { keys: (_, subject) => [paddlesKey(subject)], read: countOwnChanges },
   listings: { sharedKeys: [anyListing], gapMs: 15_000, read: async ({ changes }) => changes },
   incidents: { ...staffNotice, read: (reading) => run('listIncidents', reading) },
   limits: { ...staffNotice, read: (reading) => run('listReachedLimits', reading) },

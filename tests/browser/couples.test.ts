@@ -64,6 +64,8 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   await waitForText(bob, 'You are in the lead')
   await waitForText(bob, 'maximum bids with Ann Lee')
   await waitForText(ann, 'maximum bids with Bob Lee')
+  await waitForText(bob, /maximum (of|is) \$90/)
+  await waitForText(bob, 'The price has since been lowered')
   await office.getByRole('button', { name: /^Unlink/ }).click()
   await findButton(office, 'Undo the link').click()
   await waitForText(bob, /outbid/i)
@@ -71,6 +73,9 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   await waitForText(bob, 'You are in the lead')
   await bob.reload()
   await waitForText(bob, 'You are in the lead')
+  const [holder] = (await http.paddles(id)).paddles
+  await http.send('POST', `/sales/${id}/arrivals`, { bidderId: holder?.bidderId, paddle: 130 })
+  for (const phone of [ann, bob]) await waitForText(phone, 'Paddle 130 is ready')
   await bob.screenshot({ path: '.shots/couples/partner.png', fullPage: true })
 
   await http.manage(auctionId, 'close')

@@ -13,14 +13,13 @@ import type { StreamEventBody } from '../../../protocol/server-frames.ts'
 import { type BidOutcome, ProblemError } from '../../core/index.ts'
 import { acceptConditions } from '../../core/live-sales.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
+import { onChange } from '../base/rereading.ts'
 import { dropAllShared, dropShared, type Share, share } from '../base/shared.ts'
 import { t } from '../base/text.ts'
 import { lacksAcceptance } from './paddle-words.ts'
 
 /** How often staff read a draft again, and how soon a failed read is retried. */
 const lookAgainMs = 4_000
-/** A new page reads the paddle again if it is older than this, because staff may have changed its limit. */
-const paddleAgeMs = 60_000
 /** Long enough for the next page to take a visit over. */
 const handOverMs = 1_000
 
@@ -55,7 +54,6 @@ export class SaleVisit {
   #isLookDue = false
   #isSaleStale = false
   #hasFailed = false
-  #lookedMs = 0
   readonly #awaited = new Map<string, () => void>()
 
   constructor(app: LotApp, saleId: SaleId, listener: SaleListener) {
@@ -71,6 +69,9 @@ export class SaleVisit {
     this.#ends = [
       () => window.clearInterval(timer),
       () => this.#stopFollowing(),
+      ...(this.#isBidder
+        ? [onChange(app.session, 'paddles', app.identity?.id ?? '', () => this.look())]
+        : []),
       app.session.on('private', ({ auctionId, type }) => {
         const matters = this.#hasLimit || (type !== 'lost' && type !== 'outbid') || Boolean(this.paddle?.won)
         if (matters && lotOfId(auctionId)?.saleId === saleId) this.look(type === 'terms_corrected')
@@ -112,10 +113,9 @@ export class SaleVisit {
   }
 
   /** Call when another page takes the visit over. */
-  lookIfOld(): void {
+  lookIfUnsure(): void {
     const isStaff = this.sale?.auctioneers !== undefined
-    const isOld = performance.now() - this.#lookedMs > paddleAgeMs
-    if (!this.#isLooking && (isStaff || isOld || this.#hasLimit || !this.isAdmitted)) this.look(isStaff)
+    if (!this.#isLooking && (isStaff || this.#hasLimit || !this.isAdmitted)) this.look(isStaff)
   }
 
   /** Requests a paddle, accepts the conditions that the reader saw in `seen`, and shows any refusal to the reader. */
@@ -192,7 +192,6 @@ export class SaleVisit {
     while (this.#isLookDue && !this.#hasLeft) {
       this.#isLookDue = false
       this.#hasFailed = false
-      this.#lookedMs = performance.now()
       try {
         const isStale = this.#isSaleStale
         this.#isSaleStale = false
@@ -255,7 +254,7 @@ export function shareVisit(
     return { visit, listeners, leave: () => visit.leave() }
   })
   value.listeners.add(happened)
-  value.visit.lookIfOld()
+  value.visit.lookIfUnsure()
   return {
     value: value.visit,
     release() {
