@@ -5,7 +5,6 @@ import type { Command } from '../state-cluster/index.ts'
 
 export const groupId = 0 as GroupId
 export const serverId = 'server-1' as ServerId
-export const auctionCount = 1_000
 
 const dayMs = 86_400_000
 

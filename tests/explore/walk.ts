@@ -68,6 +68,7 @@ export class Walk {
       const end = (steps * (at + 1)) / interruptions.length
       while (this.#runner.steps.length < end && !isTimeUp()) await this.#runEpisode(focus)
       await this.#carryCredit()
+      await this.#mergeRivals()
       if (at === 1) await this.#sendEach(everything.filter((id) => !this.tally.wasSent(id)))
       if (at === 2) {
         // Mail arrives at its own pace, so reading it earlier would make the rest of the walk depend on timing.
@@ -168,6 +169,27 @@ export class Walk {
       await this.#send(id, 0, body)
     }
     await this.#send('undoCustomerTransfer', 0)
+  }
+
+  /** Two records win, pledge and bid against each other, and then turn out to be one person. */
+  async #mergeRivals(): Promise<void> {
+    await this.#openSale()
+    const sale = this.#pools
+    const [kept, duplicateId] = sale[0]?.list('buyer') ?? []
+    if (duplicateId === undefined) return
+    await this.#send('donate', 0, { amount: 900_000_000 })
+    await this.#send('approvePledge', 0)
+    for (const ending of [['closeAuction', 'sellSecond'], []] as const) {
+      this.#pools = [new Pool(), ...sale]
+      await this.#send('createLot', 0, { openingBid: 100 })
+      await this.#send('openLot', 0)
+      for (const amount of range(1_000, 5_000, 1_000)) await this.#send('placeBid', 0, { amount })
+      for (const id of ending) await this.#send(id, 0)
+    }
+    const person = new Pool()
+    person.add('buyer', kept)
+    this.#pools = [person, ...sale]
+    await this.#send('mergePeople', 0, { duplicateId })
   }
 
   async #runLot(): Promise<void> {
