@@ -27,7 +27,8 @@ import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
 import { depositKind, paddleStatus, saleTerms } from './commands.ts'
 import { evening } from './evening/commands.ts'
 import { type Disclosure, disclosureOf } from './joining.ts'
-import { acceptance, type Paddle, type Sale, type Sales, saleStage } from './sales.ts'
+import type { Sales } from './sale-store.ts'
+import { acceptance, type Paddle, type Sale, saleStage } from './sales.ts'
 
 export const saleViewCodec = message('sale', {
   id: id<SaleId>(),
