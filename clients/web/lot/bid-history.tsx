@@ -46,6 +46,8 @@ export function BidHistory({
     .slice(-count.value - bidsPerPress)
     .map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
   const lines = listHistory(bids).filter(({ seq }) => seq >= oldest)
+  // A corrected purchase changes the price, but not what was bid.
+  const bidPrice = auction.atClose === undefined ? auction.price : auction.atClose.hammerPrice
   const { ages } = useTick(
     (nowMs) => ({ ages: lines.map(({ serverTime }) => ago(nowMs - serverTime)), nextChangeMs: 1_000 }),
     (reading) => reading.ages.join(),
@@ -81,7 +83,7 @@ export function BidHistory({
     <section class="lot-section" aria-labelledby="bids-title">
       <h2 id="bids-title">{t`Bids`}</h2>
       {history.length === 0 && <p class="hint">{explainNoBids(state, auction)}</p>}
-      {auction.format === 'english' && auction.price != null && hasPriceFallen(bids, auction.price) && (
+      {auction.format === 'english' && bidPrice != null && hasPriceFallen(bids, bidPrice) && (
         <p class="hint">{t`The price has since been lowered, for example because two bidders now share a paddle.`}</p>
       )}
       <ol class="history" aria-label={t`Bids, newest first`}>

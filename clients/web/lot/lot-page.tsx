@@ -93,6 +93,7 @@ function Lot({
           auction={auction}
           you={you}
           identity={identity}
+          onChanged={() => void feed.requests.loadResult()}
           onStanding={(line) => {
             standing.value = line
           }}

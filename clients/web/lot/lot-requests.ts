@@ -101,6 +101,13 @@ export class LotRequests {
     }
   }
 
+  /** Reads the result again, because a changed purchase publishes no event of the auction. */
+  async loadResult(): Promise<void> {
+    const auction = await this.#answered(this.#app.http.auction(this.#auctionId))
+    if (auction && auction.seq === this.#store.state().auction?.seq)
+      this.#store.dispatch({ type: 'snapshot', auction })
+  }
+
   /** Loads one page of bids older than those that are known. */
   async loadEarlier(): Promise<void> {
     const first = this.#store.state().history[0]?.seq
