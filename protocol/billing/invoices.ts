@@ -171,6 +171,11 @@ export const invoiceBody = z.strictObject({
   saleId: saleId.exactOptional(),
   auctionId: auctionId.exactOptional().describe('Present for a standalone auction'),
   title: text.describe('The title of the sale or of the standalone auction'),
+  permissions: z
+    .array(text)
+    .readonly()
+    .exactOptional()
+    .describe('What the caller may do. Only for staff whose money a marketplace collects, and not in lists'),
   bidderId: subjectId.describe('The payer. In a reverse auction, that is the owner of the auction'),
   payeeId: subjectId.exactOptional().describe('In a reverse auction, the supplier who gets the money'),
   payee: recipientBody.exactOptional().describe("The supplier's details at the time of issue"),

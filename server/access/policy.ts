@@ -88,13 +88,16 @@ const keptByPlatform: readonly Permission[] = [
   'payouts.record',
 ]
 
+export const isKeptByPlatform = (permission: Permission, within: Staffed): boolean =>
+  'isMarketplace' in within && keptByPlatform.includes(permission)
+
 /** Whether `who` holds the permission: by a role, or as staff of `within`. */
 export function may(who: Principal, permission: Permission, within?: Staffed): boolean {
   if (permission === 'public' || who === theServer) return true
   if (who === undefined) return false
   if (permission === 'token' || holders[permission]?.some((role) => hasRole(who, role))) return true
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
-  if (within !== undefined && 'isMarketplace' in within && keptByPlatform.includes(permission)) return false
+  if (within !== undefined && isKeptByPlatform(permission, within)) return false
   return within !== undefined && listPositions(who.subject, within).some((one) => grants[one].has(permission))
 }
 

@@ -21,7 +21,8 @@ import type { afterSaleOperations } from '../../protocol/operations/after-sale.t
 import { may } from '../access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
-import type { Handlers } from '../http/route.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import { refuseMoneyMark } from '../marketplace/paid-purchases.ts'
 import { readFamily } from '../people/aliases.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { nameBuyers } from './order-names.ts'
@@ -101,19 +102,7 @@ export function afterSaleHandlers(
         if (order === undefined || !(isParty || may(reader, 'orders.manage'))) return undefined
         return (await nameBuyers(call, [order]))[0]
       }),
-    markOrder: (call, mark) =>
-      asked(async (found) => {
-        const { id = '' } = call.params
-        const staff = identityOf(call)
-        const order = orderIdShape.test(id) ? await found.order(id) : undefined
-        const mayMark =
-          order !== undefined && (may(staff, 'orders.manage') || order.sellerId === staff.subject)
-        if (!mayMark && order?.buyerId === staff.subject) return problemAnswer('not_the_seller')
-        const outcome = mayMark ? await found.mark({ ...mark, id, by: staff.subject }) : undefined
-        if (outcome === undefined) return noOrder('there is no such order')
-        if ('conflict' in outcome) return problemAnswer('state_changed', { detail: outcome.conflict })
-        return okOr('there is no such order', (await nameBuyers(call, [outcome.order]))[0])
-      }),
+    markOrder: (call, mark) => asked((found) => markOrder(found, call, mark)),
     listParkedOrders: ({ query }) =>
       asked(async (found) =>
         jsonAnswer(200, { parked: await found.parked(query.limit) } satisfies ParkedOrdersBody),
@@ -135,6 +124,24 @@ export function afterSaleHandlers(
         found.answerOffer({ id, accept, bidder: identityOf(call).subject }),
       ),
   }
+}
+
+async function markOrder(
+  found: OrderDesk,
+  call: Call,
+  mark: Parameters<Handlers['markOrder']>[1],
+): Promise<HttpAnswer> {
+  const { id = '' } = call.params
+  const staff = identityOf(call)
+  const order = orderIdShape.test(id) ? await found.order(id) : undefined
+  const mayMark = order !== undefined && (may(staff, 'orders.manage') || order.sellerId === staff.subject)
+  if (!mayMark && order?.buyerId === staff.subject) return problemAnswer('not_the_seller')
+  const refusal = mayMark && (await refuseMoneyMark(call, order.auctionId, mark.status))
+  if (refusal) return refusal
+  const outcome = mayMark ? await found.mark({ ...mark, id, by: staff.subject }) : undefined
+  if (outcome === undefined) return noOrder('there is no such order')
+  if ('conflict' in outcome) return problemAnswer('state_changed', { detail: outcome.conflict })
+  return okOr('there is no such order', (await nameBuyers(call, [outcome.order]))[0])
 }
 
 const orderIdShape = /^[ -~]{1,128}$/

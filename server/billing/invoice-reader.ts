@@ -19,7 +19,7 @@ import {
   reads,
 } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
-import { may, type Principal, seesAllPayers, subjectOf } from '../access/policy.ts'
+import { listPermissions, may, type Principal, seesAllPayers, subjectOf } from '../access/policy.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { readStaffNames } from '../access/staff-names.ts'
 import type { Call } from '../http/route.ts'
@@ -74,7 +74,9 @@ export async function findInvoice(
     subject !== undefined && [view?.bidderId, view?.payeeId, ...(view?.sharedWith ?? [])].includes(subject)
   if (view === undefined || !(isStaff || isParty)) return undefined
   const [invoice] = await describeInvoices(reader, book, [view])
-  return invoice && { book, invoice }
+  const isLimited = isStaff && book.isMarketplace && !may(reader.identity, 'payments.record', book)
+  const limits = isLimited && { permissions: listPermissions(reader.identity, book) }
+  return invoice && { book, invoice: { ...invoice, ...limits } }
 }
 
 /** Lists a book's invoices in order of issue. Anyone but staff gets only their own. Rejects with `ClusterError`. */

@@ -12,6 +12,7 @@ import type { Operation } from '../../protocol/operations/operation.ts'
 import { findReserveEditFault, PriceTrials } from '../access/hidden-reserve.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../http/route.ts'
+import { refusePaidChange } from '../marketplace/paid-purchases.ts'
 import { enrolSeller } from '../marketplace/sellers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { AuditLog } from './audit.ts'
@@ -37,7 +38,10 @@ export function buildRoutes(handlers: Handlers): readonly Route[] {
       if (operation.audit === 'none') return handle(call, body, resource)
       return auditLog.record(
         { id, operation, call, body: Object(body), admitted },
-        async () => (await refuseReserveProbe(trials, call, operation, body)) ?? handle(call, body, resource),
+        async () =>
+          (await refuseReserveProbe(trials, call, operation, body)) ??
+          (await refusePaidChange(id, call, body)) ??
+          handle(call, body, resource),
       )
     }
     const dispatch = (call: Call, body: unknown): Outcome => {

@@ -8,7 +8,7 @@ import { type AuctionId, isId, type SaleId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import type { Operation, ResourceKind } from '../../protocol/operations/operation.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../state-cluster/index.ts'
-import { isStaff, may, type Staffed } from '../access/policy.ts'
+import { isKeptByPlatform, isStaff, may, type Staffed } from '../access/policy.ts'
 import { findSale } from '../access/sale-access.ts'
 import { missingAnswer, missingAuction } from '../auctions/missing-auction.ts'
 import { findBook, missingBookAnswer } from '../billing/find-book.ts'
@@ -38,9 +38,12 @@ type Guard<Resource> = (
 const idOf = (call: Call): string => call.params['id'] ?? ''
 
 function refuseInSale({ identity }: Call, { permission }: Operation, within: Staffed): HttpAnswer {
+  const whom = isKeptByPlatform(permission, within)
+    ? 'an operator of the marketplace'
+    : 'the seller of the sale or an operator'
   return problemAnswer('not_the_seller', {
     detail: isStaff(identity, within)
-      ? `this needs the permission ${permission}: ask the seller of the sale or an operator`
+      ? `this needs the permission ${permission}: ask ${whom}`
       : 'only the seller of the sale, its auctioneers and operators may do this',
   })
 }

@@ -4,6 +4,7 @@ import type { InvoiceBody } from '../../protocol/billing/invoices.ts'
 import type { MoneyEvent } from '../../protocol/billing/marketplace.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { ann, bob, house, openOneHouse } from '../testing/one-house.ts'
+import { refuseMoneyMark } from './paid-purchases.ts'
 import { readSiteWebhooks, SiteWebhookJob } from './site-webhooks.ts'
 
 openOneHouse()
@@ -172,4 +173,63 @@ test('SELLER5 a price that is given back is no longer owed to the seller', async
   expect(await listStatements('zoe')).toMatchObject([{ balance: 7_200, lots: [{ isPaid: true }] }])
   await post(`/invoices/${last?.id}/credit-notes`, { lines: [last?.lines[0]?.id], reason })
   expect(await get(`/sales/${id}/statements/zoe`)).toMatchObject({ balance: 0 })
+})
+
+test('SELLER6 after any payment, only an operator can void or reprice a purchase', async () => {
+  await setFee(1_000)
+  const token = await house.tokenFor('yan', 'seller')
+  const sale = `/sales/${(await post('/sales', { title: 'Rugs', charges: { taxBasisPoints: 500 } }, token)).body['id']}`
+  const lots: string[] = []
+  for (const [at, buyer] of [ann, bob].entries()) {
+    const terms = { lot: String(at + 1), title: 'A rug', openingBid: 10_000, durationMs: 3_600_000 }
+    const lot = `/auctions/${(await post(`${sale}/lots`, terms, token)).body['id']}`
+    await post(`${sale}/paddle`, {}, buyer)
+    await post(`${lot}/paper-result`, { paddle: at + 1, amount: 10_000 }, token)
+    lots.push(lot)
+  }
+  const gift = await post(`${sale}/donations`, { paddle: 1, amount: 500 }, token)
+  expect(gift.body).toHaveProperty('id')
+  await post(`${sale}/invoices`)
+  const [paid, unpaid] = (await get(`${sale}/invoices`))['invoices'] as InvoiceBody[]
+  const [invoice, replaces, reason] = [`/invoices/${paid?.id}`, paid?.lines[0]?.id, 'A mistake']
+  const money = { amount: 100, method: 'transfer' }
+  expect((await post(`${invoice}/payments`, money, token)).body['detail']).toContain('ask an operator')
+  for (const path of [sale, invoice]) {
+    const { permissions } = await get(path, token)
+    expect(permissions).toContain('collection.record')
+    expect(permissions).not.toContain('payments.record')
+  }
+  await post(`${invoice}/payments`, money)
+  const refusal = { status: 403, detail: expect.stringContaining('already paid') }
+  for (const [path, body] of Object.entries({
+    [`/purchases/${replaces}/void`]: { reason },
+    [`/purchases/${replaces}/correction`]: { price: 1, reason },
+    [`${lots[0]}/reopen`]: { reason },
+    [`${lots[0]}/relist`]: { replaces },
+    [`${lots[0]}/offers`]: { replaces, paddle: 2, price: 1 },
+    [`${lots[0]}/paper-result`]: { paddle: 2, amount: 20_000 },
+    [`${invoice}/reissue`]: { name: 'Another', reason },
+    [`${sale}/reopen`]: { forMs: 600_000, reason },
+    [`${sale}/paddles`]: { bidderId: 'ann', taxExempt: true },
+    [`${sale}/paddles/merge`]: { from: 1, into: 2, reason },
+    [`${sale}/results/import`]: { results: [{ lot: '1', hammerPrice: 1, buyer: { name: 'Cy' } }] },
+  }))
+    expect.soft((await post(path, body, token)).body, path).toMatchObject(refusal)
+  const cancelled = await house.ask(`${sale}/donations/${gift.body['id']}`, { method: 'DELETE', token })
+  expect(cancelled.body).toMatchObject(refusal)
+  const edit = (body: object) => house.ask(sale, { method: 'PATCH', token, body: { ...body, reason } })
+  expect((await edit({ charges: { taxBasisPoints: 0 } })).body).toMatchObject(refusal)
+  expect((await edit({ title: 'Carpets', charges: (await get(sale))['charges'] })).status).toBe(200)
+  expect((await post(`/purchases/${unpaid?.lines[0]?.id}/void`, { reason }, token)).status).toBe(200)
+  expect((await post(`/purchases/${replaces}/void`, { reason })).status).toBe(200)
+})
+
+test('SELLER2 the marks of an order that move money need an operator only where the fee applies', async () => {
+  await setFee(1_000)
+  const id = await sell(await house.tokenFor('xia', 'seller'), ann)
+  const call = { cluster: house.cluster, identity: undefined }
+  for (const mark of ['paid', 'failed', 'refunded'])
+    expect(await refuseMoneyMark(call, id, mark)).toMatchObject({ status: 403 })
+  expect(await refuseMoneyMark(call, id, 'packed')).toBeUndefined()
+  expect(await refuseMoneyMark(call, await sell(house.operatorToken, ann), 'paid')).toBeUndefined()
 })

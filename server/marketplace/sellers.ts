@@ -2,8 +2,10 @@
 import type { Commission } from '../../protocol/billing/consignors.ts'
 import { platformId } from '../../protocol/billing/marketplace-terms.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
+import type { SaleBody } from '../../protocol/sale-answers.ts'
 import { type Cluster, type Reply, reads, type SaleView } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
+import { listPermissions } from '../access/policy.ts'
 import { hasRole } from '../auth/auth.ts'
 import { copyRegisterToAll, readConsignors, saveConsignor } from '../billing/consignor-register.ts'
 import { problemAnswer, rejectionAnswer } from '../http/answers.ts'
@@ -69,4 +71,12 @@ export async function refuseSellerDeposit(
     seller?.inMarketplace &&
     problemAnswer('not_the_seller', { detail: 'only an operator of the marketplace records deposits' })
   )
+}
+
+/** Leaves out the permissions that the platform keeps, which only the sale's book tells. */
+export async function narrowPermissions({ cluster, identity }: Call, sale: SaleBody): Promise<SaleBody> {
+  if (sale.permissions === undefined || hasRole(identity, 'operator')) return sale
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return sale
+  const { book } = await cluster.read(reads.billingBook, { bookId: sale.id })
+  return book?.isMarketplace ? { ...sale, permissions: listPermissions(identity, book) } : sale
 }

@@ -38,7 +38,7 @@ import { wireView } from '../frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose, requestOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
-import { refuseSellerDeposit } from '../marketplace/sellers.ts'
+import { narrowPermissions, refuseSellerDeposit } from '../marketplace/sellers.ts'
 import { pickContact, readPaddleHolders, readPartnerNames, readPeople } from '../people/contacts.ts'
 import type { DebtSources } from '../people/debts.ts'
 import { maySeePerson } from '../people/person-access.ts'
@@ -74,7 +74,8 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
   return {
     createSale: (call, body) => createSale(context, call, body),
     listSales: (call) => listSales(call.cluster, call),
-    showSale: (call, _, sale) => jsonAnswer(200, saleBody(sale, call.identity)),
+    showSale: async (call, _, sale) =>
+      jsonAnswer(200, await narrowPermissions(call, saleBody(sale, call.identity))),
     removeSale: (call) => removeSale(call.cluster, call),
     createLot: (call, { lot, ...body }, sale) => {
       const { id, terms } = sale

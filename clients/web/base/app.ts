@@ -134,7 +134,9 @@ const codesWithManyCauses: ReadonlySet<string> = new Set([
 export function sentenceFor(error: unknown): string {
   if (error instanceof ProblemError) {
     const { code, detail } = error.problem
-    return codesWithManyCauses.has(code) && detail !== undefined
+    // A marketplace refuses the seller too, so the usual sentence would be false.
+    const isPlatforms = code === 'not_the_seller' && detail?.includes('marketplace')
+    return (codesWithManyCauses.has(code) || isPlatforms) && detail !== undefined
       ? t`The request failed: ${detail}.`
       : sentenceOf(code)
   }

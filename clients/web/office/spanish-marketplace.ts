@@ -12,7 +12,10 @@ export const spanish: Readonly<Record<string, string>> = {
     'Las compras, facturas, pagos, reembolsos y abonos se envían a las direcciones que añadas aquí.',
   'The rest is owed to the independent seller. Leave it empty if you do not collect money for sellers.':
     'El resto se debe al vendedor independiente. Déjalo vacío si no cobras por los vendedores.',
-  'This seller has sold nothing yet.': 'Este vendedor aún no ha vendido nada.',
+  'Nothing has been sold under the platform fee. Listings from before the fee may be missing here.':
+    'No se ha vendido nada con la comisión de la plataforma. Aquí pueden faltar publicaciones anteriores a la comisión.',
+  'The fee applies to later listings. An earlier listing owes its seller nothing, unless that seller is listed below before it sells. Once an auction or a sale has sold something, its fee is final.':
+    'La comisión se aplica a las publicaciones posteriores. Por una anterior no se debe nada al vendedor, salvo que figure abajo antes de que se venda. Cuando una subasta o una venta ha vendido algo, su comisión es definitiva.',
   'Your site checks each delivery with it.': 'Tu sitio verifica con él cada envío.',
   'Webhooks of your site': 'Webhooks de tu sitio',
 }

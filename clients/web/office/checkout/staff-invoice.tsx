@@ -2,7 +2,7 @@
 
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
+import { useContext, useRef } from 'preact/hooks'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceLineBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
 import { sendInvoice } from '../../../core/billing/documents.ts'
@@ -26,7 +26,7 @@ import { CardRefundDialog, isStripePayment } from '../cards/card-refund.tsx'
 import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
-import { Permitted } from '../jobs/permissions.tsx'
+import { Permitted, SalePermissions } from '../jobs/permissions.tsx'
 import { confirmLocalLinks } from '../mail-sending.tsx'
 import { Link, PageHead } from '../parts.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
@@ -39,6 +39,7 @@ import { useSendOnce } from './use-send-once.ts'
 
 export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   const { http } = useApp()
+  const inSale = useContext(SalePermissions)
   const opened = useSignal<Opened | undefined>(undefined)
   const load = useReloaded('invoice', id, () => loadStaffInvoice(http, id))
   // An open form keeps the balance that the cashier saw, until the form itself asks for the new one.
@@ -54,7 +55,11 @@ export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   }
   return (
     <Loaded from={load}>
-      {(invoice) => <Invoice invoice={seen.current ?? invoice} reload={reload} opened={opened} />}
+      {(invoice) => (
+        <SalePermissions.Provider value={invoice.permissions ?? inSale}>
+          <Invoice invoice={seen.current ?? invoice} reload={reload} opened={opened} />
+        </SalePermissions.Provider>
+      )}
     </Loaded>
   )
 }
@@ -93,7 +98,9 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
             />
           )}
           {line.kind !== 'discount' && (
-            <ActionButton {...small} label={t`Credit`} onPress={open({ form: 'credit', line })} />
+            <Permitted to="invoices.adjust">
+              <ActionButton {...small} label={t`Credit`} onPress={open({ form: 'credit', line })} />
+            </Permitted>
           )}
         </div>
       )
@@ -234,7 +241,7 @@ function Invoice({
         <div class="panel stack">
           <InvoiceRows
             invoice={invoice}
-            lineActions={(line) => <Permitted to="invoices.adjust">{lineActions(line)}</Permitted>}
+            lineActions={(line) => <Permitted to="collection.record">{lineActions(line)}</Permitted>}
             paymentActions={(payment) => (
               <Permitted to={isStripePayment(payment) ? 'refunds.record' : 'payments.record'}>
                 {paymentActions(payment)}

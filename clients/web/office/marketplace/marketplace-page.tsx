@@ -61,6 +61,7 @@ function FeeForm({ fee }: PlatformFeeBody): JSX.Element {
         inputMode="decimal"
         hint={t`The rest is owed to the independent seller. Leave it empty if you do not collect money for sellers.`}
       />
+      <p class="office-warning">{t`The fee applies to later listings. An earlier listing owes its seller nothing, unless that seller is listed below before it sells. Once an auction or a sale has sold something, its fee is final.`}</p>
     </Form>
   )
 }
@@ -112,7 +113,7 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
           <Table
             rows={statements}
             keyOf={({ saleId }) => saleId}
-            empty={t`This seller has sold nothing yet.`}
+            empty={t`Nothing has been sold under the platform fee. Listings from before the fee may be missing here.`}
             columns={[
               [t`Title`, ({ saleTitle }) => <Name name={saleTitle} />],
               [
