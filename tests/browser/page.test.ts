@@ -291,7 +291,6 @@ test.runIf(here)(
         .evaluate((image) => (image as unknown as { naturalWidth: number }).naturalWidth === 40),
     )
     await seller.admitBidder(sale.id, { bidderId, status: 'blocked' })
-    await tab.getByRole('button', { name: 'Place bid' }).click()
     await tab.getByText('Paddle 1 is blocked').waitFor()
     await tab.goto(`${house.url}/#/account`)
     await tab
