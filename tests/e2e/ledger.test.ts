@@ -73,6 +73,7 @@ beforeAll(async () => {
   for (const [subject, role] of Object.entries({
     sam: 'seller',
     bob: 'bidder',
+    cyd: 'bidder',
     olga: 'operator',
     aude: 'auditor',
   }))
@@ -286,7 +287,7 @@ test('AUDIT4, LEDGER11: after an erasure and with a node down, the ledger still 
 
 test('UNDO1 the offline audit replays a lot whose bids were removed and retracted', async () => {
   const { id: saleId = '' } = await must('sam', '/sales', { title: 'A corrected sale', mode: 'live' })
-  for (const who of ['ann', 'bob']) await must(who, `/sales/${saleId}/paddle`, {})
+  for (const who of ['cyd', 'bob']) await must(who, `/sales/${saleId}/paddle`, {})
   const { id: auctionId } = await must('sam', `/sales/${saleId}/lots`, {
     lot: '1',
     title: 'A stool',
@@ -294,9 +295,9 @@ test('UNDO1 the offline audit replays a lot whose bids were removed and retracte
   })
   const act = (name: string, body = {}) => must('sam', `/auctions/${auctionId}/${name}`, body)
   await act('open')
-  await must('ann', '/bids', { auctionId, amount: 500_000 })
+  await must('cyd', '/bids', { auctionId, amount: 500_000 })
   for (const amount of [6_200, 60_000, 70_000]) await act('floor-bid', { amount })
-  await act('remove-bids', { bidderId: ids.ann, reason: 'Mistyped' })
+  await act('remove-bids', { bidderId: 'cyd', reason: 'Mistyped' })
   await act('retract-bid')
   await act('retract-bid')
   expect(await act('hammer', { paddle: 2 })).toMatchObject({ hammerPrice: 6_200 })

@@ -110,6 +110,8 @@ export class Reader {
       const value = parts[name] ?? 'unknown'
       return `/${value.split('/').map(encodeURIComponent).join('/')}`
     })
+    // A long poll would idle for seconds on each read.
+    if (/^[1-9]\d{1,3}$/.test(query.get('waitMs') ?? '')) query.set('waitMs', '1')
     const response = await this.send('GET', `${path}?${query}`)
     if (response.status === route.operation.status) this.succeeded.add(route.name)
     return response
