@@ -51,7 +51,7 @@ test('the bundle has no newer web API, which es-check does not look for', () => 
 })
 
 test('no script has a lookbehind, except those of the spreadsheet import', () => {
-  const others = scripts.filter((path) => !/\/(sale-)?lots-/.test(path))
+  const others = scripts.filter((path) => !/\/(cell-values|mapping|private-data)-/.test(path))
   expect(others.filter((path) => /\(\?<[=!]/.test(readFileSync(path, 'utf8')))).toEqual([])
 })
 
