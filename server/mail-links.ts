@@ -14,7 +14,7 @@ export class MailLinks {
   readonly #hashWithKey: (text: string) => string
   #baseUrl: string | undefined
 
-  /** `sign` is a keyed hash that all servers compute alike. `hashWithKey` is that of the tokens, for links that sign in. */
+  /** `sign` is a keyed hash that is the same on all servers. Sign-in links use `hashWithKey`, which has the token key. */
   constructor(
     config: Pick<ServerConfig, 'publicUrl' | 'host' | 'stripeKey'>,
     listeningUrl: () => string,

@@ -44,7 +44,7 @@ const draftCommands = Array.from({ length: draftCommandKinds - 1 }, (_, at) =>
   buildDraftCommand(at + 1, at, at),
 )
 
-/** Without the commands that create their sale, so that they emit no events. */
+/** Omits the commands that create the sale, so the remaining commands emit no events. */
 const linkCommands = recordLinks()
   .flatMap((entry) => decodeEntry(entry).commands)
   .filter((command) => 'bookId' in command || command.type === 'save_site_webhook')
