@@ -300,12 +300,12 @@ async function play(base: number): Promise<{ transcript: Received[]; leaks: stri
 }
 
 /**
- * Responses that describe the process or the ledger's hashes, and PDFs, which have their time of creation. They differ between
+ * Responses that describe the process, its disk or the ledger's hashes, and PDFs, which have their time of creation. They differ between
  * any two runs, but are still searched.
  */
 const isVolatile = ({ label, text }: Received): boolean =>
   text.startsWith('%PDF-') ||
-  /GET \/(metrics|log-lines|connection|house\/servers|ledger\/0\/tile)/.test(label)
+  /GET \/(metrics|log-lines|connection|house\/(servers|readiness)|ledger\/0\/tile)/.test(label)
 
 test('SECRET1, SEALED2, PADDLE10 and PERMIT8 hidden amounts change nothing that others receive', {
   timeout: 300_000,
