@@ -69,12 +69,9 @@ test.runIf(here)(
   async () => {
     const page = await openPhone(browser, house.url, saleId)
     const code: Promise<number>[] = []
-    page.on(
-      'requestfinished',
-      (request) =>
-        /\.(js|css)$/.test(request.url()) &&
-        code.push(request.sizes().then((sizes) => sizes.responseBodySize)),
-    )
+    const weigh = (request) =>
+      /\.(js|css)$/.test(request.url()) && code.push(request.sizes().then((sizes) => sizes.responseBodySize))
+    page.on('requestfinished', weigh)
     let lost = 'bid_accepted'
     await page.clock.install()
     await page.routeWebSocket(/\/ws$/, (socket) => {
@@ -90,6 +87,8 @@ test.runIf(here)(
     await page.goto(`${house.url}/#/auction/${saleId}:5`)
     await findButton(page, /Place bid/).waitFor()
     await page.locator('.notice-stack').waitFor({ state: 'attached' })
+    // A size that is asked for later would be refused when the page closes.
+    page.off('requestfinished', weigh)
     expect(sum(await Promise.all(code))).toBeLessThan(100_000)
     await bidAndReload()
     await waitForText(page, 'Your bid was accepted')

@@ -75,10 +75,15 @@ class Scene {
     return `postgres://martillo:${password}@127.0.0.1:${this.postmaster.port}/orders`
   }
 
+  /** Rejects while the database server is starting: postmaster.pid is then absent for a moment. */
+  async countEnded(): Promise<number> {
+    return await endedOrders(this.ordersUrl)
+  }
+
   /** The house starts it again where it was killed. */
   async untilPostgres(): Promise<void> {
     const answers = async (): Promise<boolean> =>
-      await endedOrders(this.ordersUrl).then(
+      await this.countEnded().then(
         () => true,
         () => false,
       )
@@ -167,7 +172,7 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
       ])
     }
     await resales.finish()
-    await settle(() => scene.ordersUrl, count + resales.orderCount, options)
+    await settle(() => scene.countEnded(), count + resales.orderCount, options)
     const {
       faults: wrong,
       money,

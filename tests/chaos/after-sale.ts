@@ -15,7 +15,7 @@ import type { OrderServices } from '../support/order-services.ts'
 import { martillo, succeeded, until } from '../support/processes.ts'
 import { hasRabbitMq, noRabbitMq } from '../support/rabbitmq.ts'
 import type { Station } from '../support/station.ts'
-import { auditedOrders, read } from './audit-orders.ts'
+import { auditedOrders, endedOrders, read } from './audit-orders.ts'
 import type { Drill, DrillOptions, DrillReport } from './drill.ts'
 import { pause } from './load.ts'
 import { allSettled, Market, settle } from './market.ts'
@@ -185,9 +185,9 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
     const plan = [...planScaling(services, (name) => scene.urlOf(name), untilOrdersFlow), ...planOf(scene)]
     const faults = await breakAll(plan, market, resales, carried, options)
     // The last resales wait behind the backlog of plain sales.
-    await settle(() => scene.urlOf('orders'), market.sales.length, options)
+    await settle(() => endedOrders(scene.urlOf('orders')), market.sales.length, options)
     await resales.finish()
-    await settle(() => scene.urlOf('orders'), market.sales.length + resales.orderCount, options)
+    await settle(() => endedOrders(scene.urlOf('orders')), market.sales.length + resales.orderCount, options)
     options.note('the state is restored')
     await resales.sellAcrossRestore(
       () => backUpState(services as OrderServices),

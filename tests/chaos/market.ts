@@ -6,7 +6,7 @@
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import type { House } from '../support/processes.ts'
-import { type AuditedSale, endedOrders } from './audit-orders.ts'
+import type { AuditedSale } from './audit-orders.ts'
 import type { DrillOptions } from './drill.ts'
 import { pause } from './load.ts'
 
@@ -59,7 +59,7 @@ export class Market {
 
 /** Resolves when all have ended, or when none did for a long time: then the audit says which. */
 export async function settle(
-  ordersUrl: () => string,
+  countEnded: () => Promise<number>,
   count: number,
   { note, signal }: DrillOptions,
 ): Promise<void> {
@@ -67,7 +67,7 @@ export async function settle(
   let changedMs = performance.now()
   while (!signal.aborted && performance.now() < changedMs + patienceMs) {
     // The database server may be starting.
-    const done = await endedOrders(ordersUrl()).catch(() => before)
+    const done = await countEnded().catch(() => before)
     if (done >= count) return
     if (done !== before) changedMs = performance.now()
     before = done
