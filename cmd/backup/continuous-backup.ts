@@ -13,7 +13,7 @@ import type { BackupSource } from '../../state-cluster/index.ts'
 import { describeError } from './backup-error.ts'
 import { pauseAfterCheck } from './chain.ts'
 import type { Destination } from './destination.ts'
-import { loadEncryption } from './encryption.ts'
+import { identifyKey, loadEncryption } from './encryption.ts'
 import { openObjectStore } from './open-store.ts'
 import { watchMs } from './ownership.ts'
 import { PictureShipper } from './picture-shipper.ts'
@@ -65,7 +65,12 @@ export class ContinuousBackup {
     setMaxListeners(0, abort.signal)
     const store = await openObjectStore(location, config.backupS3Endpoint, config.s3Access)
     const encrypt = await loadEncryption({ recipient: config.backupRecipient })
-    return new ContinuousBackup(options, { store, encrypt, signal: abort.signal, clock, logger }, abort)
+    const keyId = identifyKey(config.backupRecipient)
+    return new ContinuousBackup(
+      options,
+      { store, encrypt, keyId, signal: abort.signal, clock, logger },
+      abort,
+    )
   }
 
   constructor(options: ContinuousBackupOptions, destination: Destination, abort: AbortController) {

@@ -25,7 +25,7 @@ import {
   type TimedObject,
 } from './layout.ts'
 import type { ObjectStore } from './object-store.ts'
-import { choosePrefix, listPrefixes, type Prefix } from './prefixes.ts'
+import { choosePrefix, describePassedOver, listPrefixes, type Prefix } from './prefixes.ts'
 import {
   blaming,
   loadState,
@@ -76,6 +76,7 @@ export async function restoreContinuous(
       const warnings = [
         ...damage,
         ...replay.warnings(),
+        ...(source.prefix === undefined ? describePassedOver(prefixes, prefix) : []),
         ...(point ? [clockWarning] : []),
         ...(missing > 0 ? [`at least ${missing} pictures are not in the backup`] : []),
       ]

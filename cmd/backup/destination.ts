@@ -7,6 +7,8 @@ import type { ObjectStore } from './object-store.ts'
 export interface Destination {
   readonly store: ObjectStore
   readonly encrypt: Encrypt | undefined
+  /** Identifies the key of `encrypt`. */
+  readonly keyId: string
   /** Aborts all requests when the process stops. */
   readonly signal: AbortSignal
   readonly clock: Clock

@@ -1,6 +1,7 @@
 /**
  * Encrypts backups in the age format (https://age-encryption.org/v1), so the `age` tool can decrypt them too.
  */
+import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { Decrypter, Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
@@ -25,6 +26,10 @@ export async function generateKey(): Promise<{ readonly identity: string; readon
   const identity = await generateX25519Identity()
   return { identity, recipient: await identityToRecipient(identity) }
 }
+
+/** Tells public keys apart without revealing them. */
+export const identifyKey = (recipient: string | undefined): string =>
+  recipient === undefined ? 'none' : createHash('sha256').update(recipient).digest('hex').slice(0, 16)
 
 /** Resolves with `undefined` if no key is given. Rejects with ConfigError. */
 export async function loadEncryption({

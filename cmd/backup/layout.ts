@@ -2,6 +2,7 @@
  * The objects of a continuous backup:
  *
  *   pictures/NAME[.age]                   shared by all prefixes, because a picture's name is a hash of its bytes
+ *   pictures/key-id                       identifies the key of the encrypted pictures
  *   PREFIX/snapshots/TIME-ID.tar.gz[.age] a full backup without pictures
  *   PREFIX/log/TIME-ID_PREVIOUS.tar.gz[.age]  a segment: new log entries, changed keys, and PostgreSQL's new WAL (chain.ts)
  *   PREFIX/status.json                    how far the log had been shipped a few seconds ago; never encrypted
@@ -16,6 +17,7 @@ import { jsonOf } from '../../lib/runtime/log-search.ts'
 import type { ObjectStore } from './object-store.ts'
 
 export const picturesFolder = 'pictures'
+export const picturesKeyName = 'key-id'
 export const statusName = 'status.json'
 export const probeName = 'probe'
 export const segmentEntryNames = { head: 'segment.json', log: 'log.bin', wal: 'wal.bin' } as const
@@ -38,6 +40,8 @@ const chain = z.object({
   /** The name of the latest snapshot. */
   snapshot: z.string(),
   snapshotDigest: z.string(),
+  /** Identifies the key that the snapshot and the segments after it are encrypted with. */
+  keyId: z.string().optional(),
   /** The id of the last segment that the snapshot makes unnecessary. */
   anchor: z.string(),
   /** The id of the latest segment. */

@@ -45,7 +45,7 @@ test.each(seeds)(
       const shipper = new StateShipper({
         source: node.backupSource,
         deployment: { dataDir: at(name), elsewhere: [] },
-        destination: { store, encrypt: undefined, signal, clock: systemClock, logger },
+        destination: { store, encrypt: undefined, keyId: 'none', signal, clock: systemClock, logger },
         snapshotEveryMs: 3_600_000,
         keepMs: 3_600_000,
       })

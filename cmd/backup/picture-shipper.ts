@@ -2,15 +2,18 @@
  * Copies new pictures from a folder to the continuous backup.
  *
  * It never deletes a copy: a picture that is missing from the folder may be the very loss that the backup is for.
+ * When the encryption key changes, it uploads every picture again, so that the new key alone restores them.
  */
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { pauseAfterCheck } from './chain.ts'
 import type { Destination } from './destination.ts'
-import { picturesFolder } from './layout.ts'
+import { picturesFolder, picturesKeyName } from './layout.ts'
 import { listPictures, unlessAbsent } from './snapshot.ts'
 import { streamOf } from './streams.ts'
 
+const keyIdPath = `${picturesFolder}/${picturesKeyName}`
 const concurrentUploads = 4
 /** A folder's modification time is coarse, so one that changed this recently may have changed again. */
 const settleMs = 3_000
@@ -26,6 +29,8 @@ export class PictureShipper {
   #relistAtMs = Number.NEGATIVE_INFINITY
   #scannedVersion: number | undefined
   #coveredAtMs: number
+  /** The key that the destination names for its pictures. */
+  #storedKeyId: string | undefined
 
   constructor(folder: string, destination: Destination) {
     this.#folder = folder
@@ -46,15 +51,33 @@ export class PictureShipper {
       this.#pending.splice(-concurrentUploads).map((name) => this.#upload(name)),
     )
     for (const result of results) if (result.status === 'rejected') throw result.reason
-    if (this.#pending.length === 0) this.#coveredAtMs = startedAtMs
-    return this.#pending.length > 0
+    if (this.#pending.length > 0) return true
+    await this.#recordKey()
+    this.#coveredAtMs = startedAtMs
+    return false
+  }
+
+  get #hasOtherKey(): boolean {
+    const { encrypt, keyId } = this.#destination
+    return encrypt !== undefined && this.#storedKeyId !== undefined && this.#storedKeyId !== keyId
+  }
+
+  async #recordKey(): Promise<void> {
+    const { encrypt, keyId, signal, store } = this.#destination
+    if (encrypt === undefined || this.#known.size === 0 || this.#storedKeyId === keyId) return
+    await store.put(keyIdPath, streamOf(Buffer.from(keyId)), signal)
+    this.#storedKeyId = keyId
   }
 
   async #scan(monotonicMs: number): Promise<void> {
     const { clock, signal, store } = this.#destination
-    if (monotonicMs >= this.#relistAtMs) {
+    // A listing cannot tell which pictures already have the new key.
+    const isChangingKey = this.#hasOtherKey && this.#pending.length > 0
+    if (monotonicMs >= this.#relistAtMs && !isChangingKey) {
       const names = await store.list(picturesFolder, signal)
-      this.#known = new Set(names.map((name) => name.replace(/\.age$/, '')))
+      const stored = names.includes(picturesKeyName) ? await store.get(keyIdPath, signal) : undefined
+      this.#storedKeyId = stored && (await text(stored))
+      this.#known = new Set(this.#hasOtherKey ? [] : names.map((name) => name.replace(/\.age$/, '')))
       this.#pending = []
       this.#scannedVersion = undefined
       this.#relistAtMs = monotonicMs + pauseAfterCheck(clock.monotonicMs() - monotonicMs)

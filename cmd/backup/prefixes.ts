@@ -36,10 +36,13 @@ export async function listPrefixes(store: ObjectStore, signal: AbortSignal): Pro
 
 export function choosePrefix(all: readonly Prefix[], wanted: string | undefined, atMs: number): Prefix {
   const choices = all.map(describePrefix).join('; ')
-  if (all.length === 0) throw new BackupError('it holds no snapshot of a continuous backup')
+  if (all.length === 0)
+    throw new BackupError(
+      'it holds no snapshot of a continuous backup. Name the folder that the server wrote to, not one above or inside it',
+    )
   const named = all.filter(({ name }) => wanted === undefined || name === wanted)
   if (named.length === 0) throw new BackupError(`it has no prefix ${wanted}. It has: ${choices}`)
-  const withData = named.filter(({ status }) => status === undefined || status.auctions + status.buyers > 0)
+  const withData = named.filter(hasData)
   const candidates = (withData.length > 0 ? withData : named).filter(({ fromMs }) => fromMs <= atMs)
   const newest = candidates.at(-1)
   if (newest === undefined) throw new BackupError(`it does not reach back to that time. It has: ${choices}`)
@@ -55,6 +58,17 @@ export function choosePrefix(all: readonly Prefix[], wanted: string | undefined,
     )
   return newest
 }
+
+/** A deployment that came from a restore to an earlier time lacks the end of the prefix before its own. */
+export function describePassedOver(all: readonly Prefix[], chosen: Prefix): readonly string[] {
+  const earlier = all.findLast((one) => one.fromMs < chosen.fromMs && hasData(one))
+  if (earlier === undefined) return []
+  return [
+    `this deployment was itself restored. If that restore stopped early, the later changes are only in the prefix ${describePrefix(earlier)}, which --prefix selects`,
+  ]
+}
+
+const hasData = ({ status }: Prefix): boolean => status === undefined || status.auctions + status.buyers > 0
 
 function describePrefix({ fromMs, name, status, toMs }: Prefix): string {
   const counts = status === undefined ? '' : `, ${status.auctions} auctions, ${status.buyers} buyers`

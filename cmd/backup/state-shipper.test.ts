@@ -1,6 +1,8 @@
 /** The shipper and the restore against a real node and a directory, driven step by step. */
+import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Decrypter } from 'age-encryption'
 import { expect, onTestFinished, test } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -9,14 +11,24 @@ import { openSingleNode, type SingleNode } from '../../state-cluster/index.ts'
 import { createAuction, enlistServer, serverId } from '../../state-cluster/replica/testing/workload.ts'
 import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { restoreContinuous } from './continuous-restore.ts'
+import { generateKey, identifyKey, loadEncryption } from './encryption.ts'
 import type { ObjectStore } from './object-store.ts'
 import { openObjectStore } from './open-store.ts'
-import { choosePrefix, type Prefix } from './prefixes.ts'
+import { PictureShipper } from './picture-shipper.ts'
+import { choosePrefix, describePassedOver, type Prefix } from './prefixes.ts'
 import { singleNode } from './restore.ts'
 import { StateShipper } from './state-shipper.ts'
 
 const group = 0 as GroupId
 const hourMs = 3_600_000
+const noKey = { encrypt: undefined, keyId: identifyKey(undefined) }
+
+async function createKey() {
+  const { identity, recipient } = await generateKey()
+  const decrypter = new Decrypter()
+  decrypter.addIdentity(identity)
+  return { decrypter, encrypt: await loadEncryption({ recipient }), keyId: identifyKey(recipient) }
+}
 
 async function openBench(settings = {}) {
   const folder = temporaryFolder()
@@ -26,7 +38,7 @@ async function openBench(settings = {}) {
   await node.propose(group, enlistServer)
   const { signal } = new AbortController()
   const directory = await openObjectStore(location, undefined)
-  const control = { isDown: false, aheadMs: 0, warnings: [] as string[] }
+  const control = { isDown: false, aheadMs: 0, warnings: [] as string[], decrypter: undefined }
   const store: ObjectStore = {
     ...directory,
     put: (...args) =>
@@ -44,11 +56,13 @@ async function openBench(settings = {}) {
     dataDir,
     node,
     list: (part: string) => readdirSync(join(location, node.clusterId, part)),
-    newShipper: () =>
+    newPictureShipper: (key = noKey) =>
+      new PictureShipper(join(dataDir, 'pictures'), { store, ...key, signal, clock, logger }),
+    newShipper: (key = noKey) =>
       new StateShipper({
         source: node.backupSource,
         deployment: { dataDir, elsewhere: [] },
-        destination: { store, encrypt: undefined, signal, clock, logger },
+        destination: { store, ...key, signal, clock, logger },
         snapshotEveryMs: hourMs,
         keepMs: 3 * hourMs,
       }),
@@ -62,7 +76,7 @@ async function openBench(settings = {}) {
       const context = {
         folder: target,
         node: singleNode(),
-        decrypter: undefined,
+        decrypter: control.decrypter,
         keepsPictures: true,
         signal,
       }
@@ -147,6 +161,26 @@ test('a new process continues without a snapshot, and old objects go only after 
   await bench.expectRestorable()
 })
 
+test('after the encryption key has changed, the new key alone restores the state and the pictures', async () => {
+  const bench = await openBench()
+  const picture = `pictures/${createHash('sha256').update('a clock').digest('hex').slice(0, 32)}-7.png`
+  mkdirSync(join(bench.dataDir, 'pictures'))
+  writeFileSync(join(bench.dataDir, picture), 'a clock')
+  const [first, second] = [await createKey(), await createKey()]
+  for (const key of [first, second, second]) {
+    const [shipper, pictures] = [bench.newShipper(key), bench.newPictureShipper(key)]
+    await bench.create(1)
+    await shipAll(shipper)
+    await bench.create(1)
+    await shipAll(shipper)
+    await shipper.signOff()
+    while (await pictures.ship());
+    bench.control.decrypter = key.decrypter
+    expect(readFileSync(join(await bench.expectRestorable(), picture), 'utf8')).toBe('a clock')
+  }
+  expect(bench.list('snapshots')).toHaveLength(2)
+})
+
 test('heartbeats alone are not shipped until something changes', async () => {
   const bench = await openBench()
   const shipper = bench.newShipper()
@@ -204,6 +238,11 @@ test('a prefix is chosen only if the choice is clear', () => {
   expect(() => choose([prefix('trial.restored', 50, 60)])).toThrow('--prefix')
   expect(choose([prefix('trial.restored', 50, 60)], Infinity, 'a')).toBe('a')
   expect(() => choose([], Infinity, 'other')).toThrow('no prefix other')
+  const restored = prefix('b.restored', 200, 300)
+  expect(describePassedOver([original, restored], restored)).toEqual([
+    expect.stringContaining('only in the prefix a ('),
+  ])
+  expect(describePassedOver([original, restored], original)).toEqual([])
 })
 
 test('a restore to a time passes through the entries of a clock that was ahead', async () => {

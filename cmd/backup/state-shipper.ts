@@ -277,7 +277,7 @@ export class StateShipper {
   /** Takes a snapshot if one is due, then deletes what has expired. */
   async shipSnapshot(): Promise<void> {
     const { deployment, destination, keepMs, snapshotEveryMs } = this.#options
-    const { clock, logger, signal, store } = destination
+    const { clock, keyId, logger, signal, store } = destination
     const log = this.#log
     if (log === undefined) return
     const wal = this.#wal ?? (await this.#startWal())
@@ -304,7 +304,7 @@ export class StateShipper {
       this.#isPuttingSnapshot = false
     }
     logger.info('backup_snapshot_shipped', { key, tookMs: Math.round(clock.nowMs() - nowMs) })
-    log.snapshot = { snapshot: name, snapshotDigest: digest.finish(), anchor }
+    log.snapshot = { snapshot: name, snapshotDigest: digest.finish(), keyId, anchor }
     this.#problem = undefined
     this.#verified.clear()
     if (wal !== undefined) wal.hasSnapshot = true
@@ -317,7 +317,7 @@ export class StateShipper {
     )
   }
 
-  /** Continues where the last process or leader stopped, if this node has the same history and the log from there. */
+  /** Continues where the last process or leader stopped, if this node has the same history and key, and the log from there. */
   async #resume(): Promise<LogChain> {
     const { destination } = this.#options
     const { canContinue, prefix, status } = await claimPrefix(this.source, destination)
@@ -331,7 +331,8 @@ export class StateShipper {
     if (!this.#isClosed) this.source.retainLog(indexes)
     this.#isStatusStale = true
     this.#statusDueMs = 0
-    return snapshots.at(-1)?.key.endsWith(snapshot.snapshot) === true ? log : { ...log, snapshot: undefined }
+    const isUsable = snapshot.keyId === destination.keyId && snapshots.at(-1)?.key.endsWith(snapshot.snapshot)
+    return isUsable === true ? log : { ...log, snapshot: undefined }
   }
 
   #startChain(prefix: string, seen: Status | undefined): LogChain {
