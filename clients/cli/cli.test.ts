@@ -567,7 +567,11 @@ describe('house', () => {
 
   it('TIME8 shift-clock sends the moment that the house is to have', async () => {
     const fromMs = Date.now()
-    expect(await martillo('house', 'shift-clock', '--to', 'now')).toMatchObject({ code: 0, stderr: '' })
+    expect(await martillo('house', 'shift-clock', '--to', 'now')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('The auction clock was set to 2'),
+      stderr: '',
+    })
     expect(house.clockMs).toBeGreaterThanOrEqual(fromMs)
     expect(house.clockMs).toBeLessThanOrEqual(Date.now())
     await martillo('house', 'shift-clock', '--to', '2021-05-01T12:00:00Z', '--json')

@@ -171,6 +171,7 @@ async function shiftClock(target: Target, moment: string, io: Io): Promise<void>
   const to = moment === 'now' ? nowMs : readMoment(moment, moment.startsWith('+') ? nowMs : 0)
   const token = await target.requireManagingToken()
   print(target, await target.http(token).shiftClock({ to }), io)
+  if (!target.isJson) printLine(io, `\nThe auction clock was set to ${new Date(to).toISOString()}.`)
 }
 
 async function configure(target: Target, options: ConfigureOptions, io: Io): Promise<void> {

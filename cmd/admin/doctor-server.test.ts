@@ -30,6 +30,17 @@ test('doctor warns of auction time that is hours behind a correct wall clock, an
   expect(output).toMatch(/^warn +disk space +0\.5 GiB free/m)
 })
 
+test('doctor says which checks it left out for want of a token', async () => {
+  leaveMebibytes(2_048)
+  vi.stubGlobal('fetch', async (url: string) =>
+    Response.json({}, { status: url.endsWith('/readyz') ? 200 : 401 }),
+  )
+  let output = ''
+  const io = { env: {}, stdout: { write: (text: string) => (output += text) } }
+  await examine({ data: tmpdir() }, { io } as unknown as Shell)
+  expect(output).toMatch(/^warn +sign-in +mail, cards, the backup and auction time were not checked/m)
+})
+
 test('the log warns of low disk space within a minute, and then every hour', () => {
   const clock = new ManualClock()
   const warn = vi.fn()

@@ -9,15 +9,22 @@ import type { Finding } from './doctor-stripe.ts'
 
 const responseWaitMs = 5_000
 
-/** Leaves a check out without an operator's token, or if the server does not respond or is too old to have its route. */
+const notSignedIn: Finding = {
+  name: 'sign-in',
+  state: 'warning',
+  text: "mail, cards, the backup and auction time were not checked: give the server's folder with --data, or an operator's token in MARTILLO_TOKEN",
+}
+
+/** Leaves a check out if the server does not respond or is too old to have its route. */
 export async function checkServer(url: string, data: string, io: Io): Promise<readonly Finding[]> {
+  let isRefused = false
   async function read<Body>(path: string): Promise<Body | undefined> {
     const token = new Target({ url, data }, io).managingToken
-    if (token === undefined) return undefined
     const response = await fetch(url + path, {
-      headers: { authorization: `Bearer ${token}` },
+      headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
       signal: AbortSignal.timeout(responseWaitMs),
     })
+    isRefused ||= response.status === 401 || response.status === 403
     return response.ok ? ((await response.json()) as Body) : undefined
   }
   const [checks, backup, open] = await Promise.all([
@@ -25,7 +32,12 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     read<BackupStatusBody>('/house/backup').catch(() => undefined),
     read<IncidentsBody>('/incidents').catch(() => undefined),
   ])
-  return [...checks, ...judgeDrill(backup?.drill), ...(open?.incidents ?? []).map(judgeIncident)]
+  return [
+    ...(isRefused ? [notSignedIn] : []),
+    ...checks,
+    ...judgeDrill(backup?.drill),
+    ...(open?.incidents ?? []).map(judgeIncident),
+  ]
 }
 
 /** The server compares auction time with its own clock. This adds the comparison with the doctor's. */

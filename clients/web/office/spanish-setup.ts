@@ -103,8 +103,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Nothing is backed up in drill mode.': 'En el modo de simulacro no se hace copia de seguridad.',
   'Auction time agrees with the server and with this device.':
     'La hora de la subasta coincide con el servidor y con este dispositivo.',
-  'Auction time differs from the server’s clock by {0} seconds, so lots may close at the wrong time.':
-    'La hora de la subasta difiere {0} segundos del reloj del servidor, así que los lotes pueden cerrarse a deshora.',
+  'Auction time differs from the server’s clock by {0} seconds, so lots may close at the wrong time. Correct the server’s clock, then run: martillo house shift-clock --to now':
+    'La hora de la subasta difiere {0} segundos del reloj del servidor, así que los lotes pueden cerrarse a deshora. Corrige el reloj del servidor y ejecuta: martillo house shift-clock --to now',
   'Auction time differs from this device by {0} seconds. Check both clocks.':
     'La hora de la subasta difiere {0} segundos de este dispositivo. Revisa ambos relojes.',
   '{0} GiB are free.': 'Hay {0} GiB libres.',

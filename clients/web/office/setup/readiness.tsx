@@ -53,7 +53,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   backup_failing: (why) => t`The continuous backup is failing: ${why}`,
   clock_right: () => t`Auction time agrees with the server and with this device.`,
   clock_off: (seconds) =>
-    t`Auction time differs from the server’s clock by ${seconds} seconds, so lots may close at the wrong time.`,
+    t`Auction time differs from the server’s clock by ${seconds} seconds, so lots may close at the wrong time. Correct the server’s clock, then run: martillo house shift-clock --to now`,
   clock_device: (seconds) =>
     t`Auction time differs from this device by ${seconds} seconds. Check both clocks.`,
   disk_ample: (free) => t`${free} GiB are free.`,
