@@ -150,6 +150,10 @@ export const paddleBody = z.strictObject({
     .exactOptional()
     .describe('The latest conditions of sale that the bidder has accepted'),
   otherDebts,
+  isErased: z
+    .literal(true)
+    .exactOptional()
+    .describe('In the list for staff: the holder has erased their details, and cannot bid'),
   card: savedCardBody.exactOptional().describe('The card that the bidder has saved for this sale'),
   linkedTo: subjectId.exactOptional().describe('The person whose paddle and bill this bidder shares'),
   linkedWith: z

@@ -183,6 +183,18 @@ test('GUEST1 the door sees who shares a paddle, and changes a table after a bid'
   expect([name, table]).toEqual(['Bob', undefined])
 })
 
+test('the list of paddles says who has erased their details', async () => {
+  const { id: saleId, sale } = await openSale()
+  const people = ['Erin', 'Fay'].map((name) => ({ name }))
+  const [erin] = (await staff('POST /people/import', { saleId, people })).results
+  await staff(`DELETE /buyers/${erin.id}`)
+  const { paddles } = await staff(`GET ${sale}/paddles`)
+  expect(paddles.map(({ name, isErased }) => [name, isErased])).toEqual([
+    [undefined, true],
+    ['Fay', undefined],
+  ])
+})
+
 test('GUEST2 self-registration has its own numbers, and a restart loses nothing at the door', async () => {
   const { id: saleId, sale, join } = await openSale({ selfPaddlesFrom: 500 })
   const ann = await join('Ann')

@@ -14,6 +14,7 @@ import {
   reads,
 } from '../../state-cluster/index.ts'
 import { seesAllPayers } from '../access/policy.ts'
+import { firstGroup } from '../access/revoked.ts'
 import type { Identity } from '../auth/auth.ts'
 import { type DebtSources, findDebts, owesIn } from './debts.ts'
 
@@ -64,6 +65,21 @@ export async function readPartnerNames(
   const ids = [...new Set(partnerIds.map((id, at) => others[at]?.id ?? id))].filter((id) => id !== own?.id)
   const people = await readPeople(cluster, ids)
   return ids.map((id) => people.find((one) => one.id === id)?.name || id)
+}
+
+/** The holders who have erased their details, apart from those who are still `named`. */
+export async function findErasedHolders(
+  cluster: Cluster,
+  paddles: readonly Pick<PaddleView, 'bidderId' | 'disclosure'>[],
+  named: ReadonlyMap<SubjectId, unknown>,
+): Promise<ReadonlySet<SubjectId>> {
+  const unnamed = paddles.filter(
+    ({ bidderId, disclosure = 'id' }) => disclosure !== 'id' && !named.has(bidderId),
+  )
+  const found = unnamed.map(async ({ bidderId: buyerId }) =>
+    (await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId })) ? [buyerId] : [],
+  )
+  return new Set((await readUnlessUnsupported(Promise.all(found))).flat())
 }
 
 /** What a member of a sale's staff may see of the holders of these paddles. The caller has checked that they lead the sale. */

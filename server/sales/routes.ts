@@ -39,7 +39,13 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose, requestOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import { narrowPermissions, refuseSellerDeposit } from '../marketplace/sellers.ts'
-import { pickContact, readPaddleHolders, readPartnerNames, readPeople } from '../people/contacts.ts'
+import {
+  findErasedHolders,
+  pickContact,
+  readPaddleHolders,
+  readPartnerNames,
+  readPeople,
+} from '../people/contacts.ts'
 import type { DebtSources } from '../people/debts.ts'
 import { maySeePerson } from '../people/person-access.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -318,9 +324,11 @@ async function listPaddles(
       : await cluster.read(reads.lotPaddles, { auctionId: lotIdOf(id, lot), after, limit })
   const views = found.map(({ paddle }) => paddle)
   const holders = await readPaddleHolders(sources, identityOf(call), id, views)
+  const erased = await findErasedHolders(cluster, views, holders)
   const paddles = found.map(({ paddle, ...alias }) => ({
     ...staffPaddleBody(id, paddle),
     ...pickContact(holders.get(paddle.bidderId)),
+    ...(erased.has(paddle.bidderId) && { isErased: true as const }),
     ...alias,
   }))
   const last = paddles.at(-1)

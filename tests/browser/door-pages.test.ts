@@ -110,6 +110,28 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     expect((await http.people({ saleId, q: 'rita' })).people).toMatchObject([{ paddle: 214 }])
   })
 
+  test('a substitute does not get the address of the absent guest, but a corrected name keeps it', async () => {
+    const people = ['Sam Absent', 'Kate Typo'].map((name, at) => ({
+      name,
+      paddle: 220 + at,
+      email: `guest${at}@example.org`,
+      phone: `555 010 001${at}`,
+    }))
+    await http.send('POST', '/people/import', { saleId, people })
+    for (const [listed, name, email, phone] of [
+      ['Sam Absent', 'Tina Instead', undefined, undefined],
+      ['Kate Typo', 'Katherine Typo', 'guest1@example.org', expect.stringContaining('0011')],
+    ]) {
+      await press(office, new RegExp(listed))
+      await office.getByLabel('Name', { exact: true }).fill(name)
+      await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
+      await look(office, 'substitute')
+      for (const button of ['Check in', 'Next guest']) await press(office, button)
+      const [found] = (await http.people({ saleId, q: name })).people
+      expect([found?.email, found?.phone]).toEqual([email, phone])
+    }
+  })
+
   test('a large gift is approved, and two taps undo a prankster', async () => {
     await office.getByText('Numbers and limits for guests').click()
     await office.getByLabel('First number').fill('500')

@@ -866,8 +866,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'You can bid on any open lot.{0}': 'Puedes pujar por cualquier lote abierto.{0}',
   'You can leave a maximum bid before the lot opens.':
     'Puedes dejar una puja máxima antes de que se abra el lote.',
-  'You can no longer bid, but your existing bids still stand. Please contact the organiser.':
-    'Ya no puedes pujar, pero tus pujas anteriores siguen vigentes. Contacta con el organizador.',
+  'You can no longer bid. Your earlier bids stand unless staff remove them. Please contact the organiser.':
+    'Ya no puedes pujar. Tus pujas anteriores siguen vigentes, salvo que el personal las quite. Contacta con el organizador.',
   'You cannot bid in this sale. If you think this is a mistake, contact the organiser.':
     'No puedes pujar en este remate. Si crees que es un error, contacta con el organizador.',
   'You declined the offer.': 'Has rechazado la oferta.',

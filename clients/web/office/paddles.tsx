@@ -22,7 +22,8 @@ import { Contact, Name, Panel } from './parts.tsx'
 import { Table } from './table.tsx'
 
 /** Accounts from an integrator's tokens have no name. */
-const holderOf = ({ name, bidderId }: PaddleBody): string => name ?? bidderId
+const holderOf = ({ name, bidderId, isErased }: PaddleBody): string =>
+  name ?? (isErased ? t`Details erased` : bidderId)
 
 const debtsColumn = [
   t`Debts`,
@@ -88,7 +89,7 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
               [t`Paddle`, ({ paddle }) => paddle],
               [t`Name`, (paddle) => <Name name={holderOf(paddle)} />],
               [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
-              [t`Status`, ({ status }) => paddleStatusWords[status]],
+              [t`Status`, ({ isErased, status }) => (isErased ? t`Cannot bid` : paddleStatusWords[status])],
               paddles.some(({ otherDebts }) => otherDebts) && debtsColumn,
               hasCards && [t`Saved card`, ({ card }) => (card ? describeSavedCard(card) : t`No card`)],
               [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],

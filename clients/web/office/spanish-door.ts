@@ -6,6 +6,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Find a guest': 'Buscar a un invitado',
   'A few letters of a name or party, or a paddle or table number.':
     'Unas letras del nombre o del grupo, o un número de paleta o de mesa.',
+  'Details erased': 'Datos borrados',
+  'Cannot bid': 'No puede pujar',
+  'Somebody else has come instead: remove the contact details and the invitation of {0}':
+    'Ha venido otra persona en su lugar: quitar los datos de contacto y la invitación de {0}',
   'Hide arrivals': 'Ocultar llegadas',
   Arrived: 'Ha llegado',
   Arrivals: 'Llegadas',

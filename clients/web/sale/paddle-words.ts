@@ -68,7 +68,7 @@ export function paddleLine(sale: SaleBody, paddle: PaddleBody | null): StandingL
       return {
         tone: 'bad',
         title: t`${name} is blocked`,
-        text: t`You can no longer bid, but your existing bids still stand. Please contact the organiser.`,
+        text: t`You can no longer bid. Your earlier bids stand unless staff remove them. Please contact the organiser.`,
       }
   }
 }

@@ -6,7 +6,7 @@ import { useEffect } from 'preact/hooks'
 import type { DoorGuestBody } from '../../../../protocol/door.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { isStandIn } from '../../../../protocol/same-guest.ts'
+import { foldWords, isStandIn } from '../../../../protocol/same-guest.ts'
 import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
 import { checkIn, undoCheckIn } from '../../../core/door.ts'
 import { InputError } from '../../base/errors.ts'
@@ -115,6 +115,16 @@ function DetailsForm({
   const typed = useSignal(String(guest.paddle ?? ''))
   const table = useSignal(guest.table ?? '')
   const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
+  const [listed, named] = [foldWords(guest.name), foldWords(details.name.value)]
+  const keptContact = (['email', 'phone'] as const).filter(
+    (field) => guest[field] !== undefined && details[field].value.trim() === guest[field],
+  )
+  const maySubstitute = named !== listed && keptContact.length > 0
+  const isOtherName = !named.split(' ').some((word) => listed.split(' ').includes(word))
+  const substitutes = useSignal(false)
+  useEffect(() => {
+    substitutes.value = isOtherName
+  }, [isOtherName])
   // In a field, the focus would bring up a phone's keyboard over the button.
   useEffect(() => {
     if (!isUnnamed && !again) document.querySelector<HTMLElement>('dialog[open] [type="submit"]')?.focus()
@@ -132,6 +142,7 @@ function DetailsForm({
       ...(paddle && { paddle }),
       ...(table.value !== (guest.table ?? '') && { table: table.value }),
       ...(!keepsPlaceholder && readDetails(details, guest)),
+      ...(maySubstitute && substitutes.value && Object.fromEntries(keptContact.map((field) => [field, '']))),
     }
     if (guest.paddleStatus === undefined)
       await http
@@ -154,6 +165,12 @@ function DetailsForm({
             : undefined
         }
       />
+      {maySubstitute && (
+        <Checkbox
+          label={t`Somebody else has come instead: remove the contact details and the invitation of ${guest.name}`}
+          checked={substitutes}
+        />
+      )}
       <TextField label={t`E-mail`} name="email" value={details.email} inputMode="email" optional />
       <TextField label={t`Phone`} name="phone" value={details.phone} type="tel" optional />
       <TextField label={t`Paddle number`} name="paddle" value={typed} inputMode="numeric" />
