@@ -7,12 +7,14 @@ import { isEqual, uniqWith } from 'es-toolkit'
 import pLimit from 'p-limit'
 import type { GuestResult } from '../../protocol/guests.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
-import type { SaleId } from '../../protocol/ids.ts'
+import type { SaleId, SubjectId } from '../../protocol/ids.ts'
+import { pageLimitMax } from '../../protocol/limits.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type { PlatformResult, ResultOutcome, ResultsImportedBody } from '../../protocol/platform-results.ts'
 import { problems } from '../../protocol/problems.ts'
-import type { Command } from '../../state-cluster/index.ts'
+import { type Command, reads } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
+import { type InvoiceSender, issueReplacements } from '../billing/mail-invoices.ts'
 import { newRequestId } from '../derived-ids.ts'
 import { type Explained, jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose } from '../http/call-parts.ts'
@@ -26,7 +28,9 @@ import { planResult, refuseRow } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
 
-export function platformHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
+type PlatformContext = PeopleContext & Pick<InvoiceSender, 'config'>
+
+export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdit) {
   return {
     async importResults(call, body, sale) {
       const { cluster } = call
@@ -57,6 +61,9 @@ export function platformHandlers(context: PeopleContext, refuseEdit: RefuseEdit)
         const findBuyer = await enrol(due, false)
         for (const row of due)
           results[rows.indexOf(row)] = await recordResult(call, sale.id, body, row, findBuyer(row))
+        // Unchanged rows count too, because an earlier import may have stopped before this step.
+        const recorded = rows.filter((_, at) => !['conflict', 'refused'].includes(results[at]?.outcome ?? ''))
+        await invoiceAgain(context, call, sale.id, recorded)
       }
       return jsonAnswer(200, { dryRun, results } satisfies ResultsImportedBody)
     },
@@ -97,4 +104,32 @@ async function recordResult(
     if (!reply.ok) return refuseRow((reply as Explained).detail ?? problems[reply.code].title)
   }
   return plan
+}
+
+/** Issues one replacement for each payer whose invoice has lost one of these lots to a correction. Payments move to it. */
+async function invoiceAgain(
+  { config }: PlatformContext,
+  call: Call,
+  bookId: SaleId,
+  rows: readonly PlatformResult[],
+): Promise<void> {
+  const { cluster } = call
+  const payerIds = new Set<SubjectId>()
+  const correctedIds = new Set<string>()
+  for (const { lot } of rows) {
+    const wanted = { bookId, auctionId: lotIdOf(bookId, lot), after: 0, limit: pageLimitMax }
+    const { purchases } = await cluster.read(reads.bookPurchases, wanted)
+    if (purchases.length < 2) continue
+    correctedIds.add(wanted.auctionId)
+    for (const { payerId, voided } of purchases) if (voided === undefined) payerIds.add(payerId)
+  }
+  for (const payerId of payerIds) {
+    const [account] = await cluster.read(reads.payerAccounts, { bookId, payerIds: [payerId] })
+    const credited = account?.invoices.flatMap(({ lines }) => lines.filter((line) => line.credited)) ?? []
+    const isDue = account?.purchases.some(
+      ({ auctionId = '' }) =>
+        correctedIds.has(auctionId) && credited.some((line) => line.auctionId === auctionId),
+    )
+    if (isDue) await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
+  }
 }

@@ -1,5 +1,6 @@
 /** A third of a sale is won on an outside platform. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type { ResultsImportedBody } from '../../protocol/platform-results.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -87,6 +88,29 @@ test('an import sells nothing twice, reports conflicts, and charges its premium 
   const last = (await http.purchases(id)).purchases.at(-1)
   await http.send('POST', `/purchases/${last?.id}/void`, { reason: 'She never paid' })
   expect(await send({ results: [rows[2]] })).toBe('conflict:cancelled')
+})
+
+test('another premium replaces the invoice, once for each buyer, and the payment moves to it', async () => {
+  const { id } = await holdSale()
+  const results = ['4', '5'].map((lot) => ({ lot, hammerPrice: 10_000, buyer: { name: 'Bob Ray' } }))
+  const send = (premiumBasisPoints: number) =>
+    http.send('POST', `/sales/${id}/results/import`, { results, premiumBasisPoints })
+  const readInvoices = async () =>
+    (await http.send<InvoicesBody>('GET', `/sales/${id}/invoices`)).invoices.filter(
+      ({ name }) => name === 'Bob Ray',
+    )
+  await send(2_000)
+  await send(2_400)
+  expect(await readInvoices()).toEqual([])
+  await http.send('POST', `/sales/${id}/invoices`, {})
+  const [old] = await readInvoices()
+  await http.send('POST', `/invoices/${old?.id}/payments`, { amount: 24_800, method: 'cash' })
+  await send(2_500)
+  await send(2_500)
+  expect(await readInvoices()).toMatchObject([
+    { total: 24_800, credited: 24_800, balance: 0 },
+    { total: 25_000, paid: 24_800, balance: 200 },
+  ])
 })
 
 test.runIf(hasChromium())(
