@@ -3,6 +3,7 @@ import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { InvoiceBody, InvoicesBody } from '../../../protocol/billing/invoices.ts'
+import type { PurchasesBody } from '../../../protocol/billing/purchases.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
 import { TestHouse } from '../../testing/test-server.ts'
@@ -153,4 +154,30 @@ test('dates are local, and amounts are exact in every currency', () => {
     '90,071,992,547,409.91',
     '9,007,199,254,740.991',
   ])
+})
+
+/** A new sale in which Pat has bought lot 1 for 100.00, with a premium of 20%. `before` runs before the invoice is issued. */
+async function invoiceOneLot(before?: (path: string, purchaseId: string) => Promise<unknown>) {
+  const charges = { premium: [{ from: 0, basisPoints: 2_000 }] }
+  const path = `/sales/${(await post('/sales', { title: 'Week 2', charges })).id}`
+  await post(`${path}/paddle`, {}, buyer)
+  const terms = { lot: '1', title: 'Bronze', openingBid: 10_000, durationMs: 600_000 }
+  const auctionId = (await post(`${path}/lots`, terms)).id
+  await post('/bids', { auctionId, amount: 10_000 }, buyer)
+  await post(`/auctions/${auctionId}/close`)
+  const listed = await house.ask(`${path}/purchases`, { token: house.operatorToken })
+  const purchaseId = (listed.body as PurchasesBody).purchases[0]?.id ?? ''
+  await before?.(path, purchaseId)
+  const { id } = (await post<InvoicesBody>(`${path}/invoices`)).invoices[0] as InvoiceBody
+  return { path: `/invoices/${id}`, purchaseId }
+}
+
+test('an invoice and a receipt promise no refund of money that the next invoice will use', async () => {
+  const { path, purchaseId } = await invoiceOneLot()
+  await post(`${path}/payments`, { amount: 12_000, method: 'cash' })
+  await post(`/purchases/${purchaseId}/correction`, { price: 9_000, reason: 'Misheard' })
+  for (const kind of ['pdf', 'receipt'])
+    expect((await download(`${path}/${kind}`)).text).toContain(
+      'Carried over to your next invoice 108.00 Refund due to you 12.00 USD',
+    )
 })

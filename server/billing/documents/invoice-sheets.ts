@@ -14,11 +14,12 @@ import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
 import { type Stationery, sum } from './stationery.ts'
 import type { Words } from './words.ts'
 
-/** `premium` has the sale's present rates. */
+/** `premium` has the sale's present rates. `carried` comes from `readCarried`. */
 export function composeInvoice(
   paper: Stationery,
   invoice: InvoiceBody,
   premium: readonly PremiumBand[] = [],
+  carried = 0,
 ): Sheet {
   const { words } = paper
   const { balance, creditNotes, lines, number, paid, payments, payUrl, total } = invoice
@@ -47,7 +48,7 @@ export function composeInvoice(
     ]),
     blocks: [
       tabulateLines(paper, lines, creditNotes, commonRate ? undefined : premium),
-      { totals: hasHistory ? [...totals, ...listBalance(paper, invoice)] : totals },
+      { totals: hasHistory ? [...totals, ...listBalance(paper, invoice, carried)] : totals },
       ...(balance > 0 ? [explainPayment(paper, invoice)] : []),
       ...(payUrl === undefined ? [] : [{ heading: words.payByCard, text: words.scanToPay, url: payUrl }]),
       { text: notes.filter(Boolean).join(' ') },
@@ -55,7 +56,8 @@ export function composeInvoice(
   }
 }
 
-export function composeReceipt(paper: Stationery, invoice: InvoiceBody): Sheet {
+/** `carried` comes from `readCarried`. */
+export function composeReceipt(paper: Stationery, invoice: InvoiceBody, carried = 0): Sheet {
   const { words } = paper
   const { balance, issuedAt, lines, number, paid, payments, refunded, total } = invoice
   const rows = payments
@@ -93,7 +95,7 @@ export function composeReceipt(paper: Stationery, invoice: InvoiceBody): Sheet {
           paper.subtotal(words.invoiceTotal, total),
           ...listCredits(paper, invoice),
           paper.total(words.totalReceived, paid - refunded),
-          ...(balance === 0 ? [] : [describeBalance(paper, balance)]),
+          ...(balance === 0 ? [] : describeBalance(paper, balance, carried)),
         ],
       },
       ...gifts,
@@ -334,16 +336,21 @@ function listCredits(paper: Stationery, { credited, creditNotes }: InvoiceBody):
   return creditNotes.map(({ number, total }) => paper.subtotal(`${paper.words.creditNote} ${number}`, -total))
 }
 
-function listBalance(paper: Stationery, invoice: InvoiceBody): Total[] {
+function listBalance(paper: Stationery, invoice: InvoiceBody, carried: number): Total[] {
   return [
     ...listCredits(paper, invoice),
     ...listMoney(paper.words, invoice).map(([label, amount]) => paper.subtotal(label, amount)),
-    describeBalance(paper, invoice.balance),
+    ...describeBalance(paper, invoice.balance, carried),
   ]
 }
 
-function describeBalance(paper: Stationery, balance: number): Total {
-  return paper.total(balance < 0 ? paper.words.refundDue : paper.words.balanceDue, Math.abs(balance))
+function describeBalance(paper: Stationery, balance: number, carried: number): Total[] {
+  const { words } = paper
+  const left = balance + carried
+  return [
+    ...(carried === 0 ? [] : [paper.subtotal(words.mail.carried, carried)]),
+    paper.total(left < 0 ? words.refundDue : words.balanceDue, Math.abs(left)),
+  ]
 }
 
 function explainPayment({ issuer, words }: Stationery, { number }: InvoiceBody): Block {

@@ -1,4 +1,4 @@
-/** The last rows of an e-mailed invoice or receipt. Money that the next invoice will use is not promised as a refund. */
+/** The balance that an invoice or receipt states, in e-mail and PDF. Money that the next invoice will use is not promised as a refund. */
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { bookIdOfRecord, type Cluster, reads } from '../../../state-cluster/index.ts'
 import type { Words } from './words.ts'
@@ -9,12 +9,11 @@ interface MailedBalance {
   readonly isContinued: boolean
 }
 
-export async function readMailedBalance(
+/** `carried` is the part of an overpayment that the payer's next invoice will use. */
+export async function readCarried(
   cluster: Cluster,
   { balance, bidderId, credited, id, payeeId }: InvoiceBody,
-  words: Words,
-  money: (amount: number) => string,
-): Promise<MailedBalance> {
+): Promise<Pick<MailedBalance, 'isContinued'> & { readonly carried: number }> {
   const wanted = { bookId: bookIdOfRecord(id) ?? '', payerIds: [bidderId] }
   const corrected =
     credited === 0 ? undefined : (await cluster.read(reads.payerAccounts, wanted))[0]?.corrected
@@ -22,7 +21,17 @@ export async function readMailedBalance(
   // One supplier's credit never pays another's invoice.
   const carried =
     corrected && (isContinued || payeeId === undefined) ? Math.max(0, -balance - corrected.refundDue) : 0
-  const left = balance + carried
+  return { carried, isContinued }
+}
+
+export async function readMailedBalance(
+  cluster: Cluster,
+  invoice: InvoiceBody,
+  words: Words,
+  money: (amount: number) => string,
+): Promise<MailedBalance> {
+  const { carried, isContinued } = await readCarried(cluster, invoice)
+  const left = invoice.balance + carried
   const rows = [
     ...(carried === 0 ? [] : [{ label: words.mail.carried, amount: money(carried) }]),
     { label: left < 0 ? words.refundDue : words.balanceDue, amount: money(Math.abs(left)), isStrong: true },

@@ -28,6 +28,7 @@ import { describeAll } from '../purchase-routes.ts'
 import { withStatement } from '../statement-routes.ts'
 import { composeAccount } from './account-sheet.ts'
 import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-sheets.ts'
+import { readCarried } from './mailed-balance.ts'
 import { composePickUpList } from './pick-up-sheet.ts'
 import { type Printable, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
@@ -78,14 +79,18 @@ export function documentHandlers(context: DocumentContext) {
     limited((call: PrintCall, { invoice }: Resources['invoice']) => use(call, invoice))
 
   return {
-    getInvoicePdf: limited((call: PrintCall, { book, invoice }: Resources['invoice']) =>
-      respond(context, call, invoice, (paper) => composeInvoice(paper, invoice, book.charges?.premium)),
-    ),
-    getReceiptPdf: ofInvoice((call, invoice) =>
-      invoice.payments.length === 0
-        ? refuse('nothing has been paid on this invoice, so there is no receipt')
-        : respond(context, call, invoice, (paper) => composeReceipt(paper, invoice)),
-    ),
+    getInvoicePdf: limited(async (call: PrintCall, { book, invoice }: Resources['invoice']) => {
+      const { carried } = await readCarried(call.cluster, invoice)
+      return respond(context, call, invoice, (paper) =>
+        composeInvoice(paper, invoice, book.charges?.premium, carried),
+      )
+    }),
+    getReceiptPdf: ofInvoice(async (call, invoice) => {
+      if (invoice.payments.length === 0)
+        return refuse('nothing has been paid on this invoice, so there is no receipt')
+      const { carried } = await readCarried(call.cluster, invoice)
+      return respond(context, call, invoice, (paper) => composeReceipt(paper, invoice, carried))
+    }),
     getCreditNotePdf: ofInvoice((call, invoice) => {
       const note = invoice.creditNotes.find(({ id }) => id === call.params['noteId'])
       if (note === undefined)
