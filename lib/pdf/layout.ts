@@ -38,6 +38,7 @@ const styles = {
 } as const satisfies Record<string, Style>
 
 const gap = 12
+const blockGap = 16
 const padding = 5
 /** About 37 mm, which a phone reads from paper even if the address is long. */
 const codeSide = 104
@@ -76,13 +77,15 @@ export class Layout {
 
   *paginate(): Generator<void, readonly (readonly Mark[])[]> {
     yield* this.#addHead()
-    for (const block of this.#sheet.blocks) {
-      if ('columns' in block) yield* this.#addTable(block)
-      else if ('totals' in block) this.#addTotals(block.totals)
-      else if ('url' in block) this.#addCode(block.heading, block.text, block.url)
-      else if ('paragraph' in block) this.#addText(undefined, block.paragraph, styles.letter)
-      else this.#addText(block.heading, block.text)
-      this.#y += 16
+    const { blocks } = this.#sheet
+    for (const [at, block] of blocks.entries()) {
+      const reserved = at === blocks.length - 2 ? this.#measureClosingNote() : 0
+      if ('columns' in block) yield* this.#addTable(block, reserved)
+      else if ('totals' in block) this.#addTotals(block.totals, reserved)
+      else if ('url' in block) this.#addCode(block.heading, block.text, block.url, reserved)
+      else if ('paragraph' in block) this.#addText(undefined, block.paragraph, reserved, styles.letter)
+      else this.#addText(block.heading, block.text, reserved)
+      this.#y += blockGap
       yield
     }
     const reference = this.#type.wrap(this.#sheet.reference, styles.small, page.width - 90)
@@ -99,6 +102,14 @@ export class Layout {
       yield
     }
     return this.#pages
+  }
+
+  /** The height that the block before a closing note reserves below itself, so that the note never has a page of its own. */
+  #measureClosingNote(): number {
+    const last = this.#sheet.blocks.at(-1)
+    if (last === undefined || !('text' in last) || last.heading !== undefined) return 0
+    const lines = this.#type.wrap(last.text, styles.quiet, page.width)
+    return lines.length === 0 ? 0 : blockGap + heightOf(lines.slice(0, 8))
   }
 
   *#addHead(): Generator<void> {
@@ -145,27 +156,28 @@ export class Layout {
   #addText(
     heading: string | undefined,
     text: string,
+    reserved: number,
     style: Style = heading === undefined ? styles.quiet : styles.body,
   ): void {
     const lines = [...this.#wrapCaption(heading), ...this.#type.wrap(text, style, page.width)]
-    this.#makeRoom(heightOf(lines.slice(0, 8)))
+    this.#makeRoom(heightOf(lines.slice(0, 8)) + (lines.length <= 8 ? reserved : 0))
     for (const line of lines) {
-      this.#makeRoom(line.height)
+      this.#makeRoom(line.height + (line === lines.at(-1) ? reserved : 0))
       this.#put([{ line, x: page.left, y: this.#y }])
       this.#y += line.height
     }
   }
 
-  #addCode(heading: string, text: string, url: string): void {
+  #addCode(heading: string, text: string, url: string, reserved: number): void {
     const indent = codeSide + 2 * gap
     const lines = [...this.#wrapCaption(heading), ...this.#type.wrap(text, styles.body, page.width - indent)]
     const height = Math.max(codeSide, heightOf(lines))
-    this.#makeRoom(height)
+    this.#makeRoom(height + reserved)
     this.#put([{ x: page.left, y: this.#y, url, side: codeSide }], stack(lines, page.left + indent, this.#y))
     this.#y += height
   }
 
-  #addTotals(totals: readonly Total[]): void {
+  #addTotals(totals: readonly Total[], reserved: number): void {
     const rows = totals.map(({ label, amount, isStrong = false }) => {
       const style = isStrong ? styles.strong : styles.body
       const lines = { label: this.#type.wrap(label, style, 220), amount: this.#type.wrap(amount, style) }
@@ -175,7 +187,7 @@ export class Layout {
       ...rows.flatMap(({ label, amount }) => label.map(({ width }) => width + (amount[0]?.width ?? 0))),
     )
     const left = page.right - Math.max(215, widest + 3 * gap) - padding
-    this.#makeRoom(rows.reduce((sum, { label, margin }) => sum + heightOf(label) + 2 * margin, 0))
+    this.#makeRoom(rows.reduce((sum, { label, margin }) => sum + heightOf(label) + 2 * margin, reserved))
     for (const { label, amount, isStrong, margin } of rows) {
       const height = heightOf(label) + 2 * margin
       this.#makeRoom(height)
@@ -186,7 +198,7 @@ export class Layout {
     }
   }
 
-  *#addTable(table: Table): Generator<void> {
+  *#addTable(table: Table, reserved: number): Generator<void> {
     const grid = yield* this.#measureColumns(table)
     const caption = this.#wrapCaption(table.heading)
     const headings = this.#setRow(
@@ -210,7 +222,9 @@ export class Layout {
       const set = this.#setRow(grid, row, row.kind === undefined ? styles.cell : styles.sum, table.rowHeight)
       const isGroup = row.kind === 'group'
       // A group's heading stays with its first row.
-      if (this.#makeRoom(set.height + (isGroup ? 46 : 0))) {
+      if (
+        this.#makeRoom(set.height + (isGroup ? 46 : 0) + (row === table.rows.at(-1) ? reserved + 0.5 : 0))
+      ) {
         add(headings, false, ink)
         if (group !== undefined && !isGroup) add(group, true)
       }

@@ -115,3 +115,18 @@ test.runIf(hasTool('pdftoppm', 'pdftoppm', ['-v']))(
     expect(await readQrCodes(picture)).toEqual([url])
   },
 )
+
+test.each([
+  ['totals', [{ totals: [{ label: 'Due', amount: '1.00' }] }]],
+  ['a table', []],
+  ['text', [{ heading: 'How to pay', text: 'At the desk' }]],
+])('a closing note after %s never has a page of its own', async (_, between) => {
+  const pageCounts = new Set<number>()
+  for (let length = 24; length <= 31; length++) {
+    const rows = Array.from({ length }, () => ({ cells: ['Chair', '1.00'] }))
+    const { items, pages } = await render({ blocks: [{ columns, rows }, ...between, { text: 'Recorded' }] })
+    pageCounts.add(pages)
+    expect(items.at(items.findIndex(({ text }) => text === 'Recorded') - 1)?.page).toBe(pages)
+  }
+  expect([...pageCounts]).toEqual([1, 2])
+})
