@@ -208,6 +208,18 @@ test('MOVE2: a lot that the other sale refuses stays for sale, and repeated step
   expect((await offer(`${id}:2`)).status).toBe(201)
 })
 
+test('MOVE2: a lot stays if the other sale lacks its charge class, and the refusal names the class', async () => {
+  const rates = { hammerTaxBasisPoints: 0, premiumTaxBasisPoints: 0, commissionTaxBasisPoints: 0 }
+  const id = await openSale({ charges: { classes: [{ name: 'Books', ...rates }] } }, 1)
+  await must(`/sales/${id}/lots`, { lot: '2', title: 'Atlas', openingBid: 100, chargeClass: 'Books' })
+  await must(`/sales/${id}/close`, {})
+  const to = await openSale()
+  expect(await must(`/sales/${id}/unsold/move`, { to, lots: ['1', '2'] })).toMatchObject({
+    changed: 1,
+    skipped: [{ lot: '2', detail: expect.stringContaining('"Books"') }],
+  })
+})
+
 test('MOVE3: a lot comes back from a draft under any number, and from a published sale only once that gives it up', async () => {
   const id = await endSale()
   const draft = await copy(id, { lots: 'unsold' })

@@ -10,6 +10,7 @@
  * Invariant: at most one of the two sales can sell a moved lot, however often and however late a step is repeated.
  * Source: docs/reference/spec.md MOVE1 to MOVE3.
  */
+import { findClass } from '../../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
@@ -65,6 +66,9 @@ function addLot(
 ): Pick<Receipt, 'lotId' | 'refusal'> {
   if (sale === undefined) return { refusal: 'sale_not_found' }
   const { sender, serverId, terms } = command
+  // Staff read this refusal beside the lot, and did not type the field that `lotFault` names.
+  if (terms.chargeClass !== undefined && !findClass(sale.terms.charges, terms.chargeClass))
+    return { refusal: `the other sale has no charge class "${terms.chargeClass}": add it to that sale first` }
   const fault = lotFault(terms, sale.terms) ?? placeFault(terms, sale)
   if (fault !== undefined) return { refusal: fault }
   const number = chooseNumber(context, sale, command)
