@@ -137,7 +137,11 @@ describe('invoices over HTTP', () => {
       repeated: true,
     })
     const refusals = [
-      [{ ...cash, amount: 2_001 }, 409, { code: 'over_balance', balance: 2_000 }],
+      [
+        { ...cash, amount: 2_001 },
+        409,
+        { code: 'over_balance', balance: 2_000, detail: expect.stringContaining('$20.00') },
+      ],
       [{ ...cash, balance: 5_000 }, 409, { code: 'balance_changed', balance: 2_000 }],
       [{ ...cash, amount: 0 }, 422, { code: 'amount_invalid' }],
       [{ ...cash, amount: 10.5 }, 422, { code: 'amount_invalid' }],

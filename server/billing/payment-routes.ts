@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/billing.md.
  */
+
 import { randomUUID } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type {
@@ -13,6 +14,7 @@ import type {
 } from '../../protocol/billing/invoices.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
+import { formatMoney } from '../../protocol/local-formats.ts'
 import { formatLocalTime, parseLocalTime } from '../../protocol/local-time.ts'
 import {
   type BillingBookView,
@@ -133,16 +135,17 @@ function explainMoney(
       limit_exceeded: `${recordsFull}, or its payments would exceed the largest amount`,
     })
   const balance = sumBalances(invoices)
-  const units = (amount: number): string => `${amount} (minor units of ${first.currency})`
+  const formatAmount = (amount: number): string => formatMoney(amount, first.currency, 'en')
   const refuse = (detail: string): HttpAnswer => problemAnswer(code, { balance, detail })
-  if (code === 'balance_changed') return refuse(`nothing was recorded: the balance is now ${units(balance)}`)
+  if (code === 'balance_changed')
+    return refuse(`nothing was recorded: the balance is now ${formatAmount(balance)}`)
   if (kind === 'refund')
     return refuse(
-      `at most ${units(Math.max(0, first.paid - first.refunded))} can be refunded, which is what was paid`,
+      `at most ${formatAmount(Math.max(0, first.paid - first.refunded))} can be refunded, which is what was paid`,
     )
   return refuse(
     balance > 0
-      ? `the balance is ${units(balance)}: record at most that, or keep the rest as credit`
+      ? `the balance is ${formatAmount(balance)}: record at most that, or keep the rest as credit`
       : 'nothing is owed on this invoice',
   )
 }

@@ -9,6 +9,7 @@ import pLimit from 'p-limit'
 import type { PayoutRecordedBody, StatementBody } from '../../protocol/billing/consignors.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { formatMoney } from '../../protocol/local-formats.ts'
 import { type BillingBookView, bookIdOfRecord, limits, type Reply } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { theServer } from '../access/policy.ts'
@@ -119,7 +120,7 @@ async function recordPayout(
     const { balance, currency, payouts } = statement
     if (!reply.ok) {
       if (reply.code !== 'over_balance') return rejectionAnswer(reply, { details })
-      const most = `${Math.max(0, kind === 'payout' ? balance : -balance)} (minor units of ${currency})`
+      const most = formatMoney(Math.max(0, kind === 'payout' ? balance : -balance), currency, 'en')
       const detail = kind === 'payout' ? `${most} is left to pay out` : `the consignor owes ${most}`
       return problemAnswer(reply.code, { detail, balance })
     }

@@ -217,7 +217,7 @@ describe('statements', () => {
     const pay = (body: object) =>
       send('POST', `${path}/statements/${ann}/payouts`, { method: 'transfer', ...body })
     expect(await pay({ amount: 901 })).toMatchObject({
-      body: { code: 'over_balance', balance: 900 },
+      body: { code: 'over_balance', balance: 900, detail: expect.stringContaining('$9.00') },
     })
     const first = await pay({ amount: 400, reference: 'T1' })
     expect(first).toMatchObject({ status: 201, body: { balance: 500 } })

@@ -55,7 +55,7 @@ test.each([
   ['bob has no paddle', 'not_admitted', () => pay({ bidderId: 'bob' })],
   ['reference was already used', 'exists_already', () => pay({ reference: 'r1', amount: 7 })],
   ['remaining deposit', 'deposit_short', () => pay({ kind: 'refunded', amount: 501 })],
-  ['deposit of at least 1000', 'over_limit', () => bid(securedLot, ann)],
+  ['deposit of at least $10.00', 'over_limit', () => bid(securedLot, ann)],
   ['you have no paddle', 'not_admitted', () => bid(lot, bob)],
   ['waiting for approval', 'not_admitted', () => bid(lot, ann)],
   ['has no paddle 9', 'not_admitted', () => direct(lot, 'floor-bid', { paddle: 9, amount: 200 })],

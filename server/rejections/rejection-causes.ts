@@ -6,6 +6,7 @@
  */
 
 import type { GroupId } from '../../protocol/ids.ts'
+import { formatMoney } from '../../protocol/local-formats.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { isAmount } from '../../protocol/money.ts'
 import {
@@ -87,7 +88,7 @@ const ofBids: Causes<Pick<CommandOf<'place_bid'>, 'auctionId' | 'subject'>> = {
     const saleId = lotOfId(auctionId)?.saleId
     const sale = saleId && (await cluster.read(reads.sale, { saleId }))
     return sale && sale.terms.deposit !== undefined
-      ? `bid less, or pay a larger deposit: this sale needs a deposit of at least ${sale.terms.deposit.least} minor units, unless the seller sets a limit`
+      ? `bid less, or pay a larger deposit: this sale needs a deposit of at least ${formatMoney(sale.terms.deposit.least, sale.terms.currency, 'en')}, unless the seller sets a limit`
       : 'bid less, or ask the seller for a higher limit'
   },
 }

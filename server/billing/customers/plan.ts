@@ -1,5 +1,7 @@
 /** Divides a payment or a set-off into legs, or says why it is impossible. Source: docs/reference/spec.md CUSTOMER4, CUSTOMER5. */
+
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { formatMoney } from '../../../protocol/local-formats.ts'
 import { may, type Principal } from '../../access/policy.ts'
 import { problemAnswer } from '../../http/answers.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
@@ -68,12 +70,12 @@ export function planTransfer(who: Principal, visible: readonly Item[], wanted: W
   const currency = wanted.currency ?? currencies[0] ?? ''
   const items = visible.filter(({ book }) => book.currency === currency)
   const balance = sumAmounts(items.filter(isDebt))
-  const units = (amount: number): string => `${amount} (minor units of ${currency})`
+  const formatAmount = (amount: number): string => formatMoney(amount, currency, 'en')
   const refuse = (detail: string): HttpAnswer => problemAnswer('over_balance', { balance, detail })
   if ((wanted.owed ?? balance) !== balance)
     return problemAnswer('balance_changed', {
       balance,
-      detail: `nothing was recorded: the customer now owes ${units(balance)}`,
+      detail: `nothing was recorded: the customer now owes ${formatAmount(balance)}`,
     })
   if (!items.some(isChosen)) return refuse('this customer owes nothing in that currency and those sales')
 
@@ -93,7 +95,7 @@ export function planTransfer(who: Principal, visible: readonly Item[], wanted: W
     )
   const canKeep = !isSetOff && debts.some(({ side }) => side === 'invoices')
   if (amount > most && !(canKeep && wanted.keepCredit))
-    return refuse(`record at most ${units(most)}${canKeep ? ', or keep the rest as credit' : ''}`)
+    return refuse(`record at most ${formatAmount(most)}${canKeep ? ', or keep the rest as credit' : ''}`)
   const paid = share(debts, amount)
   const legs = joinLegs([...share(credits, amount), ...paid], items)
   if (legs.length > legsMax)
