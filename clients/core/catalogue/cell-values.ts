@@ -159,6 +159,7 @@ export function readLotNumber(text: string): string | undefined {
   const [, prefix = '', digits = '', letter = ''] =
     /^(?:(?:lote?|item)(?![a-z])\s*)?(?:#|no(?![a-z])\.?|n\.?[º°]|№)?\s*([a-z]{1,6}(?: ?- ?)?|[a-z]{1,2} )?0*(\d{1,3},\d{3}|\d+)(?:[.,]00?|\.)?(?:[ -]?([a-z]))?$/i.exec(
       withoutLayout(text)
+        .replace(/[！-～]/g, (wide) => wide.normalize('NFKC'))
         .replace(/^'/, '')
         .replace(/\s+/g, ' ')
         .replace(/\p{Pd}/gu, '-'),

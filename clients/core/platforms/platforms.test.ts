@@ -29,6 +29,16 @@ test('a results file gives sold lots with their buyers, and names each faulty ro
   expect(faults.map(({ row }) => row)).toEqual([6, 7, 8, 9, 10])
 })
 
+test('a sum or a row of units is neither an unsold lot nor a fault, and a file without lots is refused', async () => {
+  const head = 'Lot,Hammer,Buyer'
+  expect(await read(head, ',GBP,', '１２,120,Ann Lee', '13,,', ',50,', 'Total,170,')).toMatchObject({
+    results: [{ lot: '12', hammerPrice: 12_000 }],
+    unsold: 1,
+    faults: [{ row: 5 }],
+  })
+  await expect(read(head)).rejects.toMatchObject({ code: 'empty' })
+})
+
 test('a total or a price in another currency is never taken for the hammer price', async () => {
   await expect(read('Lot,Total,Buyer', '1,120,Ann Lee')).rejects.toThrow('hammer price')
   await expect(read('Lot,Hammer (USD),Buyer', '1,120,Ann Lee')).rejects.toThrow('in GBP')

@@ -46,6 +46,8 @@ const meansUnsold = (text: string): boolean =>
     text,
   )
 
+const meansSum = (text: string): boolean => /^(grand |sub ?)?total(s|es)?\b/i.test(text)
+
 export const readResultsTable = (bytes: Uint8Array, options: FileOptions = {}): Promise<Table> =>
   readTable(bytes, {
     ...options,
@@ -89,7 +91,7 @@ function readBuyer(table: Table, columns: readonly ResultColumn[], row: Row): Pl
   throw new TableError('damaged', fault?.message ?? `row ${row.number}: the buyer's name is missing`, fault)
 }
 
-/** Throws `TableError` if a needed column is missing. */
+/** Throws `TableError` if a needed column is missing, or no row is a lot. */
 export function readResults(table: Table, columns: readonly ResultColumn[], currency: string): ResultsFile {
   const lotColumn = findColumn(columns, 'lot', 'lot number')
   const priceColumn = findColumn(columns, 'hammer', 'hammer price')
@@ -104,10 +106,19 @@ export function readResults(table: Table, columns: readonly ResultColumn[], curr
     throw new TableError('column_missing', `choose a column with hammer prices in ${currency}`)
   const telling = columns.filter(({ field }) => field === 'status' || field === 'hammer')
   const names = columns.filter(({ field = '' }) => /name$/i.test(field))
+  const hasNoBuyer = (row: Row): boolean => names.every((column) => cellAt(row, column).text === '')
+  const hasNoPrice = (row: Row): boolean => !/[1-9]/.test(cellAt(row, priceColumn).text)
+  /** A sum, a row of units or a remark. Any other row with a price or a buyer is reported, so that no sale is lost. */
+  const isAside = (row: Row): boolean => {
+    const { text } = cellAt(row, lotColumn)
+    return hasNoBuyer(row) && readLotNumber(text) === undefined && (hasNoPrice(row) || meansSum(text))
+  }
+  const rows = table.rows.filter((row) => !isAside(row))
+  if (rows.length === 0)
+    throw new TableError('empty', `there are no lots below the headings in row ${table.headerRow}`)
   const isUnsold = (row: Row): boolean =>
-    telling.some((column) => meansUnsold(cellAt(row, column).text)) ||
-    (!/[1-9]/.test(cellAt(row, priceColumn).text) && names.every((column) => cellAt(row, column).text === ''))
-  const sold = table.rows.filter((row) => !isUnsold(row))
+    telling.some((column) => meansUnsold(cellAt(row, column).text)) || (hasNoPrice(row) && hasNoBuyer(row))
+  const sold = rows.filter((row) => !isUnsold(row))
   const lots = sold.map((row) => readLotNumber(cellAt(row, lotColumn).text))
   const results: ResultRow[] = []
   const faults: Notice<string>[] = []
@@ -124,5 +135,5 @@ export function readResults(table: Table, columns: readonly ResultColumn[], curr
       faults.push({ ...error.place, row: row.number, code: error.code, message: error.message })
     }
   }
-  return { results, faults, unsold: table.rows.length - sold.length }
+  return { results, faults, unsold: rows.length - sold.length }
 }

@@ -42,6 +42,7 @@ const listOptions = (): JSX.Element[] =>
 
 function explain(error: unknown): never {
   if (!(error instanceof TableError)) throw error
+  if (error.code === 'empty') throw new InputError(formatFinding(error, t`The file has no lots.`))
   throw new InputError(
     error.code === 'column_missing'
       ? formatFinding(
