@@ -96,9 +96,7 @@ test('another premium replaces the invoice, once for each buyer, and the payment
   const send = (premiumBasisPoints: number) =>
     http.send('POST', `/sales/${id}/results/import`, { results, premiumBasisPoints })
   const readInvoices = async () =>
-    (await http.send<InvoicesBody>('GET', `/sales/${id}/invoices`)).invoices.filter(
-      ({ name }) => name === 'Bob Ray',
-    )
+    (await http.get<InvoicesBody>(`/sales/${id}/invoices`)).invoices.filter(({ name }) => name === 'Bob Ray')
   await send(2_000)
   await send(2_400)
   expect(await readInvoices()).toEqual([])
