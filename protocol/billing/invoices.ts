@@ -67,7 +67,9 @@ export const invoiceLineBody = z.strictObject({
   discounted: z
     .strictObject({ premium: amount, fee: amount })
     .exactOptional()
-    .describe('For a discount on a lot: how much comes off these two. The rest comes off the hammer price'),
+    .describe(
+      'For a discount on a lot, or the deduction on a credit note: how much comes off these two. The rest comes off the hammer price',
+    ),
   remaining: z
     .strictObject({ price: amount, premium: amount, fee: amount, tax: amount, total: amount })
     .exactOptional()

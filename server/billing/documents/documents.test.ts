@@ -156,9 +156,9 @@ test('dates are local, and amounts are exact in every currency', () => {
   ])
 })
 
-/** A new sale in which Pat has bought lot 1 for 100.00, with a premium of 20%. `before` runs before the invoice is issued. */
+/** A new sale in which Pat has bought lot 1 for 100.00, with a premium of 20% that bears 20% tax. `before` runs before the invoice is issued. */
 async function invoiceOneLot(before?: (path: string, purchaseId: string) => Promise<unknown>) {
-  const charges = { premium: [{ from: 0, basisPoints: 2_000 }] }
+  const charges = { premium: [{ from: 0, basisPoints: 2_000 }], taxBasisPoints: 2_000, taxOn: 'premium' }
   const path = `/sales/${(await post('/sales', { title: 'Week 2', charges })).id}`
   await post(`${path}/paddle`, {}, buyer)
   const terms = { lot: '1', title: 'Bronze', openingBid: 10_000, durationMs: 600_000 }
@@ -174,10 +174,34 @@ async function invoiceOneLot(before?: (path: string, purchaseId: string) => Prom
 
 test('an invoice and a receipt promise no refund of money that the next invoice will use', async () => {
   const { path, purchaseId } = await invoiceOneLot()
-  await post(`${path}/payments`, { amount: 12_000, method: 'cash' })
+  await post(`${path}/payments`, { amount: 12_400, method: 'cash' })
   await post(`/purchases/${purchaseId}/correction`, { price: 9_000, reason: 'Misheard' })
   for (const kind of ['pdf', 'receipt'])
     expect((await download(`${path}/${kind}`)).text).toContain(
-      'Carried over to your next invoice 108.00 Refund due to you 12.00 USD',
+      'Carried over to your next invoice 111.60 Refund due to you 12.40 USD',
     )
+})
+
+test('an allowance on the premium is in the premium column of the invoice and of the credit note', async () => {
+  const { path, purchaseId: lineId } = await invoiceOneLot((salePath, lineId) =>
+    post(`${salePath}/invoice-lines`, {
+      bidderId: invoice.bidderId,
+      kind: 'discount',
+      amount: 500,
+      lineId,
+      part: 'premium',
+    }),
+  )
+  expect((await download(`${path}/pdf`)).text).toContain(
+    '0.00 -5.00 20% -1.00 -6.00 Subtotal 100.00 15.00 3.00 118.00 Total before tax 115.00 Tax 20% on premium 3.00',
+  )
+  await post(`${path}/credit-notes`, { reason: 'Late', amount: 360, lineId, part: 'premium' })
+  await post(`${path}/credit-notes`, { reason: 'Chipped', amount: 1_000, lineId, part: 'price' })
+  const { creditNotes } = await post<InvoiceBody>(`${path}/credit-notes`, {
+    reason: 'Returned',
+    lines: [lineId],
+  })
+  expect((await download(`${path}/credit-notes/${creditNotes.at(-1)?.id}/pdf`)).text).toContain(
+    'Less discounts and earlier credits -10.00 -8.00 -1.60 -19.60 Subtotal 90.00 12.00 2.40 104.40',
+  )
 })

@@ -226,6 +226,12 @@ export function sortLines(lines: readonly InvoiceLineBody[]): InvoiceLineBody[] 
   return lines.toSorted((one, other) => (place(one) < place(other) ? -1 : Number(place(one) > place(other))))
 }
 
+/** A discount's `price` includes what it takes off the premium and the fee. This moves those parts to their own fields. */
+function splitDiscount({ discounted, ...line }: InvoiceLineBody): InvoiceLineBody {
+  const { fee = 0, premium = 0 } = discounted ?? {}
+  return { ...line, price: line.price + premium + fee, premium: line.premium - premium, fee: line.fee - fee }
+}
+
 /** Columns that would be empty or zero on every line are left out. */
 function tabulateLines(
   paper: Stationery,
@@ -236,9 +242,10 @@ function tabulateLines(
   const cancelledBy = new Map(creditNotes.flatMap((note) => note.lines.map(({ id }) => [id, note.number])))
   const { words } = paper
   const charge = (name: 'price' | 'premium' | 'fee' | 'levy' | 'tax' | 'total') => {
-    const read = ({ chargeClass, ...line }: InvoiceLineBody): number => {
-      const levy = chargeClass?.levy?.amount ?? 0
-      return { ...line, levy, fee: line.fee - levy }[name]
+    const read = (line: InvoiceLineBody): number => {
+      const levy = line.chargeClass?.levy?.amount ?? 0
+      const parts = splitDiscount(line)
+      return { ...parts, levy, fee: parts.fee - levy }[name]
     }
     const showsZero = name === 'price' || name === 'total'
     return {
@@ -295,9 +302,11 @@ function tabulateLines(
 /** Names the part of the lines that was taxed, if it is not the whole. Otherwise the rate and the sum would seem to disagree. */
 function nameTaxBase({ taxOn }: Words, lines: readonly InvoiceLineBody[]): string {
   const fits = (base: (line: InvoiceLineBody) => number): boolean =>
-    lines.every(
-      (line) => base(line) >= 0 && computeTax(BigInt(base(line)), line.taxBasisPoints) === BigInt(line.tax),
-    )
+    lines.map(splitDiscount).every((line) => {
+      const sign = line.total < 0 ? -1 : 1
+      const taxed = sign * base(line)
+      return taxed >= 0 && computeTax(BigInt(taxed), line.taxBasisPoints) === BigInt(sign * line.tax)
+    })
   if (fits(({ premium, price }) => price + premium)) return ''
   const parts = (['premium', 'price'] as const).filter((part) => fits((line) => line[part]))
   return parts.length === 1 && parts[0] !== undefined ? ` ${taxOn[parts[0]]}` : ''

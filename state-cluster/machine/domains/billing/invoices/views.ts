@@ -93,6 +93,18 @@ function viewPayments(book: Book, standing: Standing): Pick<InvoiceView, 'paymen
   }
 }
 
+/** What earlier credits and discounts took off the premiums and fees of cancelled lines. A discount that is cancelled too has its own line. */
+function viewDeducted(
+  { lines, reductions }: Invoice,
+  positions: readonly number[],
+): Pick<LineView, 'discounted'> {
+  const ids = new Set(positions.map((position) => lines[position]?.id))
+  const { fee, premium } = sumShares(
+    reductions.filter(({ lineId, sourceId }) => ids.has(lineId) && !ids.has(sourceId)),
+  )
+  return premium + fee > 0 ? { discounted: { premium, fee } } : {}
+}
+
 function viewCreditNote(invoice: Invoice, note: CreditNoteIssued): CreditNoteView {
   const { atMs: at, by, id, positions, reason, total } = note
   const all = invoice.lines
@@ -100,7 +112,7 @@ function viewCreditNote(invoice: Invoice, note: CreditNoteIssued): CreditNoteVie
   const addLine = (
     share: Share,
     rate: number | undefined,
-    about: Pick<LineView, 'description' | 'lot' | 'appliesTo'>,
+    about: Pick<LineView, 'description' | 'lot' | 'appliesTo' | 'discounted'>,
   ): void => {
     const ownId = lines.length === positions.length ? id : `${id}/${lines.length + 1}`
     lines.push({
@@ -122,7 +134,10 @@ function viewCreditNote(invoice: Invoice, note: CreditNoteIssued): CreditNoteVie
   const rest = toShare({ price: price - sumNet(assigned), tax: tax - assigned.tax })
   const description = lines.length === 0 ? reason : 'Less discounts and earlier credits'
   if (rest.price !== 0 || rest.tax !== 0)
-    addLine(rest, all.find((line) => line.tax !== 0)?.taxBasisPoints, { description })
+    addLine(rest, all.find((line) => line.tax !== 0)?.taxBasisPoints, {
+      description,
+      ...viewDeducted(invoice, positions),
+    })
   return { id, number: formatNumber(note), reason, lines, total, at, ...(by !== undefined && { by }) }
 }
 
