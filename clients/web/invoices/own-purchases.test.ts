@@ -26,6 +26,7 @@ test.each([
   ['won', [voided, corrected], { status: 'won', price: 3_500 }],
   ['lost', [corrected], { status: 'won', price: 3_500 }],
   ['lost', [voided], { status: 'cancelled', price: 4_100 }],
+  ['lost', [{ ...voided, price: 1_600 }], { status: 'cancelled', price: 1_600 }],
   ['outbid', [voided], { status: 'outbid', price: 4_100 }],
 ] as const)('a result "%s" in a list follows the purchases (%#)', (status, purchases, expected) => {
   const results = new Map<AuctionId, OwnResult>([[id, { auctionId: id, status, price: 4_100, atMs: 1 }]])

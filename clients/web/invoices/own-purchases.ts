@@ -62,12 +62,13 @@ export function applyPurchases(
   purchases: readonly (Bought & Pick<PurchaseRecord, 'at'>)[],
 ): void {
   for (const own of Object.values(groupBy(purchases, ({ auctionId }): string => auctionId))) {
-    const { at, auctionId } = own.at(-1) as (typeof own)[number]
+    const { at, auctionId, price: lastPrice } = own.at(-1) as (typeof own)[number]
     const [result, price] = [results.get(auctionId), findPurchasePrice(own, auctionId)]
     if (price == null) {
       // A bidder who is outbid is in a reopened lot, which has no result yet.
+      // The price of a later result is another buyer's.
       if (result !== undefined && result.status !== 'outbid')
-        results.set(auctionId, { ...result, status: 'cancelled' })
+        results.set(auctionId, { ...result, status: 'cancelled', price: lastPrice })
     } else if (!isAsHammered(own)) results.set(auctionId, { auctionId, status: 'won', price, atMs: at })
   }
 }

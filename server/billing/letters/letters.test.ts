@@ -9,6 +9,7 @@ import { createLogger } from '../../../lib/runtime/logger.ts'
 import { createMetrics } from '../../../lib/runtime/metrics.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { isLetterDue } from '../../../protocol/billing/letter-terms.ts'
+import { formatTime } from '../../../protocol/local-formats.ts'
 import { notifierConfig, startNotifier } from '../../../services/notifier/index.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
@@ -307,4 +308,17 @@ it('INVOICE17: linking a guest who was mailed an invoice mails the shared bill',
   await operate(`${path}/links`, { bidderId: ana.bidderId, withId: ben.bidderId })
   expect((await ana.next(/^Correction to invoice/)).text).toMatch(/go on a new invoice.*Balance due: \$0.00/s)
   expect((await ben.next(/^Invoice/)).text).toContain('Balance due: $100.00')
+})
+
+it('UNDO6: the winner of a reopened lot reads that bidding is open, and until when', async () => {
+  const { addGuest, addLot, path } = await openGala({ timeZone: 'Asia/Tokyo' })
+  const [ana, lot] = [await addGuest(), await addLot()]
+  await ana.win(lot)
+  await ana.next(/^You won/)
+  await operate(`${path}/reopen`, { endedWithinMs: 600_000, forMs: 900_000, reason: 'The Wi-Fi failed' })
+  const closes = formatTime(Number((await operate(`/auctions/${lot}`))['closesAt']), 'Asia/Tokyo', 'en')
+  const { text } = await ana.next(/^Bidding is open again: Vase$/)
+  expect(text).toContain(`Current bid: $100.00\nCloses: ${closes}`)
+  expect(text).toContain('You are in the lead')
+  expect(ana.count(/not the buyer/)).toBe(0)
 })

@@ -195,7 +195,8 @@ export class MailChannel {
 
   /** A notice may list lots of several sales. */
   async #readTimeZones(source: MailSource, news: News, { recipient }: MailNotice) {
-    const saleIds = new Set('lots' in news ? news.lots.flatMap(({ id }) => lotOfId(id)?.saleId ?? []) : [])
+    const lots = 'lots' in news ? news.lots : news.kind === 'REOPENED' ? [news.lot] : []
+    const saleIds = new Set(lots.flatMap(({ id }) => lotOfId(id)?.saleId ?? []))
     const sales = await Promise.all([...saleIds].map((id) => source.readSale(id, recipient)))
     return new Map(sales.flatMap((sale) => (sale?.timeZone ? [[sale.id, sale.timeZone] as const] : [])))
   }

@@ -24,6 +24,7 @@ export type News =
       readonly hasCharges: boolean
     }
   | { readonly kind: 'WIN_UNDONE' | 'BIDS_REMOVED'; readonly lot: Lot; readonly takesBids: boolean }
+  | { readonly kind: 'REOPENED'; readonly lot: Lot; readonly isLeading: boolean }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
   | { readonly kind: 'CONDITIONS_CORRECTED'; readonly sale: Sale }
 
@@ -46,6 +47,8 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     const status = own?.you.status
     if (own === undefined || status === 'won' || (kind === 'BIDS_REMOVED' && status === 'winning'))
       return undefined
+    if (kind === 'WIN_UNDONE' && takesBids(own.auction))
+      return { news: { kind: 'REOPENED', lot: own.auction, isLeading: status === 'winning' } }
     return { news: { kind, lot: own.auction, takesBids: takesBids(own.auction) } }
   }
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {

@@ -44,6 +44,11 @@ const english = {
   undone: (lot: string) => `Correction: you are not the buyer of ${lot}`,
   readUndone:
     'The result of this lot has changed. Please disregard any earlier message that said you had won it.',
+  reopened: (lot: string) => `Bidding is open again: ${lot}`,
+  readReopened:
+    'The organisers have reopened this lot, so nobody has won it yet. Please disregard any earlier message that said you had.',
+  stillLeading: 'You are in the lead, but others can bid again.',
+  notLeading: 'You are not in the lead. You can bid again.',
   repriced: (lot: string) => `Correction: your winning bid for ${lot}`,
   readRepriced: 'The lot is still yours, and its price has been corrected.',
   removed: (lot: string) => `Your bids on ${lot} were removed`,
@@ -94,6 +99,11 @@ const spanish: typeof english = {
   undone: (lot) => `Corrección: no se te ha adjudicado ${lot}`,
   readUndone:
     'El resultado de este lote ha cambiado. Ignora cualquier mensaje anterior que dijera que lo habías ganado.',
+  reopened: (lot) => `Se puede volver a pujar: ${lot}`,
+  readReopened:
+    'La organización ha reabierto este lote, así que aún no lo ha ganado nadie. Ignora cualquier mensaje anterior que dijera que lo habías ganado.',
+  stillLeading: 'Vas ganando, pero otras personas pueden volver a pujar.',
+  notLeading: 'No vas ganando. Puedes volver a pujar.',
   repriced: (lot) => `Corrección: tu puja ganadora por ${lot}`,
   readRepriced: 'El lote sigue siendo tuyo y se ha corregido su precio.',
   removed: (lot) => `Se han anulado tus pujas por ${lot}`,
@@ -148,6 +158,7 @@ export function writeMail(
     const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))
     return { title, url: `${baseUrl}/#/auction/${encodeURIComponent(lot.id)}`, details }
   }
+  const findTimeZone = ({ id }: Lot): string => timeZonesBySale.get(lotOfId(id)?.saleId) ?? timeZone
 
   if (news.kind === 'INVITATION' || news.kind === 'PADDLE_APPROVED') {
     const { sale } = news
@@ -183,6 +194,17 @@ export function writeMail(
       { button: words.openLot, url: entry.url },
     )
   }
+  if (news.kind === 'REOPENED') {
+    const { isLeading, lot } = news
+    const entry = listLot(lot, describeBidding(lot, findTimeZone(lot), language))
+    return finish(
+      words.reopened(isolate(lot.title)),
+      words.readReopened,
+      entry,
+      isLeading ? words.stillLeading : words.notLeading,
+      { button: words.openLot, url: entry.url },
+    )
+  }
   if ('takesBids' in news) {
     const [subject, lead] =
       news.kind === 'WIN_UNDONE' ? [words.undone, words.readUndone] : [words.removed, words.readRemoved]
@@ -204,7 +226,6 @@ export function writeMail(
     )
   }
   const { lots } = news
-  const findTimeZone = ({ id }: Lot): string => timeZonesBySale.get(lotOfId(id)?.saleId) ?? timeZone
   const entries = lots
     .slice(0, lotsListed)
     .map((lot) => listLot(lot, describeBidding(lot, findTimeZone(lot), language)))
