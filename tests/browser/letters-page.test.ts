@@ -62,6 +62,15 @@ test.runIf(hasChromium())(
     const [file] = await Promise.all([page.waitForEvent('download'), press('Print all letters')])
     expect(file.suggestedFilename()).toMatch(/^thank-you.*\.pdf$/i)
 
+    await http.send('POST', `/sales/${saleId}/donations`, { bidderId: id, amount: 2_000 })
+    await open(`manage/${saleId}/checkout`)
+    await page.getByLabel('Paddle number or name').fill('Ana')
+    await page.keyboard.press('Enter')
+    await page.getByRole('radio', { name: 'Cash' }).check()
+    await press('Record payment')
+    expect((await mail.next('ana@example.org', /receipt/)).text).toContain('payment of $70.00')
+    expect(mail.messages.filter(({ subject }) => subject.startsWith('Invoice'))).toEqual([])
+
     await open(`manage/${saleId}/print`)
     await press('Show “Donated by”')
     await page.getByText('table card say who donated it').waitFor()

@@ -99,10 +99,10 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
   const unconfirmed = useRef<Unconfirmed | undefined>(undefined)
 
   /** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
-  async function issue(): Promise<readonly InvoiceBody[]> {
+  async function issue(mail: { readonly send?: false } = {}): Promise<readonly InvoiceBody[]> {
     let current = await reload()
     if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
-      await issueInvoices(http, saleId, { bidderId: buyer.bidderId })
+      await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
       current = await reload()
     }
     if (current.balance !== buyer.balance) throw balanceChanged()
@@ -110,7 +110,8 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
   }
   async function record(tender: Tender): Promise<readonly InvoiceBody[]> {
     if (unconfirmed.current?.tender !== JSON.stringify(tender)) {
-      const invoices = await issue()
+      // The receipt follows in a moment. A mailed invoice would demand the money that is being paid.
+      const invoices = await issue({ send: false })
       unconfirmed.current = {
         tender: JSON.stringify(tender),
         invoices,
