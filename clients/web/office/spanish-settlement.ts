@@ -224,4 +224,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esta subasta no ha empezado. Abre su primer lote en la mesa.',
   'The lot gets a new number, and waits until you open it at the desk.':
     'El lote recibe un número nuevo y espera a que lo abras en la mesa.',
+  'The lot then counts as unsold. If it goes back to its owner, also press “Return to owner” under “Unsold lots”.':
+    'El lote contará como no vendido. Si vuelve a su dueño, pulsa también «Devolver al dueño» en «Lotes sin vender».',
 }

@@ -4,6 +4,7 @@ import { deburr, groupBy } from 'es-toolkit'
 import type { InvoiceBody, RecipientBody } from '../../../protocol/billing/invoices.ts'
 import type { LetterKind } from '../../../protocol/billing/letter-terms.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import { type BillingBookView, type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { pickDetails, readPeople } from '../../people/contacts.ts'
@@ -94,8 +95,21 @@ async function readGuests(
   return found
 }
 
-/** The lots that name a donor and were not withdrawn. */
+/** The numbers of the lots that went back to their owners. */
+async function readReturnedLots(cluster: Cluster, saleId: SaleId): Promise<Set<string>> {
+  const returned = new Set<string>()
+  let after: string | undefined
+  do {
+    const page = await cluster.read(reads.leftLots, { saleId, ...(after && { after }) })
+    for (const { lot, release } of page.lots) if (release && release.to === undefined) returned.add(lot)
+    after = page.next
+  } while (after !== undefined)
+  return returned
+}
+
+/** The lots that name a donor, and were neither withdrawn nor given back. */
 async function readDonatedLots(cluster: Cluster, saleId: SaleId) {
+  const returned = await readReturnedLots(cluster, saleId)
   const lots = []
   let after: string | undefined
   do {
@@ -103,7 +117,7 @@ async function readDonatedLots(cluster: Cluster, saleId: SaleId) {
     for (const { id, private: fields, status, terms } of page?.lots ?? []) {
       const cell = new Map(fields).get('donor') ?? ''
       const name = cutContactDetails(cell) || cell.trim()
-      if (!name || status === 'cancelled') continue
+      if (!name || status === 'cancelled' || returned.has(lotOfId(id)?.number ?? '')) continue
       const { email = cell, postalAddress } = findDonorContact(fields)
       const first = email.toLowerCase().match(/[^\s,;:<>()@]{1,64}@[^\s,;<>()@]+\.\p{L}+/u)?.[0]
       lots.push({ id: id as string as SubjectId, title: terms.title, name, email: first, postalAddress })

@@ -322,3 +322,22 @@ it('UNDO6: the winner of a reopened lot reads that bidding is open, and until wh
   expect(text).toContain('You are in the lead')
   expect(ana.count(/not the buyer/)).toBe(0)
 })
+
+it('LETTER3: a lot that went back to its donor is in no letter and no copy of the sale', async () => {
+  const { addGuest, addLot, path } = await openGala()
+  const donor = { private: { donor: 'Kim' } }
+  const [ana, lot] = [await addGuest(), await addLot({ ...donor, title: 'Garden' })]
+  await ana.win(lot)
+  await ana.win(await addLot({ ...donor, title: 'Flowers' }))
+  const { lines } = (await operate(`/invoices/${await ana.invoice()}`)) as InvoiceBody
+  await operate(`/purchases/${lines[0]?.id}/void`, { reason: 'The donor wants it back' })
+  const lots = [lot.split(':')[1]]
+  const listGifts = async () =>
+    String((await operate(`${path}/letters/donors/preview`))['text']).match(/•.*/g)
+  await operate(`${path}/unsold/return`, { lots })
+  expect(await listGifts()).toEqual(['• Flowers (raised $100.00)'])
+  const { id } = await operate(`${path}/copy`, { title: 'Next', lots: 'all' })
+  expect((await operate(`/sales/${id}/catalogue`))['lots']).toMatchObject([{ title: 'Flowers' }])
+  await operate(`${path}/unsold/restore`, { lots })
+  expect(await listGifts()).toEqual(['• Garden', '• Flowers (raised $100.00)'])
+})

@@ -167,6 +167,7 @@ function CancelForm({ purchase, onClose }: PurchaseProps): JSX.Element {
   return (
     <Form submit={t`Cancel the purchase`} onSubmit={cancel}>
       <p>{t`The buyer no longer owes anything for this lot, and you can sell it again.`}</p>
+      <p class="hint">{t`The lot then counts as unsold. If it goes back to its owner, also press “Return to owner” under “Unsold lots”.`}</p>
       <WhyField value={typed} />
     </Form>
   )
