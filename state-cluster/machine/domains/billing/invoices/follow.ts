@@ -32,7 +32,7 @@ export function findInvoicing(
 ): { invoiceId: string; collectedAtMs?: number; collectedBy?: SubjectId } | undefined {
   const placed = invoicesOf(book).placements.get(id)
   if (placed === undefined) return undefined
-  const collection = placed.invoice.collected.get(placed.position)
+  const collection = placed.invoice.findHandOver(placed.position)
   return {
     invoiceId: placed.invoice.id,
     ...(collection && { collectedAtMs: collection.atMs }),

@@ -93,6 +93,8 @@ export class Invoice extends Standing {
   tax: number
   readonly reductions: LineReduced[] = []
   replacedBy: Invoice | undefined = undefined
+  /** By position, for the lots that the payer had collected under an earlier invoice. */
+  earlierHandOvers: Map<number, CollectionRecorded> | undefined = undefined
   /** By position, for the lines that have reductions. */
   private left: Map<number, Share> | undefined = undefined
 
@@ -108,6 +110,12 @@ export class Invoice extends Standing {
   override apply(act: InvoiceAct): void {
     super.apply(act)
     if (act.type === 'credit_note_issued') this.tax -= act.tax
+  }
+
+  /** The record of when a lot was really handed over. A mark that was written with the invoice only repeats an earlier one. */
+  findHandOver(position: number, { collected }: Standing = this): CollectionRecorded | undefined {
+    const mark = collected.get(position)
+    return mark?.atMs === this.issued.atMs ? (this.earlierHandOvers?.get(position) ?? mark) : mark
   }
 
   /** What credits and discounts have left of a line. For a discount, it is the part that belongs to no line. */
@@ -246,6 +254,19 @@ export class Invoices {
     }
   }
 
+  /** Present if the payer already has the lot, under the purchase `from` or one that it corrects. */
+  findEarlierHandOver({ payerId, replaces }: LotLine, from = replaces): CollectionRecorded | undefined {
+    const family = this.byPayer.get(payerId)?.family ?? []
+    for (let id = from; id !== undefined; ) {
+      const earlier = this.lines.get(id) as LotLine | undefined
+      if (earlier === undefined || !family.some((one) => one.payerId === earlier.payerId)) return undefined
+      const placed = this.placements.get(id)
+      if (placed !== undefined) return placed.invoice.findHandOver(placed.position)
+      id = earlier.replaces
+    }
+    return undefined
+  }
+
   private open(payerId: SubjectId): Account {
     const known = this.byPayer.get(payerId)
     if (known !== undefined) return known
@@ -283,7 +304,13 @@ export class Invoices {
       account.lines.delete(id)
     }
     const invoice = new Invoice(issued, this.all.length + 1, lines)
-    for (const [position, { id }] of lines.entries()) this.placements.set(id, { invoice, position })
+    for (const [position, line] of lines.entries()) {
+      // After a reissue, the purchase itself is still placed on the old invoice.
+      const earlier =
+        line.type === 'purchase_recorded' ? this.findEarlierHandOver(line, old && line.id) : undefined
+      if (earlier) invoice.earlierHandOvers = (invoice.earlierHandOvers ?? new Map()).set(position, earlier)
+      this.placements.set(line.id, { invoice, position })
+    }
     this.all.push(invoice)
     this.byId.set(invoice.id, invoice)
     account.invoices.push(invoice)

@@ -26,7 +26,7 @@ import { holderIn } from '../view.ts'
 import { writeCollection } from './collect.ts'
 import type { AddInvoiceLine, IssueInvoices, RemoveInvoiceLine } from './commands.ts'
 import { type InvoiceLineAdded, invoiceIssued, invoiceLineAdded, invoiceLineRemoved } from './events.ts'
-import { type Account, type Invoice, type Invoices, invoicesOf, type Line, type LotLine } from './invoice.ts'
+import { type Account, type Invoice, invoicesOf, type Line, type LotLine } from './invoice.ts'
 import { assignDiscounts, describeDiscount, measureDiscount } from './reductions.ts'
 import { takeNumber } from './series.ts'
 import { moveCredit, sumOf } from './settle.ts'
@@ -129,26 +129,13 @@ export function writeInvoice(
   const invoices = invoicesOf(book)
   const invoice = invoices.byId.get(invoiceId) as Invoice
   const taken = purchases.flatMap((purchase, position) =>
-    wasCollected(invoices, purchase) ? [position] : [],
+    invoices.findEarlierHandOver(purchase) ? [position] : [],
   )
   if (state.group.has('corrections')) assignDiscounts(context, book, invoice)
   if (replaces === undefined) writeCollection(context, book, invoice, taken, true, by)
   else moveCredit(context, book, replaces, invoice, replaces.held)
   applyPrepayments(context, book, payerId)
   return invoice
-}
-
-/** Whether the payer already has the lot, under a purchase that this one corrects. */
-function wasCollected({ byPayer, lines, placements }: Invoices, { payerId, replaces }: LotLine): boolean {
-  const family = byPayer.get(payerId)?.family ?? []
-  for (let id = replaces; id !== undefined; ) {
-    const earlier = lines.get(id) as LotLine | undefined
-    if (earlier === undefined || !family.some((one) => one.payerId === earlier.payerId)) return false
-    const placed = placements.get(id)
-    if (placed !== undefined) return placed.invoice.collected.has(placed.position)
-    id = earlier.replaces
-  }
-  return false
 }
 
 export function addInvoiceLine(context: ApplyContext, command: AddInvoiceLine): Reply {
