@@ -341,3 +341,16 @@ it('LETTER3: a lot that went back to its donor is in no letter and no copy of th
   await operate(`${path}/unsold/restore`, { lots })
   expect(await listGifts()).toEqual(['• Garden', '• Flowers (raised $100.00)'])
 })
+
+it('INVOICE8: a corrected value and a reissue keep the time of the collection', async () => {
+  const ana = await (await openGala()).addGuest()
+  await ana.win()
+  const { lines } = (await operate(`/invoices/${await ana.invoice()}/collection`, {})) as InvoiceBody
+  const collectedAt = lines[0]?.collectedAt ?? 0
+  await until('the clock has moved on', () => Date.now() > collectedAt + 1)
+  await operate(`/purchases/${lines[0]?.id}/correction`, { value: 4_000, reinvoice: true, reason: 'A slip' })
+  const corrected = `/invoices/${await ana.invoice()}`
+  const wanted = { lines: [{ value: 4_000, collectedAt }] }
+  expect(await operate(corrected)).toMatchObject(wanted)
+  expect(await operate(`${corrected}/reissue`, { name: 'Ana Ltd', reason: 'Her firm' })).toMatchObject(wanted)
+})

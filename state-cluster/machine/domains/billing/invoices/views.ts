@@ -172,7 +172,7 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
     series,
   } = issued
   const standing = upTo === undefined ? invoice : standingUpTo(invoice, upTo)
-  const { acts, balance, cancelled, collected, credited, paid, refunded, status } = standing
+  const { acts, balance, cancelled, credited, paid, refunded, status } = standing
   const recipient = state.recipients.get(bidderId, issued.recipient)
   const details = payeeId && state.recipients.get(payeeId, issued.supplier)
   return {
@@ -189,7 +189,10 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
     ...(issuedBy !== undefined && { issuedBy }),
     disclosure: viewPayer(book, bidderId).disclosure,
     lines: invoice.lines.map((line, at) =>
-      Object.assign(viewLine(line, cancelled.has(at), collected.get(at)?.atMs), viewRemaining(invoice, at)),
+      Object.assign(
+        viewLine(line, cancelled.has(at), invoice.findHandOver(at, standing)?.atMs),
+        viewRemaining(invoice, at),
+      ),
     ),
     ...viewPayments(book, standing),
     ...compact({
