@@ -145,4 +145,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The new features are on.': 'Las funciones nuevas están activadas.',
   'Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.':
     'Hasta que termine la actualización, una venta nueva es pública de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
+  'To correct the buyer, the price or the fair market value, press “Change” beside this lot under “Results”.':
+    'Para corregir el comprador, el precio o el valor de mercado, pulsa «Cambiar» junto a este lote en «Resultados».',
 }

@@ -1,6 +1,7 @@
 /** Receipts, reminders and thanks through the API, with three Raft groups, the notifier and an SMTP server. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { buyersIn } from '../../../cmd/wiring/buyer-source.ts'
 import { systemClock as clock } from '../../../lib/runtime/clock.ts'
@@ -353,4 +354,22 @@ it('INVOICE8: a corrected value and a reissue keep the time of the collection', 
   const wanted = { lines: [{ value: 4_000, collectedAt }] }
   expect(await operate(corrected)).toMatchObject(wanted)
   expect(await operate(`${corrected}/reissue`, { name: 'Ana Ltd', reason: 'Her firm' })).toMatchObject(wanted)
+})
+
+it('LETTER1: a corrected value brings receipts on which each lot appears once', async () => {
+  const { addGuest, addLot } = await openGala()
+  const ana = await addGuest()
+  for (const title of ['Flowers', 'Bowl']) await ana.win(await addLot({ title, item: { value: '$70' } }))
+  const payment = { amount: 20_000, method: 'cash' }
+  const { lines } = (await operate(`/invoices/${await ana.invoice()}/payments`, payment)) as InvoiceBody
+  await operate(`/purchases/${lines[0]?.id}/correction`, { value: 4_000, reinvoice: true, reason: 'A slip' })
+  const { parsed } = await ana.next(/^Invoice \S+ and your receipt: Gala$/)
+  const gifts = parsed.attachments
+    .filter(({ contentType }) => contentType === 'application/pdf')
+    .map(async ({ content }) => {
+      const { text } = await extractText(new Uint8Array(content), { mergePages: true })
+      return text.match(/Total gift (\S+)/)?.[1]
+    })
+  expect(await Promise.all(gifts)).toEqual(['60.00', '30.00'])
+  expect(ana.count(/receipt/)).toBe(2)
 })

@@ -1,5 +1,6 @@
 /** Writes receipts, winners' messages, announcements, reminders and thanks. It runs at delivery, so nothing outdated is sent. */
 import { isolate } from '../../../lib/mail/layout.ts'
+import type { MailAttachment } from '../../../lib/mail/mailer.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { formatMoney } from '../../../protocol/local-formats.ts'
 import { isLetterMail, type MailNotice } from '../../../protocol/mail.ts'
@@ -11,14 +12,17 @@ import { type Letter, type MailParts, writeDocumentMail } from '../documents/mai
 import { readMailedBalance } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
-import { findInvoice, readIssuer } from '../invoice-reader.ts'
+import { findInvoice, readInvoices, readIssuer } from '../invoice-reader.ts'
 import { readAddressees } from './addressees.ts'
 import { composeLetter, splitParagraphs } from './compose.ts'
 import { letterWords } from './words.ts'
 
 /** Returns `undefined` if there is nothing to send any more, as for a reminder of a bill that is paid now. */
 export async function writeBillingMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
-  if (!isLetterMail(notice.kind)) return writeDocumentMail(parts, notice)
+  if (!isLetterMail(notice.kind)) {
+    const letter = await writeDocumentMail(parts, notice)
+    return letter && notice.kind === 'INVOICE' ? addCreditReceipts(parts, notice, letter) : letter
+  }
   const { clock, cluster, language } = parts
   const { about: bookId = '', baseUrl, payUrls, recipient, seq = 0 } = notice
   const { book } = await cluster.read(reads.billingBook, { bookId })
@@ -47,6 +51,47 @@ export async function writeBillingMail(parts: MailParts, notice: MailNotice): Pr
   return { ...letter, name: undefined, ...(kind === 'donors' && { to: to.email, toName: to.name }) }
 }
 
+async function printReceipt(parts: MailParts, invoice: InvoiceBody): Promise<MailAttachment> {
+  const issuer = invoice.issuer ?? (await readIssuer(parts.cluster))
+  const paper = new Stationery(issuer, invoice.currency, parts.language, parts.clock.nowMs())
+  const { bytes, name } = await printSheet(composeReceipt(paper, invoice), paper, parts, invoice.id)
+  return { filename: `${name}.pdf`, contentType: 'application/pdf', content: bytes }
+}
+
+/**
+ * Credit is no new money, so no message of its own follows it. An invoice that it has paid in full brings its receipt
+ * instead, with those of the invoices that gave the credit and still hold money. No gift is then on two receipts.
+ */
+async function addCreditReceipts(
+  parts: MailParts,
+  { about = '' }: MailNotice,
+  letter: Letter,
+): Promise<Letter> {
+  const reader = { cluster: parts.cluster, identity: theServer }
+  const found = await findInvoice(reader, about)
+  if (found === undefined) return letter
+  const { book, invoice } = found
+  const holdsMoney = ({ paid, refunded }: InvoiceBody): boolean => paid > refunded
+  const received = invoice.payments.filter(({ kind }) => kind === 'payment')
+  if (invoice.balance !== 0 || !holdsMoney(invoice) || received.some(({ method }) => method !== 'credit'))
+    return letter
+  const { invoices } = await readInvoices(reader, book, { bidderId: invoice.bidderId })
+  const sources = invoices.filter(
+    (one) => holdsMoney(one) && received.some(({ reference }) => reference === one.number),
+  )
+  const attachments: MailAttachment[] = []
+  for (const one of [invoice, ...sources]) attachments.push(await printReceipt(parts, one))
+  const { invoiceAndReceipt, paidFromCredit } = letterWords[parts.language]
+  const numbers = [...new Set(received.flatMap(({ reference }) => reference ?? []))].join(', ')
+  return {
+    ...(invoice.creditNotes.length > 0
+      ? letter
+      : { ...letter, subject: invoiceAndReceipt(invoice.number, isolate(invoice.title)) }),
+    blocks: [paidFromCredit(numbers, attachments.length), ...letter.blocks],
+    attachments,
+  }
+}
+
 interface Tender {
   readonly amount: number
   readonly isCorrection: boolean
@@ -59,16 +104,14 @@ async function writeReceipt(
   { baseUrl, recipient }: MailNotice,
   { amount, invoiceIds, isCorrection }: Tender,
 ): Promise<Letter | undefined> {
-  const { currency, language, nowMs, words } = paper
+  const { currency, language, words } = paper
   const invoices: InvoiceBody[] = []
   const attachments = []
   for (const id of invoiceIds) {
     const invoice = (await findInvoice({ cluster: parts.cluster, identity: theServer }, id))?.invoice
     if (invoice?.bidderId !== recipient) continue
-    const own = new Stationery(invoice.issuer ?? paper.issuer, currency, language, nowMs)
-    const { bytes, name } = await printSheet(composeReceipt(own, invoice), own, parts, id)
     invoices.push(invoice)
-    attachments.push({ filename: `${name}.pdf`, contentType: 'application/pdf', content: bytes })
+    attachments.push(await printReceipt(parts, invoice))
   }
   const last = invoices.at(-1)
   if (last === undefined) return undefined

@@ -26,6 +26,9 @@ const english = {
     `Thank you. We have received your payment of ${amount}. Your receipt is attached.`,
   updated:
     'A refund has changed your receipt. The attached one replaces any earlier receipt for this invoice.',
+  invoiceAndReceipt: (number: string, sale: string) => `Invoice ${number} and your receipt: ${sale}`,
+  paidFromCredit: (numbers: string, receipts: number) =>
+    `What you paid on ${numbers} covers this invoice. The attached ${receipts > 1 ? 'receipts replace' : 'receipt replaces'} any earlier receipt for that money.`,
   wonOne: (lot: string) => `You won ${lot}`,
   wonMany: (count: number, section: string) => `You won ${count} lots in ${section}`,
   congratulations: (section: string) => `Congratulations! Bidding in ${section} has ended, and you won:`,
@@ -59,6 +62,9 @@ const spanish: typeof english = {
   received: (amount) => `Gracias. Hemos recibido tu pago de ${amount}. Adjuntamos tu recibo.`,
   updated:
     'Un reembolso ha cambiado tu recibo. El adjunto sustituye a cualquier recibo anterior de esta factura.',
+  invoiceAndReceipt: (number, sale) => `Factura ${number} y tu recibo: ${sale}`,
+  paidFromCredit: (numbers, receipts) =>
+    `Lo que pagaste en ${numbers} cubre esta factura. ${receipts > 1 ? 'Los recibos adjuntos sustituyen' : 'El recibo adjunto sustituye'} a cualquier recibo anterior de ese dinero.`,
   wonOne: (lot) => `Has ganado ${lot}`,
   wonMany: (count, section) => `Has ganado ${count} lotes en ${section}`,
   congratulations: (section) => `¡Enhorabuena! Las pujas de ${section} han terminado y has ganado:`,

@@ -165,6 +165,9 @@ function EditForm({
   return (
     <Form submit={t`Save`} onSubmit={save}>
       {isOver && <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>}
+      {isOver && view.status === 'sold' && lotOfId(id) !== undefined && (
+        <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under “Results”.`}</p>
+      )}
       {!isOver && terms.hasBids && (
         <p class="office-warning">{t`This lot has bids. You can correct its text and pictures, and lower its reserve. The bidders are told about corrections.`}</p>
       )}
