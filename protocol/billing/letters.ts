@@ -45,6 +45,9 @@ export const letterBody = z.strictObject({
       amount: amount.describe(
         "The amount that is unpaid, that was spent and given, or that the donor's lots raised",
       ),
+      owed: amount
+        .exactOptional()
+        .describe('In thanks to buyers: what this buyer has not paid yet, if anything'),
       status: z.enum(['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice']),
       queuedAt: instantMs.exactOptional(),
     }),

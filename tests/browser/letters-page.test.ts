@@ -51,6 +51,7 @@ test.runIf(hasChromium())(
     await press('Send')
     expect((await mail.next('ana@example.org', /reminder/)).text).toContain('Balance due: $50.00')
     await page.getByRole('button', { name: 'Thank all donors' }).waitFor()
+    await page.getByText('Buyers who have not paid in full: 1, with $50.00 unpaid.').waitFor()
     await press('Change the words')
     await page.getByLabel('Your words').fill('<b>Bravo</b>, {name}!')
     await press('Save and preview')

@@ -75,4 +75,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Announcement by e-mail': 'Aviso por correo',
   'The name is public if the sale shows “Donated by”.':
     'El nombre es público si la venta muestra «Donado por».',
+  'Buyers who have not paid in full: {0}, with {1} unpaid. The letter thanks them for the whole amount.':
+    'Compradores que no han pagado todo: {0}, con {1} pendientes. La carta les agradece el importe completo.',
 }

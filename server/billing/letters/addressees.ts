@@ -25,6 +25,8 @@ export interface Addressee extends RecipientBody {
   readonly gifts: readonly { readonly title: string; readonly price: number; readonly isDonation?: boolean }[]
   readonly unpaid?: readonly InvoiceBody[]
   readonly uninvoiced?: number
+  /** What a guest has not paid yet, invoiced or not. */
+  readonly owed?: number
 }
 
 const sumPrices = (gifts: readonly { readonly price: number }[]): number =>
@@ -56,7 +58,7 @@ async function readGuests(
   payerId: SubjectId | undefined,
 ): Promise<Addressee[]> {
   const { cluster } = reader
-  const invoices = isReminder ? (await readInvoices(reader, book, { bidderId: payerId })).invoices : []
+  const { invoices } = await readInvoices(reader, book, { bidderId: payerId })
   // Someone whose card payment waits for the bank must not be asked to pay again.
   const open = invoices.filter(
     ({ balance, card, payeeId }) => balance > 0 && card?.status !== 'pending' && payeeId === undefined,
@@ -74,9 +76,8 @@ async function readGuests(
       const { bidderId: id, gifts, uninvoiced } = supporter
       const person = byId.get(id)
       const unpaid = byPayer[`of ${id}`] ?? []
-      const amount = isReminder
-        ? unpaid.reduce((sum, { balance }) => addCapped(sum, balance), uninvoiced)
-        : sumPrices(gifts)
+      const owed = unpaid.reduce((sum, { balance }) => addCapped(sum, balance), uninvoiced)
+      const amount = isReminder ? owed : sumPrices(gifts)
       if (amount === 0 || person === undefined) continue
       const details = disclose(reader, supporter, pickDetails(person))
       found.push({
@@ -86,8 +87,8 @@ async function readGuests(
         obstacle: findObstacle(person, isReminder),
         amount,
         gifts,
-        unpaid,
-        uninvoiced,
+        owed,
+        ...(isReminder && { unpaid, uninvoiced }),
       })
     }
     after = page.next as number | undefined

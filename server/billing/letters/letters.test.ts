@@ -228,7 +228,7 @@ it('LETTER3: a donor gets one letter for all lots, as previewed, and markup stay
   await operate(letter, undefined, 'DELETE')
   expect(await operate(letter)).toMatchObject({ standard: true })
   expect((await operate(`${path}/letters/buyers`))['recipients']).toMatchObject([
-    { amount: 20_000, status: 'due' },
+    { amount: 20_000, owed: 20_000, status: 'due' },
   ])
   expect(await operate(`${path}/letters/buyers/send`, {})).toEqual({ queued: 1 })
   expect((await ana.next(/^Thank you/)).text).toContain('Total: $200.00')

@@ -110,8 +110,9 @@ async function show(context: Context, call: LetterCall, book: BillingBookView): 
     ...(mailing.wording ?? letterWords[call.query.language ?? 'en'].standard[mailing.kind]),
     standard: mailing.wording === undefined,
     currency: book.currency,
-    recipients: addressees.map(({ amount, email, id, name, queuedAt, status }) => ({
+    recipients: addressees.map(({ amount, email, id, name, owed, queuedAt, status }) => ({
       ...{ id, amount, status },
+      ...(mailing.kind === 'buyers' && owed ? { owed } : {}),
       ...(name && { name }),
       ...(email && { email }),
       ...(queuedAt && { queuedAt }),

@@ -3336,6 +3336,7 @@ _ShowLetterResponse_recipients = TypedDict("_ShowLetterResponse_recipients", {
     "name": "NotRequired[str]",
     "email": "NotRequired[str]",
     "amount": "int",
+    "owed": "NotRequired[int]",
     "status": "Literal['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice']",
     "queuedAt": "NotRequired[int]",
 })

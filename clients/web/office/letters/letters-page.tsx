@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
 import type { LetterBody } from '../../../../protocol/billing/letters.ts'
+import { addCapped } from '../../../../protocol/money.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
 import { money } from '../../base/money-text.ts'
 import { isSaleroom } from '../../base/organisation.ts'
@@ -100,6 +101,15 @@ interface MailingProps extends PanelProps {
   readonly reload: () => Promise<void>
 }
 
+/** Returns an empty string if none of these buyers owes anything. */
+function warnOfDebts(recipients: readonly Recipient[], { currency }: LetterBody): string {
+  const debts = recipients.flatMap(({ owed }) => owed ?? [])
+  const total = money(debts.reduce(addCapped, 0), currency)
+  return debts.length === 0
+    ? ''
+    : t`Buyers who have not paid in full: ${debts.length}, with ${total} unpaid. The letter thanks them for the whole amount.`
+}
+
 function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Element {
   const app = useApp()
   const isEditing = useSignal(false)
@@ -109,10 +119,15 @@ function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Ele
     recipients.filter(({ status }) => status === wanted).length
   const [due, queued] = [count('due'), count('queued')]
   const unreached = recipients.length - due - queued
+  const debts = warnOfDebts(
+    recipients.filter(({ status }) => status !== 'queued'),
+    letter,
+  )
   async function send(only?: Recipient): Promise<void> {
     const question = t`Letters to send: ${only ? 1 : due}. E-mail cannot be taken back.`
     const invoicing = kind === 'reminder' ? t`Anything that is on no invoice yet is invoiced first.` : ''
-    if (!(await app.ask(`${question} ${invoicing}`, t`Send`))) return
+    const warning = warnOfDebts(only ? [only] : recipients.filter(({ status }) => status === 'due'), letter)
+    if (!(await app.ask([question, invoicing, warning].filter(Boolean).join(' '), t`Send`))) return
     const body = only ? { recipientId: only.id, again: only.status === 'queued' } : {}
     const result = await app.http.send<{ queued: number }>('POST', `${path}/send`, body).finally(reload)
     app.say(
@@ -135,6 +150,7 @@ function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Ele
       {kind === 'reminder' && queued > 0 && (
         <p class="hint">{t`You can remind the same people again tomorrow.`}</p>
       )}
+      {debts && <p class="office-warning">{debts}</p>}
       <LetterPreview path={path} letter={letter} />
       {hasMail && due > 0 && (
         <QuotaWarning of={kind === 'reminder' ? 'billingLeft' : 'noticesLeft'} count={() => due} />
