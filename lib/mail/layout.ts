@@ -27,8 +27,9 @@ export interface MailDraft {
   readonly organisation?: string | undefined
   /** The reader's name, for the greeting. */
   readonly name?: string | undefined
-  /** Also the heading. */
   readonly subject: string
+  /** Default: the subject. */
+  readonly heading?: string | undefined
   readonly blocks: readonly MailBlock[]
   /** The site's address, for a logo that is stored there. */
   readonly baseUrl?: string | undefined
@@ -71,6 +72,24 @@ export function isolate(value: string): string {
   return /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/.test(line) ? `\u2068${line}\u2069` : line
 }
 
+const titleLengthMax = 50
+
+/**
+ * The subject and heading of a message about one thing, whose body has the whole title. The subject cuts a long title
+ * between words, and the heading then uses `shortName`, if there is one.
+ */
+export function nameMail(
+  say: (name: string) => string,
+  title: string,
+  shortName?: string,
+): Pick<MailDraft, 'subject' | 'heading'> {
+  const characters = [...title]
+  if (characters.length <= titleLengthMax) return { subject: say(isolate(title)) }
+  const start = characters.slice(0, titleLengthMax).join('')
+  const cut = start.replace(/(?<=.{20})[\s,;:]+\S*$/u, '')
+  return { subject: say(isolate(`${cut}…`)), heading: shortName && say(shortName) }
+}
+
 /** For a header. Also breaks up `=?…?=`, which a mail program would decode as an encoded word. */
 export function toOneLine(value: string): string {
   return value
@@ -90,7 +109,7 @@ function formatLogo({ logo, logoAddress = '' }: MailLook, baseUrl = ''): string 
 }
 
 export function layOutMail(draft: MailDraft, look: MailLook = {}): MailContent {
-  const { language, subject, unsubscribeUrl } = draft
+  const { language, subject, heading = subject, unsubscribeUrl } = draft
   const { greeting, unsubscribe } = words[language]
   const organisation = isolate(draft.organisation || 'Martillo')
   const blocks = draft.name ? [greeting(isolate(draft.name)), ...draft.blocks] : draft.blocks
@@ -110,7 +129,7 @@ export function layOutMail(draft: MailDraft, look: MailLook = {}): MailContent {
 <body style="margin:0;padding:16px;background:#f5f5f4;color:#1c1917;font:16px/1.5 system-ui,Arial,sans-serif">
 <div style="max-width:520px;margin:0 auto;padding:24px;background:#fff;border-radius:8px;overflow-wrap:anywhere${band}">
 ${formatLogo(look, draft.baseUrl)}<p style="margin:0;color:#57534e;font-size:14px">${escapeHtml(organisation)}</p>
-<h1 style="margin:4px 0 16px;font-size:${subject.length > 60 ? 18 : 22}px;line-height:1.3">${escapeHtml(subject)}</h1>
+<h1 style="margin:4px 0 16px;font-size:${heading.length > 60 ? 18 : 22}px;line-height:1.3">${escapeHtml(heading)}</h1>
 ${blocks.map((block) => formatHtml(block, accent)).join('\n')}
 </div>
 ${footer}

@@ -3,6 +3,7 @@
 import { isolate, type MailBlock, type MailDraft } from '../../../lib/mail/layout.ts'
 import type { Mail, MailAttachment } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { createAmountFormat, formatTime } from '../../../protocol/local-formats.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
@@ -17,7 +18,7 @@ import { readMailedBalance } from './mailed-balance.ts'
 import { type Printer, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
-import { type Language, wordsByLanguage } from './words.ts'
+import { type Language, type Words, wordsByLanguage } from './words.ts'
 
 export interface MailParts extends Printer {
   readonly clock: Clock
@@ -25,7 +26,7 @@ export interface MailParts extends Printer {
 }
 
 /** `name` and `to` replace those of the recipient's record. */
-export type Letter = Pick<MailDraft, 'subject' | 'blocks' | 'name'> &
+export type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> &
   Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
 
 const linesListed = 50
@@ -42,13 +43,31 @@ async function readTimeZone(cluster: Cluster, bookId: string | undefined): Promi
   return sale?.terms.timeZone ?? (await readIssuer(cluster)).timeZone
 }
 
+/** The latest correction is the news, with any that the same command made. */
+function listCorrections(words: Words, invoice: InvoiceBody, money: (amount: number) => string) {
+  const all = [
+    ...invoice.creditNotes.slice(-5).map(({ at, number, reason }) => ({
+      at,
+      isCredit: true,
+      text: `${words.creditNote} ${number}: ${isolate(reason)}`,
+    })),
+    ...(invoice.undonePayments ?? []).slice(-5).map((one) => ({
+      at: one.undone?.at ?? 0,
+      isCredit: false,
+      text: describeUndone(words, { ...invoice, undonePayments: [one] }, money).join(' '),
+    })),
+  ].sort((one, other) => one.at - other.at)
+  const latestAt = all.at(-1)?.at
+  return { latest: all.filter(({ at }) => at === latestAt), earlier: all.filter(({ at }) => at !== latestAt) }
+}
+
 async function writeInvoice(
   { cluster, language }: MailParts,
   { about = '', baseUrl, payUrl, recipient }: MailNotice,
 ): Promise<Letter | undefined> {
   const invoice = (await findInvoice({ cluster, identity: theServer }, about))?.invoice
   if (invoice?.bidderId !== recipient) return undefined
-  const { balance, credited, issuer, lines, number, creditNotes, replaces } = invoice
+  const { balance, credited, issuer, lines, number, replaces } = invoice
   const words = wordsByLanguage[language]
   const money = createAmountFormat(invoice.currency, language, 'currency')
   const row = (label: string, amount: number) => ({ label, amount: money(amount) })
@@ -64,14 +83,11 @@ async function writeInvoice(
   const card = balance > 0 ? invoice.card : undefined
   const isWaiting = card?.status === 'pending'
   const { isContinued, rows } = await readMailedBalance(cluster, invoice, words, money)
-  const corrections = [
-    ...creditNotes.slice(-5).map((note) => `${words.creditNote} ${note.number}: ${isolate(note.reason)}`),
-    ...describeUndone(words, invoice, money),
-  ]
+  const { earlier, latest } = listCorrections(words, invoice, money)
   const blocks: MailBlock[] = [
     ...(replaces === undefined ? [] : [`${words.replaces} ${replaces.number}.`]),
-    ...corrections,
-    ...(isContinued ? [words.mail.continued] : []),
+    ...latest.map(({ text }) => text),
+    ...(isContinued && latest.some(({ isCredit }) => isCredit) ? [words.mail.continued] : []),
     ...(card === undefined ? [] : [words.mail.card[card.status]]),
     ...(card?.payBy === undefined || isWaiting
       ? []
@@ -96,6 +112,9 @@ async function writeInvoice(
         ...rows,
       ],
     },
+    ...(earlier.length === 0
+      ? []
+      : [{ heading: words.mail.earlier, lines: earlier.map(({ text }) => text) }]),
     ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
     ...(balance > 0 && !isWaiting && payUrl !== undefined ? [{ button: words.payByCard, url: payUrl }] : []),
     ...(balance > 0 && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
@@ -103,7 +122,7 @@ async function writeInvoice(
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
     ...(issuer?.email === undefined ? [] : [words.mail.questions(issuer.email)]),
   ]
-  const name = corrections.length > 0 ? words.mail.corrected(number) : `${words.invoice} ${number}`
+  const name = latest.length > 0 ? words.mail.corrected(number) : `${words.invoice} ${number}`
   const lead = card === undefined || isWaiting ? name : words.mail.paymentNeeded(number)
   return { subject: `${lead}: ${isolate(invoice.title)}`, blocks }
 }

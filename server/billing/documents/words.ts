@@ -144,6 +144,7 @@ const english = {
   recorded:
     'This statement is recorded in the ledger. With its proof file, "martillo verify" checks it offline.',
   mail: {
+    earlier: 'Earlier corrections',
     invoiceLead: 'Here is your invoice.',
     withCharges: 'Each line includes any charges and tax.',
     continued:
@@ -320,6 +321,7 @@ const spanish: Words = {
   recorded:
     'Esta liquidación consta en el registro. Con su archivo de prueba, "martillo verify" la comprueba sin conexión.',
   mail: {
+    earlier: 'Correcciones anteriores',
     invoiceLead: 'Aquí tienes tu factura.',
     withCharges: 'Cada línea incluye los cargos y los impuestos, si los hay.',
     continued:

@@ -251,11 +251,11 @@ it('LETTER4: a winner gets one message when the last lot of a section has ended'
   await ana.win(lots[1])
   await operate(`/auctions/${lots[2]}/close`, {})
   expect(await ana.next(/^You won/)).toMatchObject({
-    subject: 'You won 2 lots in Wine',
+    subject: 'You won 2 lots at Gala',
     text: expect.stringContaining('Total: $200.00'),
   })
   await ana.win(lots[3])
-  expect((await ana.next(/^You won/)).text).toContain('Bidding in Art has ended')
+  expect((await ana.next(/^You won/)).text).toContain('The section “Art” has closed')
   expect(ana.count(/^You won/)).toBe(2)
 })
 
@@ -372,4 +372,44 @@ it('LETTER1: a corrected value brings receipts on which each lot appears once', 
     })
   expect(await Promise.all(gifts)).toEqual(['60.00', '30.00'])
   expect(ana.count(/receipt/)).toBe(2)
+})
+
+it('a long title is whole only in the body, and an announcement names the sale', async () => {
+  const { addGuest, addLot, path } = await openGala()
+  const ana = await addGuest()
+  const title = 'Storm-chasing weekend for two with the weather team, including hotel and all meals'
+  const lot = await addLot({ title })
+  await ana.win(lot)
+  const won = await ana.next(/^You won/)
+  expect(won.subject).toBe('You won Storm-chasing weekend for two with the weather…')
+  expect(won.html).toContain(`>You won lot ${lot.split(':')[1]}</h1>`)
+  expect(won.text).toContain(title)
+  await operate(`${path}/announce`, { text: 'Ten minutes left', email: true })
+  expect((await ana.next(/^Gala: Ten minutes left$/)).html).toContain('>Gala</h1>')
+})
+
+it('an invitation says when bidding opens, and when a live section starts', async () => {
+  const [opensAt, liveAt, closesAt] = [1, 2, 3].map((days) => Date.now() + days * 86_400_000)
+  const sections = [{ id: 'live', title: 'Live', mode: 'live', opensAt: liveAt }]
+  const { addGuest, path } = await openGala({ opensAt, closesAt, sections, timeZone: 'UTC' })
+  const ana = await addGuest()
+  await operate(`/buyers/${ana.bidderId}/invitation`, { saleId: path.split('/')[2] })
+  const [opens, starts] = [opensAt, liveAt].map((atMs = 0) => formatTime(atMs, 'UTC', 'en'))
+  expect((await ana.next(/invited/)).text).toContain(`Bidding opens: ${opens}\n\n“Live” starts: ${starts}`)
+})
+
+it('INVOICE17: the message about a bounced cheque opens with the cheque', async () => {
+  const ana = await (await openGala()).addGuest()
+  await ana.win()
+  const invoice = `/invoices/${await ana.invoice()}`
+  await operate(`${invoice}/credit-notes`, { amount: 1_000, reason: 'Chipped' })
+  const { payments } = (await operate(`${invoice}/payments`, {
+    amount: 9_000,
+    method: 'cheque',
+  })) as InvoiceBody
+  await ana.next(/receipt/)
+  await operate(`${invoice}/payments/${payments[0]?.id}/undo`, { reason: 'No funds', bounced: true })
+  expect((await ana.next(/^Correction/)).text).toMatch(
+    /^Hello.*,\n\nCheque \(\$90.00\) was returned unpaid[\s\S]*Earlier corrections:\nCredit note \S+: Chipped/,
+  )
 })

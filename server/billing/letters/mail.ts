@@ -1,5 +1,5 @@
 /** Writes receipts, winners' messages, announcements, reminders and thanks. It runs at delivery, so nothing outdated is sent. */
-import { isolate } from '../../../lib/mail/layout.ts'
+import { isolate, nameMail } from '../../../lib/mail/layout.ts'
 import type { MailAttachment } from '../../../lib/mail/mailer.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { formatMoney } from '../../../protocol/local-formats.ts'
@@ -31,13 +31,21 @@ export async function writeBillingMail(parts: MailParts, notice: MailNotice): Pr
   const { tender, wins, wording } = cause
   const paper = new Stationery(await readIssuer(cluster), book.currency, language, clock.nowMs())
   if (notice.kind === 'RECEIPT') return tender && writeReceipt(parts, paper, notice, tender)
-  if (notice.kind === 'SECTION_WON') return wins && writeWins(paper, notice, wins.title, wins.purchases)
+  if (notice.kind === 'SECTION_WON')
+    return wins && writeWins(paper, notice, book.title, wins.title, wins.purchases)
   if (notice.kind === 'ANNOUNCEMENT') {
     const button = {
       button: letterWords[language].openSale,
       url: `${baseUrl}/#/sale/${encodeURIComponent(bookId)}`,
     }
-    return wording && { subject: wording.subject, blocks: [...splitParagraphs(wording.text), button] }
+    const heading = isolate(book.title)
+    return (
+      wording && {
+        subject: `${heading}: ${wording.subject}`,
+        heading,
+        blocks: [...splitParagraphs(wording.text), button],
+      }
+    )
   }
   const kind = notice.kind === 'REMINDER' ? 'reminder' : notice.kind === 'THANKS' ? 'buyers' : 'donors'
   const [to] = await readAddressees(
@@ -139,12 +147,13 @@ async function writeReceipt(
 function writeWins(
   { currency, language, words }: Stationery,
   { baseUrl }: MailNotice,
+  sale: string,
   section: string,
   purchases: readonly PurchaseView[],
 ): Letter | undefined {
   const [first] = purchases
   if (first === undefined) return undefined
-  const { charges, congratulations, openBids, wonMany, wonOne } = letterWords[language]
+  const { charges, congratulations, lotNumber, openBids, wonMany, wonOne } = letterWords[language]
   const row = (label: string, value: number) => ({ label, amount: formatMoney(value, currency, language) })
   const add = (field: 'price' | 'total'): number =>
     purchases.reduce((sum, one) => addCapped(sum, one[field]), 0)
@@ -154,8 +163,9 @@ function writeWins(
     { ...row(words.total, add('total')), isStrong: true },
   ]
   return {
-    subject:
-      purchases.length === 1 ? wonOne(isolate(first.title)) : wonMany(purchases.length, isolate(section)),
+    ...(purchases.length === 1
+      ? nameMail(wonOne, first.title, first.lot && lotNumber(first.lot))
+      : { subject: wonMany(purchases.length, isolate(sale)) }),
     blocks: [congratulations(isolate(section)), { amounts }, { button: openBids, url: `${baseUrl}/#/bids` }],
   }
 }

@@ -30,8 +30,9 @@ const english = {
   paidFromCredit: (numbers: string, receipts: number) =>
     `What you paid on ${numbers} covers this invoice. The attached ${receipts > 1 ? 'receipts replace' : 'receipt replaces'} any earlier receipt for that money.`,
   wonOne: (lot: string) => `You won ${lot}`,
-  wonMany: (count: number, section: string) => `You won ${count} lots in ${section}`,
-  congratulations: (section: string) => `Congratulations! Bidding in ${section} has ended, and you won:`,
+  wonMany: (count: number, sale: string) => `You won ${count} lots at ${sale}`,
+  lotNumber: (number: string) => `lot ${number}`,
+  congratulations: (section: string) => `Congratulations! The section “${section}” has closed, and you won:`,
   charges: 'Charges and tax',
   openBids: 'See your bill',
   openSale: 'Open the sale',
@@ -66,8 +67,9 @@ const spanish: typeof english = {
   paidFromCredit: (numbers, receipts) =>
     `Lo que pagaste en ${numbers} cubre esta factura. ${receipts > 1 ? 'Los recibos adjuntos sustituyen' : 'El recibo adjunto sustituye'} a cualquier recibo anterior de ese dinero.`,
   wonOne: (lot) => `Has ganado ${lot}`,
-  wonMany: (count, section) => `Has ganado ${count} lotes en ${section}`,
-  congratulations: (section) => `¡Enhorabuena! Las pujas de ${section} han terminado y has ganado:`,
+  wonMany: (count, sale) => `Has ganado ${count} lotes en ${sale}`,
+  lotNumber: (number) => `el lote ${number}`,
+  congratulations: (section) => `¡Enhorabuena! La sección «${section}» ha cerrado y has ganado:`,
   charges: 'Cargos e impuestos',
   openBids: 'Ver tu cuenta',
   openSale: 'Abrir la venta',

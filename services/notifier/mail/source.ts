@@ -61,6 +61,11 @@ export interface Sale extends SaleCloses {
   readonly mode?: SaleMode
   readonly timeZone?: string
   readonly opensAtMs?: number
+  readonly sections?: readonly {
+    readonly title: string
+    readonly opensAtMs?: number
+    readonly closesAtMs?: number
+  }[]
   /** The reader's paddle number, if it is approved. */
   readonly paddle?: number
 }
@@ -82,7 +87,7 @@ interface LetterParts {
   readonly logger: Logger
 }
 
-type Letter = Pick<MailDraft, 'subject' | 'blocks' | 'name'> &
+type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> &
   Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
 
 export interface MailSource {

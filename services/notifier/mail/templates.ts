@@ -1,6 +1,13 @@
 /** The wording of each e-mail notice, in English and Spanish. */
 
-import { isolate, layOutMail, type MailBlock, type MailContent } from '../../../lib/mail/layout.ts'
+import {
+  isolate,
+  layOutMail,
+  type MailBlock,
+  type MailContent,
+  type MailDraft,
+  nameMail,
+} from '../../../lib/mail/layout.ts'
 import { formatMoney, formatTime } from '../../../protocol/local-formats.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
@@ -8,14 +15,22 @@ import { listCloses } from '../../../protocol/sale-modes.ts'
 import type { News } from './news.ts'
 import type { Lot, Organisation, Reader, Sale } from './source.ts'
 
+type Language = NonNullable<Reader['language']>
+type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks'>
+type Notice = Pick<MailNotice, 'atMs' | 'baseUrl' | 'invitationKey' | 'unsubscribeUrl'>
+type SaleNews = Extract<News, { readonly sale: unknown }>
+
 const lotsListed = 20
 
 const english = {
   lot: (number: string, title: string) => `Lot ${number}: ${title}`,
+  lotNumber: (number: string) => `lot ${number}`,
   price: (amount: string) => `Current bid: ${amount}`,
   closes: (time: string) => `Closes: ${time}`,
   more: (count: number) => `And ${count} more.`,
   starts: (time: string) => `The sale starts: ${time}`,
+  biddingOpens: (time: string) => `Bidding opens: ${time}`,
+  sectionStarts: (section: string, time: string) => `“${section}” starts: ${time}`,
   biddingCloses: (time: string) => `Bidding closes: ${time}`,
   firstCloses: (time: string) => `The first lots close: ${time}`,
   place: (place: string) => `Place: ${place}`,
@@ -67,10 +82,13 @@ const english = {
 
 const spanish: typeof english = {
   lot: (number, title) => `Lote ${number}: ${title}`,
+  lotNumber: (number) => `el lote ${number}`,
   price: (amount) => `Puja actual: ${amount}`,
   closes: (time) => `Cierre: ${time}`,
   more: (count) => `Y ${count} más.`,
   starts: (time) => `La venta empieza: ${time}`,
+  biddingOpens: (time) => `Apertura de las pujas: ${time}`,
+  sectionStarts: (section, time) => `«${section}» empieza: ${time}`,
   biddingCloses: (time) => `Cierre de las pujas: ${time}`,
   firstCloses: (time) => `Cierre de los primeros lotes: ${time}`,
   place: (place) => `Lugar: ${place}`,
@@ -120,7 +138,7 @@ const spanish: typeof english = {
     'Las condiciones de venta cambiaron después de tu puja. En la página de cada lote puedes retirar la parte de tu puja que aún no se haya utilizado.',
 }
 
-function describeBidding(lot: Lot, timeZone: string, language: NonNullable<Reader['language']>): string[] {
+function describeBidding(lot: Lot, timeZone: string, language: Language): string[] {
   const words = language === 'es' ? spanish : english
   return [
     ...(lot.price === undefined ? [] : [words.price(formatMoney(lot.price, lot.currency, language))]),
@@ -130,112 +148,128 @@ function describeBidding(lot: Lot, timeZone: string, language: NonNullable<Reade
   ]
 }
 
-function describeSchedule(sale: Sale, timeZone: string, language: NonNullable<Reader['language']>): string[] {
+/** An opening that was before `atMs` is left out, except the start of a live sale. */
+function describeSchedule(sale: Sale, timeZone: string, language: Language, atMs: number): string[] {
   const words = language === 'es' ? spanish : english
+  const line = (say: (time: string) => string, ms: number | undefined): string[] =>
+    ms === undefined ? [] : [say(formatTime(ms, timeZone, language))]
+  const { mode, opensAtMs = 0, sections = [] } = sale
   const [firstMs, laterMs] = listCloses(sale)
-  const sayClose = laterMs === undefined ? words.biddingCloses : words.firstCloses
-  const [atMs, say] = sale.mode === 'live' ? [sale.opensAtMs, words.starts] : [firstMs, sayClose]
-  return atMs === undefined ? [] : [say(formatTime(atMs, timeZone, language))]
+  const starts = sections.flatMap((section) =>
+    (section.opensAtMs ?? 0) > atMs
+      ? line((time) => words.sectionStarts(isolate(section.title), time), section.opensAtMs)
+      : [],
+  )
+  if (mode === 'live') return [...line(words.starts, sale.opensAtMs), ...starts]
+  return [
+    ...(opensAtMs > atMs ? line(words.biddingOpens, opensAtMs) : []),
+    ...starts,
+    ...line(laterMs === undefined ? words.biddingCloses : words.firstCloses, firstMs),
+  ]
 }
 
 export function writeMail(
   news: News,
-  reader: Reader,
+  { language = 'en', name }: Reader,
   { organisationName: organisation, timeZone = 'UTC' }: Organisation,
-  {
-    baseUrl,
-    invitationKey,
-    unsubscribeUrl,
-  }: Pick<MailNotice, 'baseUrl' | 'invitationKey' | 'unsubscribeUrl'>,
+  notice: Notice,
   timeZonesBySale: ReadonlyMap<string | undefined, string>,
 ): MailContent {
-  const { language = 'en', name } = reader
+  const { baseUrl, unsubscribeUrl } = notice
+  const findTimeZone = ({ id }: Lot): string => timeZonesBySale.get(lotOfId(id)?.saleId) ?? timeZone
+  const letter =
+    'sale' in news
+      ? writeAboutSale(news, language, notice, timeZone)
+      : writeAboutLots(news, language, baseUrl, findTimeZone)
+  return layOutMail({ ...letter, language, organisation, name, baseUrl, unsubscribeUrl })
+}
+
+function writeAboutSale(
+  { kind, sale }: SaleNews,
+  language: Language,
+  { atMs, baseUrl, invitationKey }: Notice,
+  timeZone: string,
+): Letter {
   const words = language === 'es' ? spanish : english
-  const finish = (subject: string, ...blocks: MailBlock[]): MailContent =>
-    layOutMail({ language, organisation, name, subject, blocks, baseUrl, unsubscribeUrl })
-  const listLot = (lot: Lot, details: string[]) => {
+  const query = invitationKey === undefined ? '' : `?invitation=${invitationKey}`
+  const howToSignIn = query === '' ? words.howToSignIn : words.linkSignsIn
+  const site = { button: words.openSite, url: `${baseUrl}/${query && `#/${query}`}` }
+  if (sale === undefined) return { subject: words.invited(undefined), blocks: [howToSignIn, site] }
+  const button = { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}${query}` }
+  if (kind === 'CONDITIONS_CORRECTED')
+    return { subject: words.conditionsChanged(isolate(sale.title)), blocks: [words.readConditions, button] }
+  const isInvitation = kind === 'INVITATION'
+  return {
+    subject: (isInvitation ? words.invited : words.approved)(isolate(sale.title)),
+    blocks: [
+      ...(sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]),
+      ...describeSchedule(sale, sale.timeZone ?? timeZone, language, atMs),
+      ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
+      isInvitation ? howToSignIn : words.mayBid,
+      button,
+    ],
+  }
+}
+
+function writeAboutLots(
+  news: Exclude<News, SaleNews>,
+  language: Language,
+  baseUrl: string,
+  findTimeZone: (lot: Lot) => string,
+): Letter {
+  const words = language === 'es' ? spanish : english
+  const listLot = (lot: Lot, details = describeBidding(lot, findTimeZone(lot), language)) => {
     const number = lotOfId(lot.id)?.number
     const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))
     return { title, url: `${baseUrl}/#/auction/${encodeURIComponent(lot.id)}`, details }
   }
-  const findTimeZone = ({ id }: Lot): string => timeZonesBySale.get(lotOfId(id)?.saleId) ?? timeZone
-
-  if (news.kind === 'INVITATION' || news.kind === 'PADDLE_APPROVED') {
-    const { sale } = news
-    const query = invitationKey === undefined ? '' : `?invitation=${invitationKey}`
-    const howToSignIn = query === '' ? words.howToSignIn : words.linkSignsIn
-    const site = { button: words.openSite, url: `${baseUrl}/${query && `#/${query}`}` }
-    if (sale === undefined) return finish(words.invited(undefined), howToSignIn, site)
-    const isInvitation = news.kind === 'INVITATION'
-    return finish(
-      (isInvitation ? words.invited : words.approved)(isolate(sale.title)),
-      ...(sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]),
-      ...describeSchedule(sale, sale.timeZone ?? timeZone, language),
-      ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
-      isInvitation ? howToSignIn : words.mayBid,
-      { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}${query}` },
-    )
+  const about = (
+    lot: Lot,
+    say: (name: string) => string,
+    blocks: MailBlock[],
+    button = words.openLot,
+  ): Letter => {
+    const number = lotOfId(lot.id)?.number
+    return {
+      ...nameMail(say, lot.title, number && words.lotNumber(number)),
+      blocks: [...blocks, { button, url: listLot(lot, []).url }],
+    }
   }
-  if (news.kind === 'CONDITIONS_CORRECTED')
-    return finish(words.conditionsChanged(isolate(news.sale.title)), words.readConditions, {
-      button: words.openSale,
-      url: `${baseUrl}/#/sale/${encodeURIComponent(news.sale.id)}`,
-    })
+
   if (news.kind === 'LOT_CORRECTED') {
     const { auction: lot, you } = news.own
     const reason = lot.corrections?.at(-1)?.reason
-    const entry = listLot(lot, reason === undefined ? [] : [words.reason(isolate(reason))])
-    return finish(
-      words.corrected(isolate(lot.title)),
+    return about(lot, words.corrected, [
       words.readCorrection,
-      entry,
+      listLot(lot, reason === undefined ? [] : [words.reason(isolate(reason))]),
       ...(you.corrected?.mayWithdraw ? [words.mayWithdraw] : []),
       ...(you.corrected?.isVoid ? [words.isVoid] : []),
-      { button: words.openLot, url: entry.url },
-    )
+    ])
   }
   if (news.kind === 'REOPENED') {
-    const { isLeading, lot } = news
-    const entry = listLot(lot, describeBidding(lot, findTimeZone(lot), language))
-    return finish(
-      words.reopened(isolate(lot.title)),
-      words.readReopened,
-      entry,
-      isLeading ? words.stillLeading : words.notLeading,
-      { button: words.openLot, url: entry.url },
-    )
+    const standing = news.isLeading ? words.stillLeading : words.notLeading
+    return about(news.lot, words.reopened, [words.readReopened, listLot(news.lot), standing])
   }
   if ('takesBids' in news) {
     const [subject, lead] =
       news.kind === 'WIN_UNDONE' ? [words.undone, words.readUndone] : [words.removed, words.readRemoved]
-    const entry = listLot(news.lot, news.takesBids ? [words.stillOpen] : [])
-    return finish(subject(isolate(news.lot.title)), lead, entry, { button: words.openLot, url: entry.url })
+    return about(news.lot, subject, [lead, listLot(news.lot, news.takesBids ? [words.stillOpen] : [])])
   }
   if ('price' in news) {
     const [subject, lead] =
       news.kind === 'WON_AUCTION' ? [words.won, words.congratulations] : [words.repriced, words.readRepriced]
-    const { lot, price } = news
+    const { hasCharges, lot, price } = news
     const entry = listLot(lot, [words.winningBid(formatMoney(price, lot.currency, language))])
-    const button = { button: words.openLot, url: entry.url }
-    return finish(
-      subject(isolate(lot.title)),
-      lead,
-      entry,
-      ...(news.hasCharges ? [words.charges] : []),
-      button,
-    )
+    return about(lot, subject, [lead, entry, ...(hasCharges ? [words.charges] : [])])
   }
   const { lots } = news
-  const entries = lots
-    .slice(0, lotsListed)
-    .map((lot) => listLot(lot, describeBidding(lot, findTimeZone(lot), language)))
+  const entries = lots.slice(0, lotsListed).map((lot) => listLot(lot))
   const [one, many, lead, button] =
     news.kind === 'OUTBID'
       ? [words.outbidOne, words.outbidMany, words.outbid, words.bidAgain]
       : [words.closingOne, words.closingMany, words.closing, words.openLot]
   const [first] = lots
-  if (first !== undefined && lots.length === 1)
-    return finish(one(isolate(first.title)), lead, ...entries, { button, url: listLot(first, []).url })
+  if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], button)
   const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []
-  return finish(many(lots.length), lead, ...entries, ...rest)
+  return { subject: many(lots.length), blocks: [lead, ...entries, ...rest] }
 }
