@@ -221,6 +221,7 @@ export class Layout {
     for (const row of table.rows) {
       const set = this.#setRow(grid, row, row.kind === undefined ? styles.cell : styles.sum, table.rowHeight)
       const isGroup = row.kind === 'group'
+      if (table.endsWithPage && this.#y + set.height > page.bottom) break
       // A group's heading stays with its first row.
       if (
         this.#makeRoom(set.height + (isGroup ? 46 : 0) + (row === table.rows.at(-1) ? reserved + 0.5 : 0))

@@ -40,6 +40,8 @@ export interface Table {
   readonly rows: readonly Row[]
   /** The least height of a row in points, for a table that is filled in by hand. */
   readonly rowHeight?: number
+  /** The rows are blank lines, so those that do not fit on the page are left out. */
+  readonly endsWithPage?: boolean
 }
 
 export interface Total {

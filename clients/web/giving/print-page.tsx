@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
 import { getPapers, paperPath } from '../../core/billing/giving.ts'
+import { organisation } from '../base/organisation.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { TextField } from '../base/ui/form.tsx'
@@ -44,11 +45,12 @@ export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element 
       <Panel title={t`For the storeroom`}>
         <ul class="papers">
           {offer('lot-labels', t`Lot labels`, t`Each lot’s number, title and QR code, 14 to a page.`)}
-          {offer(
-            'consignment-receipts',
-            t`Consignment receipts`,
-            t`For each consignor to sign: their lots, reserves and commission.`,
-          )}
+          {organisation.value?.kind !== 'charity' &&
+            offer(
+              'consignment-receipts',
+              t`Consignment receipts`,
+              t`For each consignor to sign: their lots, reserves and commission.`,
+            )}
         </ul>
       </Panel>
       <DonorCredit saleId={saleId} />

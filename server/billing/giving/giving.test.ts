@@ -202,6 +202,42 @@ test("the auctioneer's book lists the bids that clerks entered", async () => {
   )
 })
 
+test('the papers of a gala have its closing times, restrictions, sections and tables', async () => {
+  const closesAt = Date.UTC(new Date().getUTCFullYear() + 1, 5, 2, 20, 30)
+  const sections = [
+    { id: 'red', title: 'Red table', mode: 'silent', closesAt },
+    { id: 'stage', title: 'On stage', mode: 'live' },
+  ]
+  const { id } = await must('/sales', { title: 'Gala', draft: true, timeZone: 'UTC', sections })
+  const item = { value: '600', Restrictions: 'Not in August. '.repeat(50) }
+  await must(`/sales/${id}/lots`, { lot: '1', title: 'Dinner', openingBid: 100, section: 'stage' })
+  await must(`/sales/${id}/lots`, {
+    lot: '2',
+    title: 'Villa',
+    openingBid: 100,
+    buyNow: 90_000,
+    section: 'red',
+    item,
+  })
+  const people = Array.from({ length: 8 }, (_, at) => ({
+    name: `Guest ${at}`,
+    paddle: 101 + at,
+    table: '13',
+  }))
+  await must('/people/import', { saleId: id, people })
+  const print = (kind: string) => download(`/sales/${id}/papers/${kind}`)
+  const [cards, sheets, paddles] = [
+    await print('table-cards'),
+    await print('bid-sheets'),
+    await print('paddle-list'),
+  ]
+  for (const { text } of [cards, sheets])
+    expect(text.match(/Bidding closes.*?UTC/gi)).toEqual([expect.stringMatching(/Jun 2, 8:30 PM/)])
+  expect([sheets.pages, sheets.text]).toEqual([2, expect.stringContaining('Restrictions: Not in August.')])
+  expect((await print('auctioneers-book')).text).toMatch(/Lots 2 .*Red table 2 Villa .*On stage 1 Dinner/)
+  expect([paddles.pages, paddles.text]).toEqual([1, expect.stringContaining('101 Guest 0 13')])
+})
+
 test.skipIf(!hasTool('pdftoppm', 'pdftoppm', ['-v']))(
   'the QR codes lead to the sale and to each lot',
   async () => {

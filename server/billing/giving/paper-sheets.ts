@@ -30,6 +30,7 @@ export interface PaperLot {
 
 export interface PaddleHolder extends Contact, Pick<PaddleView, 'paddle' | 'status'> {
   readonly limit: Amount | undefined
+  readonly table?: string | undefined
 }
 
 interface Consignment {
@@ -48,6 +49,9 @@ type Fact = Sheet['facts'][number]
 const linesPerBidSheet = 12
 /** This many characters of a title take the room of one line. */
 const titleLengthPerLine = 45
+/** The same for restrictions, and the most that a bid sheet shows of them. */
+const restrictionsLengthPerLine = 200
+const restrictionsLength = 600
 const spareLines = 15
 /** Points. Enough for handwriting. */
 const rowHeight = 28
@@ -131,7 +135,7 @@ export class SalePapers {
           conditions: listRestrictions(view),
         },
         ...{
-          facts: this.#listPrices(view),
+          facts: [...this.#listPrices(view), ...this.#listClose(view)],
           url: this.#link('auction', view.id),
           prompt: section?.roomOnly ? this.#words.scanToSee : this.#words.scanToBid,
         },
@@ -223,7 +227,11 @@ export class SalePapers {
     const { lot, paddle } = this.#paper.words
     const hasSteps = view.format === 'english'
     const rows: Row[] = []
-    const lines = linesPerBidSheet - Math.floor(view.title.length / titleLengthPerLine)
+    const restrictions = abridge(listRestrictions(view).replaceAll('\n', ' · '), restrictionsLength)
+    const lines =
+      linesPerBidSheet -
+      Math.floor(view.title.length / titleLengthPerLine) -
+      (restrictions === '' ? 0 : 1 + Math.ceil(restrictions.length / restrictionsLengthPerLine))
     for (let amount = view.askingBid; rows.length < lines; amount = stepUp(view, amount))
       rows.push({ cells: [hasSteps && amount < amountMax ? this.#money(amount) : ''] })
     const columns: Column[] = [
@@ -241,8 +249,13 @@ export class SalePapers {
         name: '',
         details: [hasSteps ? words.howToBid : words.howToBidFreely],
       },
-      facts: [...this.#listPrices(view), ...this.#listFact(words.currentBid, view.price)],
+      facts: [
+        ...this.#listPrices(view),
+        ...this.#listFact(words.currentBid, view.price),
+        ...this.#listClose(view),
+      ],
       blocks: [
+        ...(restrictions === '' ? [] : [{ heading: words.pleaseNote, text: restrictions }]),
         { columns, rows, rowHeight },
         { heading: words.onPhone, text: words.scanForLot, url: this.#link('auction', view.id) },
       ],
@@ -252,7 +265,7 @@ export class SalePapers {
   composeBook(lots: readonly PaperLot[], written: ReadonlyMap<string, readonly WrittenBidView[]>): Sheet {
     const words = this.#words
     const common = this.#paper.words
-    const rows = lots.map(({ number, reserve, view }): Row => {
+    const toRow = ({ number, reserve, view }: PaperLot): Row => {
       const { hammerPrice, openingBid, price, status, title } = view
       const facts = [
         ...this.#listEstimate(view),
@@ -273,6 +286,12 @@ export class SalePapers {
         detail: state.join(' · '),
         callout: bids.join('\n'),
       }
+    }
+    const { sections = [] } = this.#sale.terms
+    const rows = [...sections, undefined].flatMap((section): Row[] => {
+      const own = lots.filter(({ view }) => sections.find(({ id }) => id === view.section) === section)
+      const heading: Row = { kind: 'group', cells: ['', section?.title ?? words.otherLots] }
+      return [...(own.length > 0 && sections.length > 0 ? [heading] : []), ...own.map(toRow)]
     })
     const columns: Column[] = [
       { heading: common.lot, kind: 'label' },
@@ -285,7 +304,7 @@ export class SalePapers {
     const table = rows.length === 0 ? { text: words.noLots } : { columns, rows, rowHeight: 34 }
     return this.#composeList(
       'auctioneers-book',
-      [common.lots, String(rows.length)],
+      [common.lots, String(lots.length)],
       [{ text: words.staffOnly }, table],
     )
   }
@@ -293,11 +312,13 @@ export class SalePapers {
   composePaddleList(holders: readonly PaddleHolder[]): Sheet {
     const words = this.#words
     const hasLimits = holders.some(({ limit }) => limit !== undefined)
+    const hasTables = holders.some(({ table }) => table)
     const rows = holders.map(
-      ({ email, limit, name = '', paddle, phone = '', status }): Row => ({
+      ({ email, limit, name = '', paddle, phone = '', status, table = '' }): Row => ({
         cells: [
           String(paddle),
           name,
+          ...(hasTables ? [table] : []),
           phone,
           ...(hasLimits ? [this.#money(limit)] : []),
           status === 'approved' ? '' : words.mayNotBid[status],
@@ -308,6 +329,7 @@ export class SalePapers {
     const columns: Column[] = [
       { heading: this.#paper.words.paddle, kind: 'label', box: 36 },
       { heading: words.name, kind: 'text' },
+      ...(hasTables ? [{ heading: words.table, kind: 'label', box: 40 } as const] : []),
       { heading: words.phone, kind: 'label', box: 90 },
       ...(hasLimits ? [{ heading: words.limit, kind: 'amount' } as const] : []),
       { heading: words.notes, kind: 'label', box: 90 },
@@ -318,7 +340,7 @@ export class SalePapers {
       [words.paddles, String(rows.length)],
       [
         ...(rows.length === 0 ? [] : [{ columns, rows }]),
-        { heading: words.spare, columns, rows: spare, rowHeight },
+        { heading: words.spare, columns, rows: spare, rowHeight, endsWithPage: true },
       ],
     )
   }
@@ -344,6 +366,15 @@ export class SalePapers {
       ...this.#listFact(words.value, readFairValue(item, currency)),
       ...this.#listFact(words.buyNow, buyNow),
     ]
+  }
+
+  /** A live lot has no closing time. Neither has a draft's lot, until its sale or section has one. */
+  #listClose({ closesAt, draft, live, section }: AuctionView): Fact[] {
+    const { issuer, language } = this.#paper
+    const { closesAtMs, sections, timeZone = issuer.timeZone ?? 'UTC' } = this.#sale.terms
+    const dueAtMs = sections?.find(({ id }) => id === section)?.closesAtMs ?? closesAtMs
+    if (live || (draft && dueAtMs === undefined)) return []
+    return [[this.#words.closes, formatTime(closesAt, timeZone, language)]]
   }
 
   #listEstimate(view: AuctionView): Fact[] {

@@ -20,7 +20,7 @@ import { problemAnswer } from '../../http/answers.ts'
 import { identityOf, invalid } from '../../http/call-parts.ts'
 import type { Call } from '../../http/route.ts'
 import type { MailLinks } from '../../mail-links.ts'
-import { readPaddleHolders } from '../../people/contacts.ts'
+import { readPaddleHolders, readPeople } from '../../people/contacts.ts'
 import type { DebtSources } from '../../people/debts.ts'
 import { entriesPerRead } from '../../people/directory.ts'
 import { readPrintCopy } from '../../pictures/print-copies.ts'
@@ -180,8 +180,12 @@ async function readHolders({ orderDesk }: Context, call: Call, saleId: SaleId): 
     const wanted = { saleId, after: holders.at(-1)?.paddle ?? 0, limit: entriesPerRead }
     const page: readonly PaddleView[] = (await cluster.read(reads.paddles, wanted)) ?? []
     const details = await readPaddleHolders({ cluster, orderDesk }, identityOf(call), saleId, page)
+    const people = await readPeople(cluster, [...details.keys()])
+    const tables = new Map(
+      people.map(({ id, seats }) => [id, seats?.find((one) => one.saleId === saleId)?.table]),
+    )
     for (const { bidderId, limit, paddle, status } of page)
-      holders.push({ paddle, status, limit, ...details.get(bidderId) })
+      holders.push({ paddle, status, limit, table: tables.get(bidderId), ...details.get(bidderId) })
     if (page.length < entriesPerRead) return holders
   }
 }
