@@ -423,31 +423,33 @@ function explainGifts(
     ),
   ])
   const total = sum(gifts.map(({ gift }) => gift)) - reductions
+  // A table of zeros under "Your gift" would read as a reproach.
+  const isGift = gifts.some(({ gift }) => gift > 0)
+  const headings = [words.price, words.value, ...(isGift ? [words.gift] : [])]
+  const totals = [
+    ...(reductions === 0n ? [] : [paper.subtotal(words.reductions, -reductions)]),
+    paper.total(words.totalGift, total > 0n ? total : 0n),
+  ]
   return [
     {
-      heading: words.gifts,
+      heading: isGift ? words.gifts : words.purchases,
       columns: [
         { heading: words.lot, kind: 'label' },
         { heading: words.description, kind: 'text' },
-        ...[words.price, words.value, words.gift].map((heading) => ({ heading, kind: 'amount' as const })),
+        ...headings.map((heading) => ({ heading, kind: 'amount' as const })),
       ],
       rows: gifts.map(({ gift, line, value }) => ({
         cells: [
           line.lot ?? '',
           describeLine(words, line),
-          ...[line.price, value, gift].map((one) =>
-            one === undefined ? words.notValued : paper.formatAmount(one),
-          ),
+          paper.formatAmount(line.price),
+          value === undefined ? words.notValued : paper.formatAmount(value),
+          ...(isGift ? [value === undefined ? '–' : paper.formatAmount(gift)] : []),
         ],
       })),
     },
-    {
-      totals: [
-        ...(reductions === 0n ? [] : [paper.subtotal(words.reductions, -reductions)]),
-        paper.total(words.totalGift, total > 0n ? total : 0n),
-      ],
-    },
+    ...(isGift ? [{ totals }] : []),
     stateReturn(paper, live),
-    ...(balance > 0 ? [{ text: words.giftIsPending }] : []),
+    ...(isGift && balance > 0 ? [{ text: words.giftIsPending }] : []),
   ]
 }

@@ -413,3 +413,14 @@ it('INVOICE17: the message about a bounced cheque opens with the cheque', async 
     /^Hello.*,\n\nCheque \(\$90.00\) was returned unpaid[\s\S]*Earlier corrections:\nCredit note \S+: Chipped/,
   )
 })
+
+it('a receipt for lots that fetched no more than their value shows no gift of 0.00', async () => {
+  const { addGuest, addLot } = await openGala()
+  const ana = await addGuest()
+  for (const lot of [{ item: { value: '$150' } }, {}]) await ana.win(await addLot(lot))
+  const payment = { amount: 20_000, method: 'cash' }
+  const invoice = (await operate(`/invoices/${await ana.invoice()}/payments`, payment)) as InvoiceBody
+  const sheet = JSON.stringify(composeReceipt(new Stationery(invoice.issuer ?? {}, 'USD', 'en', 0), invoice))
+  expect(sheet).toMatch(/Your purchases.*"100.00","150.00"\].*"100.00","Not stated"\].*For your tax records/)
+  expect(sheet).not.toMatch(/Your gift|Total gift|"0.00"/)
+})
