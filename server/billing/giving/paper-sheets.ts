@@ -369,11 +369,11 @@ export class SalePapers {
   }
 
   /** A live lot has no closing time. Neither has a draft's lot, until its sale or section has one. */
-  #listClose({ closesAt, draft, live, section }: AuctionView): Fact[] {
+  #listClose({ closesAt, live, section }: AuctionView): Fact[] {
     const { issuer, language } = this.#paper
     const { closesAtMs, sections, timeZone = issuer.timeZone ?? 'UTC' } = this.#sale.terms
     const dueAtMs = sections?.find(({ id }) => id === section)?.closesAtMs ?? closesAtMs
-    if (live || (draft && dueAtMs === undefined)) return []
+    if (live || (this.#sale.stage === 'draft' && dueAtMs === undefined)) return []
     return [[this.#words.closes, formatTime(closesAt, timeZone, language)]]
   }
 

@@ -12,7 +12,7 @@ import { type Letter, type MailParts, writeDocumentMail } from '../documents/mai
 import { readMailedBalance } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
-import { findInvoice, readInvoices, readIssuer } from '../invoice-reader.ts'
+import { findInvoice, type Reader, readInvoices, readIssuer } from '../invoice-reader.ts'
 import { readAddressees } from './addressees.ts'
 import { composeLetter, splitParagraphs } from './compose.ts'
 import { letterWords } from './words.ts'
@@ -75,7 +75,7 @@ async function addCreditReceipts(
   { about = '' }: MailNotice,
   letter: Letter,
 ): Promise<Letter> {
-  const reader = { cluster: parts.cluster, identity: theServer }
+  const reader: Reader = { cluster: parts.cluster, identity: theServer }
   const found = await findInvoice(reader, about)
   if (found === undefined) return letter
   const { book, invoice } = found
