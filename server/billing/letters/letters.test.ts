@@ -140,7 +140,9 @@ it('LETTER1: each payment gets one receipt in the charity’s look, which a refu
   await operate(`${invoice}/payments`, { amount: 7_500, method: 'cash' })
   expect((await ana.next(/^Your receipt/)).text).toContain('payment of $75.00')
   await operate(`${invoice}/refunds`, { amount: 500, method: 'cash', reason: 'Chipped' })
-  expect((await ana.next(/^Your updated receipt/)).text).toContain('Total received: $95.00')
+  expect((await ana.next(/^Your updated receipt/)).text).toContain(
+    'Paid: $100.00\nRefunded: -$5.00\nTotal received: $95.00',
+  )
   const { payments } = (await operate(invoice)) as InvoiceBody
   await operate(`${invoice}/payments/${payments[0]?.id}/undo`, { reason: 'Wrong guest' })
   expect((await ana.next(/^Correction/)).text).toContain('recorded by mistake')

@@ -7,9 +7,9 @@ import { isLetterMail, type MailNotice } from '../../../protocol/mail.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import { type PurchaseView, reads } from '../../../state-cluster/index.ts'
 import { theServer } from '../../access/policy.ts'
-import { composeReceipt, isSimulated } from '../documents/invoice-sheets.ts'
+import { composeReceipt, isSimulated, listMoney } from '../documents/invoice-sheets.ts'
 import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
-import { readMailedBalance } from '../documents/mailed-balance.ts'
+import { readCarried, readMailedBalance } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { findInvoice, type Reader, readInvoices, readIssuer } from '../invoice-reader.ts'
@@ -62,7 +62,8 @@ export async function writeBillingMail(parts: MailParts, notice: MailNotice): Pr
 async function printReceipt(parts: MailParts, invoice: InvoiceBody): Promise<MailAttachment> {
   const issuer = invoice.issuer ?? (await readIssuer(parts.cluster))
   const paper = new Stationery(issuer, invoice.currency, parts.language, parts.clock.nowMs())
-  const { bytes, name } = await printSheet(composeReceipt(paper, invoice), paper, parts, invoice.id)
+  const { carried } = await readCarried(parts.cluster, invoice)
+  const { bytes, name } = await printSheet(composeReceipt(paper, invoice, carried), paper, parts, invoice.id)
   return { filename: `${name}.pdf`, contentType: 'application/pdf', content: bytes }
 }
 
@@ -132,10 +133,11 @@ async function writeReceipt(
   const blocks = [
     isCorrection ? updated : received(formatMoney(amount, currency, language)),
     ...(invoices.some(isSimulated) ? [words.noMoneyMoved] : []),
-    ...invoices.map(({ credited, number, paid, refunded, total }, at) => ({
+    ...invoices.map((one, at) => ({
       amounts: [
-        row(`${words.invoice} ${number}`, total - credited),
-        row(words.totalReceived, paid - refunded),
+        row(`${words.invoice} ${one.number}`, one.total - one.credited),
+        ...(one.refunded === 0 ? [] : listMoney(words, one)).map(([label, value]) => row(label, -value)),
+        row(words.totalReceived, one.paid - one.refunded),
         ...(balances[at]?.rows ?? []),
       ],
     })),
