@@ -11,6 +11,7 @@ import { openSingleNode, type SingleNode } from '../../state-cluster/index.ts'
 import { createAuction, enlistServer, serverId } from '../../state-cluster/replica/testing/workload.ts'
 import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { restoreContinuous } from './continuous-restore.ts'
+import type { Destination } from './destination.ts'
 import { generateKey, identifyKey, loadEncryption } from './encryption.ts'
 import type { ObjectStore } from './object-store.ts'
 import { openObjectStore } from './open-store.ts'
@@ -21,7 +22,7 @@ import { StateShipper } from './state-shipper.ts'
 
 const group = 0 as GroupId
 const hourMs = 3_600_000
-const noKey = { encrypt: undefined, keyId: identifyKey(undefined) }
+const noKey: Pick<Destination, 'encrypt' | 'keyId'> = { encrypt: undefined, keyId: identifyKey(undefined) }
 
 async function createKey() {
   const { identity, recipient } = await generateKey()
@@ -38,7 +39,12 @@ async function openBench(settings = {}) {
   await node.propose(group, enlistServer)
   const { signal } = new AbortController()
   const directory = await openObjectStore(location, undefined)
-  const control = { isDown: false, aheadMs: 0, warnings: [] as string[], decrypter: undefined }
+  const control = {
+    isDown: false,
+    aheadMs: 0,
+    warnings: [] as string[],
+    decrypter: undefined as Decrypter | undefined,
+  }
   const store: ObjectStore = {
     ...directory,
     put: (...args) =>

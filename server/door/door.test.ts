@@ -189,7 +189,7 @@ test('the list of paddles says who has erased their details', async () => {
   const [erin] = (await staff('POST /people/import', { saleId, people })).results
   await staff(`DELETE /buyers/${erin.id}`)
   const { paddles } = await staff(`GET ${sale}/paddles`)
-  expect(paddles.map(({ name, isErased }) => [name, isErased])).toEqual([
+  expect(paddles.map(({ name, isErased }: Json) => [name, isErased])).toEqual([
     [undefined, true],
     ['Fay', undefined],
   ])

@@ -1,5 +1,6 @@
 /** What a guest's phone loads in a large sale, and what it says about a bid on bad Wi-Fi. */
 import { sum } from 'es-toolkit'
+import type { Request } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { tokenOf } from '../../bench/load/token.ts'
 import { createGala } from '../../bench/room/gala.ts'
@@ -69,7 +70,7 @@ test.runIf(here)(
   async () => {
     const page = await openPhone(browser, house.url, saleId)
     const code: Promise<number>[] = []
-    const weigh = (request) =>
+    const weigh = (request: Request) =>
       /\.(js|css)$/.test(request.url()) && code.push(request.sizes().then((sizes) => sizes.responseBodySize))
     page.on('requestfinished', weigh)
     let lost = 'bid_accepted'
