@@ -262,7 +262,7 @@ function normalize(text: string): string {
     .replace(/(salt\\*":\\*"|martillo\/)[\w-]+/g, '$1RANDOM')
     .replace(/(\[\\*")[\w-]{21}(?=\\*",\{)/g, '$1RANDOM')
     .replace(/127\.0\.0\.1:\d+/g, 'ADDRESS')
-    .replace(/\b\d{13}\b/g, 'TIME')
+    .replace(/\b(\d{13}|\d{4}-\d\d-\d\d)\b/g, 'TIME')
     .replace(/\w{3},\s\w{3}\s\d+,\s\d+:\d\d\s[AP]M/g, 'TIME')
     .replace(/(waitMs|waitedMs|clockErrorMs)(\\*"):-?\d+/g, '$1$2:0')
 }
