@@ -29,7 +29,7 @@ export class PictureShipper {
   #relistAtMs = Number.NEGATIVE_INFINITY
   #scannedVersion: number | undefined
   #coveredAtMs: number
-  /** The key that the destination names for its pictures. */
+  /** The id of the key that the pictures at the destination are encrypted with. */
   #storedKeyId: string | undefined
 
   constructor(folder: string, destination: Destination) {

@@ -59,7 +59,7 @@ export function choosePrefix(all: readonly Prefix[], wanted: string | undefined,
   return newest
 }
 
-/** A deployment that came from a restore to an earlier time lacks the end of the prefix before its own. */
+/** Warns that an older prefix exists. If the chosen one began with `restore --at`, only the older one has the later changes. */
 export function describePassedOver(all: readonly Prefix[], chosen: Prefix): readonly string[] {
   const earlier = all.findLast((one) => one.fromMs < chosen.fromMs && hasData(one))
   if (earlier === undefined) return []

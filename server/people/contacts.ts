@@ -67,7 +67,7 @@ export async function readPartnerNames(
   return ids.map((id) => people.find((one) => one.id === id)?.name || id)
 }
 
-/** The holders who have erased their details, apart from those who are still `named`. */
+/** Finds the paddle holders who have erased their details. Holders in `named` are skipped, because their names can be shown. */
 export async function findErasedHolders(
   cluster: Cluster,
   paddles: readonly Pick<PaddleView, 'bidderId' | 'disclosure'>[],

@@ -88,7 +88,7 @@ test.runIf(here)(
     await page.goto(`${house.url}/#/auction/${saleId}:5`)
     await findButton(page, /Place bid/).waitFor()
     await page.locator('.notice-stack').waitFor({ state: 'attached' })
-    // A size that is asked for later would be refused when the page closes.
+    // Stop listening, because a `sizes()` call that is pending when the page closes rejects.
     page.off('requestfinished', weigh)
     expect(sum(await Promise.all(code))).toBeLessThan(100_000)
     await bidAndReload()

@@ -49,8 +49,9 @@ type Fact = Sheet['facts'][number]
 const linesPerBidSheet = 12
 /** This many characters of a title take the room of one line. */
 const titleLengthPerLine = 45
-/** The same for restrictions, and the most that a bid sheet shows of them. */
+/** This many characters of a lot's restrictions take the room of one line. */
 const restrictionsLengthPerLine = 200
+/** A bid sheet shows at most this many characters of the restrictions. */
 const restrictionsLength = 600
 const spareLines = 15
 /** Points. Enough for handwriting. */

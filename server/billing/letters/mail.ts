@@ -68,8 +68,8 @@ async function printReceipt(parts: MailParts, invoice: InvoiceBody): Promise<Mai
 }
 
 /**
- * Credit is no new money, so no message of its own follows it. An invoice that it has paid in full brings its receipt
- * instead, with those of the invoices that gave the credit and still hold money. No gift is then on two receipts.
+ * Attaches receipts to the mail of an invoice that credit has paid in full, because only a payment triggers a receipt mail.
+ * Invoices that gave the credit and still hold money get an updated receipt too, so that no gift is on two receipts.
  */
 async function addCreditReceipts(
   parts: MailParts,

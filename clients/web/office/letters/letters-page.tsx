@@ -101,7 +101,7 @@ interface MailingProps extends PanelProps {
   readonly reload: () => Promise<void>
 }
 
-/** Returns an empty string if none of these buyers owes anything. */
+/** Words a warning that some recipients have not paid. It is empty if all have. */
 function warnOfDebts(recipients: readonly Recipient[], { currency }: LetterBody): string {
   const debts = recipients.flatMap(({ owed }) => owed ?? [])
   const total = money(debts.reduce(addCapped, 0), currency)
