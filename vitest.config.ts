@@ -14,6 +14,9 @@ import { covers, longestFirst, unitFolders } from './scripts/test-suites.mjs'
 /** A timeout that only catches hung tests, so it allows for a very busy machine. */
 const patienceMs = 240_000
 
+/** Keeps transformed modules in node_modules/, so that the next step or run does not transform them again. */
+const experimental = { fsModuleCache: true }
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => {
@@ -33,6 +36,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
+          experimental,
           include: unitFolders.map((folder) => `${folder}**/*.test.ts`),
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
@@ -41,6 +45,7 @@ export default defineConfig({
       {
         test: {
           name: 'node-carrier',
+          experimental,
           // The tests in server/transport/ cover both transports in the project `unit`.
           include: ['server/**/{abuse,fan-out,gateway,http,page-routes,pages,streams}.test.ts'],
           env: { MARTILLO_TEST_CARRIER: 'node' },
@@ -51,6 +56,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
+          experimental,
           include: ['tests/**/*.test.ts', '!tests/sim/**'],
           globalSetup: 'tests/support/run-folder.ts',
           testTimeout: 300_000,
