@@ -14,9 +14,6 @@ import { covers, longestFirst, unitFolders } from './scripts/test-suites.mjs'
 /** A timeout that only catches hung tests, so it allows for a very busy machine. */
 const patienceMs = 240_000
 
-/** Keeps transformed modules in node_modules/, so that the next step or run does not transform them again. */
-const experimental = { fsModuleCache: true }
-
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => {
@@ -32,11 +29,12 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     // The default leaves one CPU idle, which is half of a two-core machine.
     maxWorkers: '100%',
+    // Keeps transformed modules in node_modules/, so that the next step or run does not transform them again.
+    experimental: { fsModuleCache: true },
     projects: [
       {
         test: {
           name: 'unit',
-          experimental,
           include: unitFolders.map((folder) => `${folder}**/*.test.ts`),
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
@@ -45,7 +43,6 @@ export default defineConfig({
       {
         test: {
           name: 'node-carrier',
-          experimental,
           // The tests in server/transport/ cover both transports in the project `unit`.
           include: ['server/**/{abuse,fan-out,gateway,http,page-routes,pages,streams}.test.ts'],
           env: { MARTILLO_TEST_CARRIER: 'node' },
@@ -56,7 +53,6 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          experimental,
           include: ['tests/**/*.test.ts', '!tests/sim/**'],
           globalSetup: 'tests/support/run-folder.ts',
           testTimeout: 300_000,
