@@ -43,7 +43,7 @@ export default defineConfig({
       {
         test: {
           name: 'node-carrier',
-          // The tests in server/transport/ cover both transports in the project `unit`.
+          // The tests in server/engine/transport/ cover both transports in the project `unit`.
           include: ['server/**/{abuse,fan-out,gateway,http,page-routes,pages,streams}.test.ts'],
           env: { MARTILLO_TEST_CARRIER: 'node' },
           testTimeout: patienceMs,

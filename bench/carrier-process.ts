@@ -5,8 +5,8 @@
  * over the IPC channel of `fork`.
  */
 import { systemClock } from '../lib/runtime/clock.ts'
-import { openEdge } from '../server/transport/open-edge.ts'
-import type { Socket } from '../server/transport/socket.ts'
+import { openEdge } from '../server/engine/transport/open-edge.ts'
+import type { Socket } from '../server/engine/transport/socket.ts'
 
 export type Command =
   | { readonly command: 'cpu' }

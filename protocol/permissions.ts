@@ -1,5 +1,5 @@
 /**
- * The permissions that operations need. `server/access/policy.ts` decides who holds them.
+ * The permissions that operations need. `server/engine/access/policy.ts` decides who holds them.
  *
  * OpenAPI shows the names as `x-permission`. Source: docs/reference/permissions.md.
  */
@@ -52,13 +52,13 @@ export const rolePermissions = {
   'bids.place': ['bidder'],
   'sales.create': staff,
   'pictures.upload': staff,
-  /** For a seller, the `people` permissions reach only the people in their sales (server/people/person-access.ts). */
+  /** For a seller, the `people` permissions reach only the people in their sales (server/office/directory/person-access.ts). */
   'people.read': staff,
   'people.edit': staff,
   'people.sign-in': staff,
   /** Act on anybody's record, as that person could. */
   'people.manage': operator,
-  /** For a seller, these reach only the consignors whom they manage (server/billing/consignor-register.ts). */
+  /** For a seller, these reach only the consignors whom they manage (server/office/billing/consignor-register.ts). */
   'consignors.read': staff,
   'consignors.edit': staff,
   'orders.manage': operator,

@@ -7,10 +7,10 @@
 
 import type { Flow, FlowMessage } from '../clients/cli/replay/order-flow.ts'
 import type { SubjectId } from '../protocol/ids.ts'
-import { Book } from '../state-cluster/machine/domains/exchange/book.ts'
-import { Market } from '../state-cluster/machine/domains/exchange/market.ts'
-import { type Clearing, end, enter } from '../state-cluster/machine/domains/exchange/matching.ts'
-import { Account, commonRules, Order } from '../state-cluster/machine/domains/exchange/order.ts'
+import { Book } from '../state-cluster/machine/engine/exchange/book.ts'
+import { Market } from '../state-cluster/machine/engine/exchange/market.ts'
+import { type Clearing, end, enter } from '../state-cluster/machine/engine/exchange/matching.ts'
+import { Account, commonRules, Order } from '../state-cluster/machine/engine/exchange/order.ts'
 
 /** A book that accepts every integer price, without fees or price bands. */
 export const plainBook = {

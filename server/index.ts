@@ -6,11 +6,16 @@
  * Source: ARCHITECTURE.md, "Processes".
  */
 
-export type { OrderDesk } from './after-sale/routes.ts'
-export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
-export { readLook } from './billing/documents/look.ts'
-export { readPurchases } from './billing/find-book.ts'
-export { writeBillingMail } from './billing/letters/mail.ts'
+export { changeSecret, SecretFileError, secretFile } from './engine/auth/secrets.ts'
+export { isStorageLocation, type ServerConfig, serverSection } from './engine/config.ts'
+export type { OpenBackup } from './engine/deployment/backup-routes.ts'
+export type { NotificationSink } from './engine/jobs/publisher.ts'
+export { ListenError } from './engine/transport/socket.ts'
+export { EdgeUnavailableError } from './engine/transport/uws.ts'
+export type { OrderDesk } from './office/after-sale/routes.ts'
+export { readLook } from './office/billing/documents/look.ts'
+export { readPurchases } from './office/billing/find-book.ts'
+export { writeBillingMail } from './office/billing/letters/mail.ts'
 export {
   areCardsOn,
   beginCharge,
@@ -22,7 +27,7 @@ export {
   recordDispute,
   recordProviderPayment,
   recordProviderRefund,
-} from './billing/provider-payments.ts'
+} from './office/billing/provider-payments.ts'
 export {
   answerAsBidder,
   offerSecondChance,
@@ -30,15 +35,10 @@ export {
   relistUnpaid,
   sellToBidder,
   voidAsSeller,
-} from './billing/resale.ts'
-export { isStorageLocation, type ServerConfig, serverSection } from './config.ts'
-export type { OpenBackup } from './deployment/backup-routes.ts'
-export { checkClock, checkDiskSpace } from './deployment/readiness.ts'
-export { type OfficeSetup, SetupRefusal } from './deployment/setup-routes.ts'
-export type { NotificationSink } from './jobs/publisher.ts'
-export { fileNamed, matchesName } from './pictures/picture.ts'
-export type { PicturePlaces } from './pictures/print-copies.ts'
-export type { SearchLogs } from './reports/routes.ts'
+} from './office/billing/resale.ts'
+export { fileNamed, matchesName } from './office/pictures/picture.ts'
+export type { PicturePlaces } from './office/pictures/print-copies.ts'
+export type { SearchLogs } from './office/reports/routes.ts'
+export { checkClock, checkDiskSpace } from './office/setup/readiness.ts'
+export { type OfficeSetup, SetupRefusal } from './office/setup/setup-routes.ts'
 export { type RunningServer, type ServerLoad, type ServerOptions, startServer } from './server.ts'
-export { ListenError } from './transport/socket.ts'
-export { EdgeUnavailableError } from './transport/uws.ts'

@@ -2,7 +2,7 @@
  * A plain uWebSockets.js server, which responds to and publishes each bid immediately. Only a watcher that
  * stops reading misses events.
  */
-import { loadNative } from '../../server/transport/uws.ts'
+import { loadNative } from '../../server/engine/transport/uws.ts'
 import { type ClientFrame, takeBid } from './lots.ts'
 
 const bufferedBytesMax = 1024 * 1024

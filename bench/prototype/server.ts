@@ -6,8 +6,8 @@
  */
 import { connect } from 'node:net'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { openEdge } from '../../server/transport/open-edge.ts'
-import type { Socket } from '../../server/transport/socket.ts'
+import { openEdge } from '../../server/engine/transport/open-edge.ts'
+import type { Socket } from '../../server/engine/transport/socket.ts'
 import { readBlocks, writeBlock } from './blocks.ts'
 
 interface Session {

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { publicEventFrame, wireView } from '../../server/frames.ts'
+import { publicEventFrame, wireView } from '../../server/engine/frames/frames.ts'
 import { apply, auctionView, emptyState, isPublic } from '../../state-cluster/machine/index.ts'
 import { Stream } from '../../state-cluster/machine/testing/streams.ts'
 import { applyEvent } from './auction-state.ts'

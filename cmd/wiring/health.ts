@@ -144,7 +144,7 @@ function mayAnswer(
   return true
 }
 
-/** The same headers as on the server's pages (server/pages/pages.ts). */
+/** The same headers as on the server's pages (server/engine/pages/pages.ts). */
 const securityHeaders = {
   'cache-control': 'no-store',
   'x-content-type-options': 'nosniff',

@@ -2,7 +2,7 @@
  * The definition of an HTTP operation, and the problem codes that many operations share.
  *
  * The server takes its paths, methods, permissions, parameters and bodies only from operations
- * (`server/http/http.ts`). It responds with the operation's `answer` or with a problem from `problemsOf`,
+ * (`server/engine/http/http.ts`). It responds with the operation's `answer` or with a problem from `problemsOf`,
  * which the server's tests check.
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30; RFC 9457.
  */
@@ -13,7 +13,7 @@ import { bookkeeperPermissions, type Permission, salePermissions } from '../perm
 import type { ProblemCode } from '../problems.ts'
 import type { Role } from '../server-frames.ts'
 
-/** What the server loads before it asks the policy. `server/dispatch/resources.ts` has the refusal of each. */
+/** What the server loads before it asks the policy. `server/engine/dispatch/resources.ts` has the refusal of each. */
 export type ResourceKind =
   /** Nothing is loaded, so only a role can grant the permission. */
   | 'none'

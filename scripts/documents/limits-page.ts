@@ -127,7 +127,7 @@ ${formatLimits(describeLimits(readSource('protocol/limits.ts'), { ...contract })
 
 These are the same on every node, because results depend on them.
 
-${formatLimits(describeLimits(readSource('state-cluster/machine/limits.ts'), { ...limits }))}
+${formatLimits(describeLimits(readSource('state-cluster/machine/core/limits.ts'), { ...limits }))}
 
 A state node also lets at most 256 reads of archived auctions wait, for 2 s each. Further reads of the archive get \`overloaded\`, and
 reads of live auctions continue (LOAD8).

@@ -18,7 +18,7 @@ import {
   type MetricOptions,
   type Metrics,
 } from '../../lib/runtime/metrics.ts'
-import { serverMetrics } from '../../server/metrics.ts'
+import { serverMetrics } from '../../server/engine/metrics.ts'
 import { backlogGauges, deadLetterGauge, orderCounters } from '../../services/after-sale/after-sale.ts'
 import { notifierCounters } from '../../services/notifier/counters.ts'
 import { afterSaleRoles, formatCode, formatRoles, formatTable, generatedNote } from './markdown.ts'

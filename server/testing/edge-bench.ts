@@ -6,7 +6,7 @@ import { connect } from 'node:net'
 import { afterEach } from 'vitest'
 import WebSocket from 'ws'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { Edge, EdgeHandlers, EdgeOptions, HttpAnswer, Socket } from '../transport/socket.ts'
+import type { Edge, EdgeHandlers, EdgeOptions, HttpAnswer, Socket } from '../engine/transport/socket.ts'
 
 /** Opens the transport under test. */
 export type OpenEdge = (options: EdgeOptions, handlers: EdgeHandlers<string>) => Promise<Edge>

@@ -6,7 +6,7 @@
  * first dropped message.
  * Source: docs/reference/spec.md EDGE7; uws.ts.
  */
-import type { Socket } from '../transport/socket.ts'
+import type { Socket } from '../engine/transport/socket.ts'
 
 export interface CarrierEvents {
   dropped(socket: FakeSocket, message: string): void

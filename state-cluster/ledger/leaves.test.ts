@@ -2,7 +2,6 @@ import { expect, it } from 'vitest'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import type { ServerId } from '../../protocol/ids.ts'
 import { openEntry } from '../../protocol/ledger/entry.ts'
-import { domains } from '../machine/domains/registry.ts'
 import {
   type Command,
   decodeEntry,
@@ -11,6 +10,7 @@ import {
   encodeEvent,
   type StreamEvent,
 } from '../machine/index.ts'
+import { domains } from '../machine/registry.ts'
 import { Sale } from '../machine/testing/sale.ts'
 import { Stream } from '../machine/testing/streams.ts'
 import { TestGroup } from '../machine/testing/test-group.ts'

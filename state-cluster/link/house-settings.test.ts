@@ -7,7 +7,7 @@ import { FakeCluster, withMethods } from './testing/fake-cluster.ts'
 import { VirtualWorld } from './testing/virtual.ts'
 
 // The test brings a feature of its own.
-vi.mock('../machine/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
+vi.mock('../machine/core/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
 
 const zero = group(0)
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { isApplicable, mayRepeat } from './admission.ts'
-import type { Command } from './domain.ts'
-import { exchange } from './domains/exchange/index.ts'
+import type { Command } from './core/domain.ts'
+import { exchange } from './engine/exchange/index.ts'
 import { emptyState } from './state.ts'
 import { commandCodes } from './tables.ts'
 import { terms } from './testing/sale.ts'
@@ -10,9 +10,9 @@ const { group } = emptyState()
 const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
 
 // The test brings a feature of its own, and a command that needs it from an amount on.
-vi.mock('./feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
-vi.mock('./domains/registry.ts', async (original) => {
-  const { domains } = await original<typeof import('./domains/registry.ts')>()
+vi.mock('./core/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
+vi.mock('./registry.ts', async (original) => {
+  const { domains } = await original<typeof import('./registry.ts')>()
   const { tally } = await import('./testing/tally.ts')
   const feature = ({ by }: { readonly by: number }) => (by > 100 ? 'test_feature' : undefined)
   const later = { ...tally, commands: tally.commands.map((command) => ({ ...command, feature })) }

@@ -9,10 +9,10 @@
  * Source: docs/reference/spec.md HOUSE2, LINK6, STORE18, COMPAT7, COMPAT8.
  */
 import { isIdText } from '../../lib/wire/codec.ts'
-import type { Command, RequestedCommand } from './domain.ts'
-import type { Group, Lane } from './group.ts'
+import type { Command, RequestedCommand } from './core/domain.ts'
+import type { Group, Lane } from './core/group.ts'
+import type { RefusedRequest } from './core/requested.ts'
 import { digestOf } from './request-memory.ts'
-import type { RefusedRequest } from './requested.ts'
 import { definitionOf } from './tables.ts'
 
 /** Whether proposing the command twice is harmless. Any other command is sent in a batch of its own. */

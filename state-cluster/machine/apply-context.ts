@@ -6,14 +6,21 @@
  */
 
 import type { AuctionId, ServerId } from '../../protocol/ids.ts'
-import type { ApplyContext, OutboxFacts, Rejected, Reply, RequestedCommand, StreamEvent } from './domain.ts'
-import { domains } from './domains/registry.ts'
+import type {
+  ApplyContext,
+  OutboxFacts,
+  Rejected,
+  Reply,
+  RequestedCommand,
+  StreamEvent,
+} from './core/domain.ts'
+import type { Lanes } from './core/plain.ts'
+import { refuse } from './core/refuse.ts'
+import type { RefusedRequest } from './core/requested.ts'
 import type { TracedEvent } from './events.ts'
 import { computeMigratedDigest } from './migrated-digest.ts'
-import type { Lanes } from './plain.ts'
-import { refuse } from './refuse.ts'
+import { domains } from './registry.ts'
 import { idHash, type RequestRecord } from './request-memory.ts'
-import type { RefusedRequest } from './requested.ts'
 import type { State } from './state.ts'
 
 const noServers: readonly ServerId[] = []

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { cards } from './domains/billing/cards/index.ts'
-import { consignors } from './domains/billing/consignors/index.ts'
-import { giving } from './domains/billing/giving/index.ts'
-import { invoices } from './domains/billing/invoices/index.ts'
-import { resale } from './domains/billing/resale/index.ts'
+import { cards } from './office/billing/cards/index.ts'
+import { consignors } from './office/billing/consignors/index.ts'
+import { giving } from './office/billing/giving/index.ts'
+import { invoices } from './office/billing/invoices/index.ts'
+import { resale } from './office/billing/resale/index.ts'
 import { playBilling } from './testing/billing-play.ts'
 
 const [first = 1, last = first] = (process.env['MARTILLO_FUZZ_SEEDS'] ?? '1-8').split('-').map(Number)

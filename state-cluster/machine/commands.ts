@@ -8,8 +8,8 @@
  * Source: ARCHITECTURE.md "The life of a bid"; docs/reference/spec.md ENTRY1, ENTRY5, REQUEST9.
  */
 import { corrupt, count, list, type Plain, record, type ValueOf } from '../../lib/wire/codec.ts'
-import type { Command } from './domain.ts'
-import { laneCodec } from './group.ts'
+import type { Command } from './core/domain.ts'
+import { laneCodec } from './core/group.ts'
 import { commandCodec } from './tables.ts'
 
 /** One Raft entry. `atMs` never decreases from entry to entry, except after a `shift_clock`. */

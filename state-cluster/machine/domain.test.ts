@@ -5,16 +5,16 @@ import { describe, expect, it, vi } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { apply, entryVersion } from './apply.ts'
 import { decodeEntry, encodeEntry } from './commands.ts'
-import type { Command, Reply } from './domain.ts'
-import { limits } from './limits.ts'
+import type { Command, Reply } from './core/domain.ts'
+import { limits } from './core/limits.ts'
 import { emptyState, rows, type State, stateHash } from './state.ts'
 import { replyCodec } from './tables.ts'
 import { restored } from './testing/restored.ts'
 import type { Tally } from './testing/tally.ts'
 import { violationsOf } from './violations.ts'
 
-vi.mock('./domains/registry.ts', async (original) => {
-  const { domains } = await original<typeof import('./domains/registry.ts')>()
+vi.mock('./registry.ts', async (original) => {
+  const { domains } = await original<typeof import('./registry.ts')>()
   const { tally } = await import('./testing/tally.ts')
   return { domains: [...domains, tally] }
 })

@@ -9,7 +9,7 @@
 
 import { type Codec, corrupt, count, type Plain, record, text } from '../../lib/wire/codec.ts'
 import { idLengthMax, type ServerId } from '../../protocol/ids.ts'
-import type { Reply, StreamEvent, StreamRules } from './domain.ts'
+import type { Reply, StreamEvent, StreamRules } from './core/domain.ts'
 import { eventCodec, streamRulesOf, streamRulesOfTuple } from './tables.ts'
 
 /** The result of applying one entry. */

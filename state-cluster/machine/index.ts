@@ -12,7 +12,6 @@
 
 export { isApplicable, laneOf, mayRepeat, refusalOf, refusalOfNewer } from './admission.ts'
 export { apply, entryVersion } from './apply.ts'
-export type { Row, RowChange } from './changes.ts'
 export {
   type Bounded,
   decodeCommand,
@@ -24,6 +23,7 @@ export {
   entryBounded,
   type MachineEntry,
 } from './commands.ts'
+export type { Row, RowChange } from './core/changes.ts'
 export type {
   BookEvent,
   Command,
@@ -34,7 +34,12 @@ export type {
   RejectionCode,
   Reply,
   StreamEvent,
-} from './domain.ts'
+} from './core/domain.ts'
+export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './core/features.ts'
+export { type Lane, laneCodec } from './core/group.ts'
+export { type Limits, limits, stampMsMax } from './core/limits.ts'
+export { type Read, ReadRefusedError, type ReadScope, type ReadSource, requireEvents } from './core/read.ts'
+export { requestRowKinds } from './core/request-log.ts'
 export type {
   Arrival,
   AuctionTerms,
@@ -45,33 +50,34 @@ export type {
   PlaceBid,
   PrivateFields,
   SoftClose,
-} from './domains/auctions/commands.ts'
-export { bySchedule } from './domains/auctions/commands.ts'
-export { patchTerms, type TermsPatch } from './domains/auctions/edits/patch.ts'
+} from './engine/auctions/commands.ts'
+export { bySchedule } from './engine/auctions/commands.ts'
+export { patchTerms, type TermsPatch } from './engine/auctions/edits/patch.ts'
 export type {
   AuctionStatus,
   BidderStatus,
   BidPlaced,
   ReserveStatus,
   Standing,
-} from './domains/auctions/events.ts'
-export { standing as standingCodec } from './domains/auctions/events.ts'
-export { formats } from './domains/auctions/formats/registry.ts'
-export { auctionPage } from './domains/auctions/page.ts'
-export type { BidAccepted } from './domains/auctions/replies.ts'
-export { removalOf } from './domains/auctions/retention/removal.ts'
-export type { EditCheck, LotClose, LotNumbers } from './domains/auctions/sales/batch-reads.ts'
-export { saleFault } from './domains/auctions/sales/create-sale.ts'
-export type { SalePatch } from './domains/auctions/sales/drafts/commands.ts'
-export { patchSale } from './domains/auctions/sales/drafts/edit-sale.ts'
-export type { StaffTerms } from './domains/auctions/sales/drafts/reads.ts'
-export type { WrittenBidView } from './domains/auctions/sales/live/reads.ts'
-export { lotFault } from './domains/auctions/sales/lots.ts'
-export { isLedBy, placeOfSale } from './domains/auctions/sales/sales.ts'
-export { placeFault } from './domains/auctions/sales/schedule.ts'
-export { noSection, termsOfSection, unknownSectionFault } from './domains/auctions/sales/sections/terms.ts'
-export type { PaddleView, PurchasePage, SaleView } from './domains/auctions/sales/view.ts'
-export { termsFault } from './domains/auctions/terms.ts'
+} from './engine/auctions/events.ts'
+export { standing as standingCodec } from './engine/auctions/events.ts'
+export { formats } from './engine/auctions/formats/registry.ts'
+export { auctionPage } from './engine/auctions/page.ts'
+export type { BidAccepted } from './engine/auctions/replies.ts'
+export { removalOf } from './engine/auctions/retention/removal.ts'
+export type { EditCheck, LotClose, LotNumbers } from './engine/auctions/sales/batch-reads.ts'
+export { countShownTax } from './engine/auctions/sales/charge-classes.ts'
+export { saleFault } from './engine/auctions/sales/create-sale.ts'
+export type { SalePatch } from './engine/auctions/sales/drafts/commands.ts'
+export { patchSale } from './engine/auctions/sales/drafts/edit-sale.ts'
+export type { StaffTerms } from './engine/auctions/sales/drafts/reads.ts'
+export type { WrittenBidView } from './engine/auctions/sales/live/reads.ts'
+export { lotFault } from './engine/auctions/sales/lots.ts'
+export { isLedBy, placeOfSale } from './engine/auctions/sales/sales.ts'
+export { placeFault } from './engine/auctions/sales/schedule.ts'
+export { noSection, termsOfSection, unknownSectionFault } from './engine/auctions/sales/sections/terms.ts'
+export type { PaddleView, PurchasePage, SaleView } from './engine/auctions/sales/view.ts'
+export { termsFault } from './engine/auctions/terms.ts'
 export {
   type AuctionPage,
   type AuctionQuery,
@@ -80,44 +86,11 @@ export {
   auctionQueryCodec,
   auctionViewCodec,
   type OwnSince,
-} from './domains/auctions/view.ts'
-export { auctionView, biddersPage, epochOf, standingOf } from './domains/auctions/views.ts'
-export { packedLotsLength, packLots } from './domains/billing/cards/lots.ts'
-export type { SavedCardView } from './domains/billing/cards/rows.ts'
-export type {
-  AttemptView,
-  PaymentProblemView,
-  ProviderPaymentView,
-  PurchaseStanding,
-  ReturnView,
-} from './domains/billing/cards/view.ts'
-export { compact } from './domains/billing/cards/views.ts'
-export type { ConsignorAccountView, NamingLot } from './domains/billing/consignors/reads.ts'
-export { type Consignor, namesKept } from './domains/billing/consignors/register.ts'
-export type { AccountEntryView } from './domains/billing/customers/history.ts'
-export type { PositionView } from './domains/billing/customers/position.ts'
-export type { Debt } from './domains/billing/debts.ts'
-export { reopenedReason } from './domains/billing/follow-auctions.ts'
-export type { GivingView, LotWithoutBids, PledgeView } from './domains/billing/giving/reads.ts'
-export { bookIdOfAuction, bookIdOfRecord } from './domains/billing/ids.ts'
-export { payersPerIssue } from './domains/billing/invoices/commands.ts'
-export { formatNumber } from './domains/billing/invoices/series.ts'
-export {
-  addShares,
-  findTaxBase,
-  type Share,
-  sumNet,
-  sumShares,
-  toShare,
-} from './domains/billing/invoices/shares.ts'
-export type { InvoiceView, PayerAccountView, PayerView, TakingView } from './domains/billing/invoices/view.ts'
-export type { OfferView } from './domains/billing/resale/reads.ts'
-export { countShownTax } from './domains/billing/tax/codecs.ts'
-export type { BillingBookView, PurchaseView } from './domains/billing/view.ts'
-export type { PersonView } from './domains/buyers/people.ts'
-export { type BuyerView, buyerView, buyerViewCodec, interestedBuyers } from './domains/buyers/view.ts'
-export type { LeftLot } from './domains/copies/reads.ts'
-export type { PlaceOrder } from './domains/exchange/commands.ts'
+} from './engine/auctions/view.ts'
+export { auctionView, biddersPage, epochOf, standingOf } from './engine/auctions/views.ts'
+export type { PersonView } from './engine/buyers/people.ts'
+export { type BuyerView, buyerView, buyerViewCodec, interestedBuyers } from './engine/buyers/view.ts'
+export type { PlaceOrder } from './engine/exchange/commands.ts'
 export type {
   AccountView,
   BookView,
@@ -125,20 +98,19 @@ export type {
   OrderPlace,
   OwnOrder,
   RestingOrder,
-} from './domains/exchange/reads.ts'
-export { type ActFacts, reasonLengthMax, type Sender, sender as senderCodec } from './domains/house/acts.ts'
-export type { ConfigureHouse, HouseSettings, ShiftClock } from './domains/house/commands.ts'
-export { settingsFault, settingsVersion } from './domains/house/configure-house.ts'
-export { archiveAfterMsDefault } from './domains/house/house.ts'
-export { type HouseView, houseView, houseViewCodec, type RevokedTokens } from './domains/house/view.ts'
-export type { IncidentView } from './domains/incidents/reads.ts'
-export { splitSecrets } from './domains/ledger/events.ts'
-export { proofsPerReadMax } from './domains/ledger/reads.ts'
-export { type Replayed, replayAuction } from './domains/ledger/replay.ts'
-export type { Leaf, LedgerHead, LedgerReader, ProvenLeaf } from './domains/ledger/view.ts'
-export { type Deadline, deadlinesOf } from './domains/owners/deadlines.ts'
-export { type OwnersView, type OwnerView, ownersView, ownersViewCodec } from './domains/owners/view.ts'
-export { type MachineStats, stats } from './domains/stats.ts'
+} from './engine/exchange/reads.ts'
+export { type ActFacts, reasonLengthMax, type Sender, sender as senderCodec } from './engine/house/acts.ts'
+export type { ConfigureHouse, HouseSettings, ShiftClock } from './engine/house/commands.ts'
+export { settingsFault, settingsVersion } from './engine/house/configure-house.ts'
+export { archiveAfterMsDefault } from './engine/house/house.ts'
+export { type HouseView, houseView, houseViewCodec, type RevokedTokens } from './engine/house/view.ts'
+export type { IncidentView } from './engine/incidents/reads.ts'
+export { splitSecrets } from './engine/ledger/events.ts'
+export { proofsPerReadMax } from './engine/ledger/reads.ts'
+export { type Replayed, replayAuction } from './engine/ledger/replay.ts'
+export type { Leaf, LedgerHead, LedgerReader, ProvenLeaf } from './engine/ledger/view.ts'
+export { type Deadline, deadlinesOf } from './engine/owners/deadlines.ts'
+export { type OwnersView, type OwnerView, ownersView, ownersViewCodec } from './engine/owners/view.ts'
 export type { TracedEvent } from './events.ts'
 export {
   type Applied,
@@ -152,13 +124,41 @@ export {
   type StreamId,
 } from './events.ts'
 export type { ExportCursor } from './exports/scan.ts'
-export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './features.ts'
-export { type Lane, laneCodec } from './group.ts'
-export { type Limits, limits, stampMsMax } from './limits.ts'
+export { packedLotsLength, packLots } from './office/billing/cards/lots.ts'
+export type { SavedCardView } from './office/billing/cards/rows.ts'
+export type {
+  AttemptView,
+  PaymentProblemView,
+  ProviderPaymentView,
+  PurchaseStanding,
+  ReturnView,
+} from './office/billing/cards/view.ts'
+export { compact } from './office/billing/cards/views.ts'
+export type { ConsignorAccountView, NamingLot } from './office/billing/consignors/reads.ts'
+export { type Consignor, namesKept } from './office/billing/consignors/register.ts'
+export type { AccountEntryView } from './office/billing/customers/history.ts'
+export type { PositionView } from './office/billing/customers/position.ts'
+export type { Debt } from './office/billing/debts.ts'
+export { reopenedReason } from './office/billing/follow-auctions.ts'
+export type { GivingView, LotWithoutBids, PledgeView } from './office/billing/giving/reads.ts'
+export { bookIdOfAuction, bookIdOfRecord } from './office/billing/ids.ts'
+export { payersPerIssue } from './office/billing/invoices/commands.ts'
+export { formatNumber } from './office/billing/invoices/series.ts'
+export {
+  addShares,
+  findTaxBase,
+  type Share,
+  sumNet,
+  sumShares,
+  toShare,
+} from './office/billing/invoices/shares.ts'
+export type { InvoiceView, PayerAccountView, PayerView, TakingView } from './office/billing/invoices/view.ts'
+export type { OfferView } from './office/billing/resale/reads.ts'
+export { findUnloadable } from './office/billing/stored-records.ts'
+export type { BillingBookView, PurchaseView } from './office/billing/view.ts'
+export type { LeftLot } from './office/copies/reads.ts'
 export { type OutboxEntry, outboxEntry as outboxEntryCodec, outboxPage } from './outbox.ts'
-export { type Read, ReadRefusedError, type ReadScope, type ReadSource, requireEvents } from './read.ts'
 export { readOfCode, reads } from './reads.ts'
-export { requestRowKinds } from './request-log.ts'
 export { restoring } from './restore.ts'
 export { buildStandIn } from './stand-in.ts'
 export type { FailurePlace } from './state.ts'
@@ -171,7 +171,7 @@ export {
   takeDirty,
   takeFinished,
 } from './state.ts'
-export { findUnloadable } from './stored-records.ts'
+export { type MachineStats, stats } from './stats.ts'
 export {
   commandCodes,
   isBillingEvent,

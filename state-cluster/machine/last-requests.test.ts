@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, SubjectId } from '../../protocol/ids.ts'
-import type { Command } from './domain.ts'
-import { limits } from './limits.ts'
+import type { Command } from './core/domain.ts'
+import { limits } from './core/limits.ts'
 import { stateHash } from './state.ts'
 import { Sale } from './testing/sale.ts'
 

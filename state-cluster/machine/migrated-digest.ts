@@ -4,8 +4,8 @@
  * A remembered request holds only a digest of its content, so the migration cannot convert it. The content is encoded as
  * it was then, but the digest is seeded with the command's code, and the codes have changed.
  */
-import type { Command } from './domain.ts'
-import { hashPlain, type Lanes } from './plain.ts'
+import type { Command } from './core/domain.ts'
+import { hashPlain, type Lanes } from './core/plain.ts'
 import { definitionOf } from './tables.ts'
 
 const oldCodes: Readonly<Partial<Record<Command['type'], number>>> = {

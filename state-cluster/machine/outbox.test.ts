@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../protocol/ids.ts'
-import { stats } from './domains/stats.ts'
-import { limits } from './limits.ts'
+import { limits } from './core/limits.ts'
 import { stateHash } from './state.ts'
+import { stats } from './stats.ts'
 import { Sale, startMs } from './testing/sale.ts'
 
 function sale(few = limits): Sale {

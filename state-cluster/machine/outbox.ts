@@ -13,12 +13,12 @@
 
 import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { fail } from './assert.ts'
-import { BlockLog, type Numbered } from './blocks.ts'
-import type { Changes } from './changes.ts'
-import type { OutboxFacts, OutboxKind, OutboxKindRules, OutboxPort } from './domain.ts'
-import type { Group } from './group.ts'
-import type { Limits } from './limits.ts'
+import { fail } from './core/assert.ts'
+import { BlockLog, type Numbered } from './core/blocks.ts'
+import type { Changes } from './core/changes.ts'
+import type { OutboxFacts, OutboxKind, OutboxKindRules, OutboxPort } from './core/domain.ts'
+import type { Group } from './core/group.ts'
+import type { Limits } from './core/limits.ts'
 import { outboxKindCodec, outboxKinds } from './tables.ts'
 
 export const outboxRowKind = 3

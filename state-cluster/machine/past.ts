@@ -7,7 +7,7 @@
  * all replicas read the same events at the same entry.
  * Source: docs/reference/spec.md ARCHIVE3.
  */
-import type { PastPort, StreamEvent, StreamKinds } from './domain.ts'
+import type { PastPort, StreamEvent, StreamKinds } from './core/domain.ts'
 import type { PlacedEvent, StreamId } from './events.ts'
 import { streamCodes } from './tables.ts'
 

@@ -12,13 +12,13 @@
 
 import { count, id, record, type ValueOf } from '../../lib/wire/codec.ts'
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
-import type { Changes } from './changes.ts'
-import type { Command, CommandDefinition, Reply, RequestRules } from './domain.ts'
-import type { Group } from './group.ts'
-import { HashFilter } from './hash-filter.ts'
-import type { Limits } from './limits.ts'
-import { hashPlain, type Lanes, lane } from './plain.ts'
-import { atMsOf, type RequestKind, RequestLog, type RequestTuple } from './request-log.ts'
+import type { Changes } from './core/changes.ts'
+import type { Command, CommandDefinition, Reply, RequestRules } from './core/domain.ts'
+import type { Group } from './core/group.ts'
+import { HashFilter } from './core/hash-filter.ts'
+import type { Limits } from './core/limits.ts'
+import { hashPlain, type Lanes, lane } from './core/plain.ts'
+import { atMsOf, type RequestKind, RequestLog, type RequestTuple } from './core/request-log.ts'
 import { replyCodec } from './tables.ts'
 
 const row = record('request', {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { auctionView } from './domains/auctions/views.ts'
+import { auctionView } from './engine/auctions/views.ts'
 import { rows, stateHash } from './index.ts'
 import { restoreStepRows, restoring } from './restore.ts'
 import { Sale } from './testing/sale.ts'

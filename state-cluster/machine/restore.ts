@@ -8,14 +8,14 @@
  * Source: docs/reference/spec.md HASH1, HASH4, HOUSE2, SNAP4.
  */
 import { corrupt } from '../../lib/wire/codec.ts'
-import type { Row } from './changes.ts'
-import type { RowLoader } from './domain.ts'
-import { domains } from './domains/registry.ts'
-import { requireKnown } from './features.ts'
-import { groupKind } from './group.ts'
-import type { Limits } from './limits.ts'
+import type { Row } from './core/changes.ts'
+import type { RowLoader } from './core/domain.ts'
+import { requireKnown } from './core/features.ts'
+import { groupKind } from './core/group.ts'
+import type { Limits } from './core/limits.ts'
+import { requestRowKinds } from './core/request-log.ts'
 import { outboxRowKind } from './outbox.ts'
-import { requestRowKinds } from './request-log.ts'
+import { domains } from './registry.ts'
 import { emptyState, type State } from './state.ts'
 
 /** Rows, and records in rows, that one step takes: a few milliseconds of work. */

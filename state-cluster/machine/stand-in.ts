@@ -4,13 +4,13 @@
  * Source: docs/reference/spec.md INCIDENT2, INCIDENT5.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
-import { InvariantError } from './assert.ts'
 import { encodeCommand } from './commands.ts'
-import type { Command, CommandDefinition } from './domain.ts'
-import type { SetAside } from './domains/incidents/commands.ts'
-import { describeCommand } from './domains/incidents/holds.ts'
-import { causeLengthMax } from './domains/incidents/incidents.ts'
-import { hashPlain, type Lanes } from './plain.ts'
+import { InvariantError } from './core/assert.ts'
+import type { Command, CommandDefinition } from './core/domain.ts'
+import { hashPlain, type Lanes } from './core/plain.ts'
+import type { SetAside } from './engine/incidents/commands.ts'
+import { describeCommand } from './engine/incidents/holds.ts'
+import { causeLengthMax } from './engine/incidents/incidents.ts'
 import { digestOf } from './request-memory.ts'
 import { definitionOf } from './tables.ts'
 

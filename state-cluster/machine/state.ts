@@ -9,13 +9,13 @@
  * Source: docs/reference/spec.md HASH1, HASH2, HOUSE3, ARCHIVE3.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
-import { Changes, type Row, type RowChange, type Stored } from './changes.ts'
-import type { StateParts } from './domain.ts'
-import { domains } from './domains/registry.ts'
-import { Group } from './group.ts'
-import { type Limits, limits as productionLimits } from './limits.ts'
+import { Changes, type Row, type RowChange, type Stored } from './core/changes.ts'
+import type { StateParts } from './core/domain.ts'
+import { Group } from './core/group.ts'
+import { type Limits, limits as productionLimits } from './core/limits.ts'
 import { Outbox } from './outbox.ts'
 import { Past } from './past.ts'
+import { domains } from './registry.ts'
 import { RequestMemory } from './request-memory.ts'
 
 interface Trunk {

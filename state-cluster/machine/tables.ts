@@ -39,9 +39,9 @@ import {
   type StreamEvent,
   type StreamKinds,
   type StreamRules,
-} from './domain.ts'
-import { domains } from './domains/registry.ts'
-import type { Group } from './group.ts'
+} from './core/domain.ts'
+import type { Group } from './core/group.ts'
+import { domains } from './registry.ts'
 
 /** The core's own rejections. */
 const rejections: Readonly<Record<string, Rejection>> = {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { amountMax, defaultIncrements, type IncrementTable } from '../../protocol/money.ts'
-import { standingOf } from './domains/auctions/views.ts'
+import { standingOf } from './engine/auctions/views.ts'
 import { NaiveAuction, type NaiveBid } from './testing/naive.ts'
 import { Sale } from './testing/sale.ts'
 

@@ -7,8 +7,8 @@
  * Source: docs/internals/design.md "What must never happen".
  */
 import type { SubjectId } from '../../protocol/ids.ts'
-import { domains } from './domains/registry.ts'
-import { hashPlain } from './plain.ts'
+import { hashPlain } from './core/plain.ts'
+import { domains } from './registry.ts'
 import { type State, stateHash, storedObjects } from './state.ts'
 
 /** The violations in words; empty when there is none. */

@@ -13,7 +13,7 @@ import { openSingleNode } from './single-node.ts'
 import { hashesOf, NodeBench } from './testing/nodes.ts'
 
 // The test brings a feature of its own.
-vi.mock('../machine/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
+vi.mock('../machine/core/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
 
 const settings = { outageExtensionMinMs: 7_000, outageThresholdMs: 3_000 }
 

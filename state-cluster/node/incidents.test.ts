@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import { clusterIdOf, type NodeRareEvent, openSingleNode, restoreBackup, type SingleNode } from '../index.ts'
-import type { ledger } from '../machine/domains/ledger/index.ts'
+import type { ledger } from '../machine/engine/ledger/index.ts'
 import { type Command, reads } from '../machine/index.ts'
 import { definitionOf } from '../machine/tables.ts'
 import { auctionIdOf, createAuction, enlistServer, placeBid, serverId } from '../replica/testing/workload.ts'
@@ -15,16 +15,16 @@ import { hashesOf, NodeBench } from './testing/nodes.ts'
 
 /** Bugs that the tests switch on. Each changes the state before it throws. */
 const bugs = vi.hoisted(() => ({ closing: '', ending: '' }))
-vi.mock('../machine/domains/auctions/lifecycle.ts', async (original) => {
-  const real = await original<typeof import('../machine/domains/auctions/lifecycle.ts')>()
+vi.mock('../machine/engine/auctions/lifecycle.ts', async (original) => {
+  const real = await original<typeof import('../machine/engine/auctions/lifecycle.ts')>()
   const close: typeof real.close = (context, auction) => {
     real.close(context, auction)
     if (auction.id === bugs.closing) throw new Error('injected')
   }
   return { ...real, close }
 })
-vi.mock('../machine/domains/ledger/index.ts', async (original) => {
-  const real = await original<typeof import('../machine/domains/ledger/index.ts')>()
+vi.mock('../machine/engine/ledger/index.ts', async (original) => {
+  const real = await original<typeof import('../machine/engine/ledger/index.ts')>()
   const endEntry: (typeof ledger)['endEntry'] = (context) => {
     real.ledger.endEntry?.(context)
     if (

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
+import { limits } from '../machine/core/limits.ts'
 import { type Command, laneOf, restoring } from '../machine/index.ts'
-import { limits } from '../machine/limits.ts'
 import { cancelUpTo, openingOf, quote } from '../machine/testing/quotes.ts'
 import { auctionMachine } from './applied-state.ts'
 import { defaultReplicaSettings, type ReplicaSettings } from './settings.ts'

@@ -1,6 +1,6 @@
 /**
  * Tokens revoked through one server of a cluster are refused by the other, even after both restart.
- * server/auth/revocations.test.ts tests how quickly, with a fake clock.
+ * server/engine/auth/revocations.test.ts tests how quickly, with a fake clock.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'

@@ -9,7 +9,7 @@
  * docs/reference/spec.md.
  */
 
-import { featureNumbers } from '../../state-cluster/machine/feature-numbers.ts'
+import { featureNumbers } from '../../state-cluster/machine/core/feature-numbers.ts'
 import type {
   Command,
   HouseSettings,

@@ -8,7 +8,7 @@
  * hide one in the state machine. Source: docs/internals/design.md, "What must never happen".
  */
 import { factsOfFormat } from '../../protocol/formats.ts'
-import { publicEventFrame } from '../../server/frames.ts'
+import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import {
   type CreateAuction,
   isPublic,

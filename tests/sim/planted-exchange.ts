@@ -5,7 +5,7 @@
  * planted-worlds.ts tunes the runs, and exchange-rule.ts must detect the bugs. Source: docs/internals/sim.md,
  * "Planted faults".
  */
-import type { Account, Order } from '../../state-cluster/machine/domains/exchange/order.ts'
+import type { Account, Order } from '../../state-cluster/machine/engine/exchange/order.ts'
 import type { Applied, Command, MachineEntry, PlaceOrder, State } from '../../state-cluster/machine/index.ts'
 import { type AroundMachine, joined, withApply, withCommands } from './around-machine.ts'
 import type { FaultName } from './options.ts'

@@ -12,9 +12,9 @@ import { Random } from '../../lib/runtime/random.ts'
 import { MemoryWires } from '../../lib/wire/memory-stream.ts'
 import { parseSecrets } from '../../lib/wire/proof.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { publicEventFrame } from '../../server/frames.ts'
+import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { groupOf, groupsOf } from '../../state-cluster/groups.ts'
-import { violationsOfExchange } from '../../state-cluster/machine/domains/exchange/violations.ts'
+import { violationsOfExchange } from '../../state-cluster/machine/engine/exchange/violations.ts'
 import {
   formats,
   isPrivate,

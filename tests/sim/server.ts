@@ -10,9 +10,9 @@ import { startHeartbeats } from '../../monitor/index.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import type { Place } from '../../protocol/streams.ts'
-import { publicEventFrame } from '../../server/frames.ts'
-import { GroupDuties } from '../../server/jobs/group-duties.ts'
-import { readPage, type Stream, type StreamPage } from '../../server/streams/stream-pages.ts'
+import { publicEventFrame } from '../../server/engine/frames/frames.ts'
+import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'
+import { readPage, type Stream, type StreamPage } from '../../server/engine/streams/stream-pages.ts'
 import {
   ClusterError,
   type ClusterErrorCode,

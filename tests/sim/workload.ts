@@ -15,7 +15,7 @@ import { factsOfFormat } from '../../protocol/formats.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
 import type { ClusterErrorCode } from '../../state-cluster/cluster.ts'
-import { featureNumbers } from '../../state-cluster/machine/feature-numbers.ts'
+import { featureNumbers } from '../../state-cluster/machine/core/feature-numbers.ts'
 import {
   type AuctionTerms,
   type AuctionView,

@@ -3,7 +3,7 @@
  * page is open.
  *
  * The player is a document of its own because the server gives it a Content Security Policy that allows other
- * hosts (server/pages/video-policy.ts). The page where people bid never connects to them.
+ * hosts (server/engine/pages/video-policy.ts). The page where people bid never connects to them.
  */
 import '../base/old-browsers.ts'
 import type { VideoState } from './stream.ts'

@@ -8,10 +8,10 @@
 
 import { formatPercent } from '../../../protocol/charges.ts'
 import type { TableName, TableRecord } from '../../../protocol/export-tables.ts'
-import type { StreamEvent, StreamKinds } from '../domain.ts'
-import type { Purchase } from '../domains/billing/book.ts'
-import { bookIdOfAuction, bookIdOfRecord } from '../domains/billing/ids.ts'
-import { countShownTax } from '../domains/billing/tax/codecs.ts'
+import type { StreamEvent, StreamKinds } from '../core/domain.ts'
+import { countShownTax } from '../engine/auctions/sales/charge-classes.ts'
+import type { Purchase } from '../office/billing/book.ts'
+import { bookIdOfAuction, bookIdOfRecord } from '../office/billing/ids.ts'
 import type { State } from '../state.ts'
 
 export interface Table<Name extends TableName> {

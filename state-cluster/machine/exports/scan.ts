@@ -21,8 +21,8 @@ import {
 import { exportTables, type TableName } from '../../../protocol/export-tables.ts'
 import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/practice.ts'
+import { type Read, type ReadSource, readOfGroup } from '../core/read.ts'
 import type { PlacedEvent } from '../events.ts'
-import { type Read, type ReadSource, readOfGroup } from '../read.ts'
 import { streamCodes } from '../tables.ts'
 import { tables } from './rows.ts'
 

@@ -7,10 +7,10 @@
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { apply, entryVersion } from '../apply.ts'
-import type { Row } from '../changes.ts'
 import { decodeEntry, encodeEntry } from '../commands.ts'
-import type { Command, Reply, StreamEvent } from '../domain.ts'
-import { limits } from '../limits.ts'
+import type { Row } from '../core/changes.ts'
+import type { Command, Reply, StreamEvent } from '../core/domain.ts'
+import { limits } from '../core/limits.ts'
 import { restoring } from '../restore.ts'
 import { emptyState, rows, type State, stateHash } from '../state.ts'
 import { violationsOf } from '../violations.ts'

@@ -2,7 +2,7 @@
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import { saleJobs } from '../../../protocol/permissions.ts'
 import type { EntryTuple } from '../commands.ts'
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 import { saleId, standard } from './room.ts'
 import { Sale, startMs } from './sale.ts'
 

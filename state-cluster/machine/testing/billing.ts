@@ -1,8 +1,8 @@
 /** A sale whose lots can be sold in one line, for tests of the books. */
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { Command, Reply } from '../domain.ts'
-import type { AuctionTerms } from '../domains/auctions/commands.ts'
-import { type Book, isLive, type Purchase } from '../domains/billing/book.ts'
+import type { Command, Reply } from '../core/domain.ts'
+import type { AuctionTerms } from '../engine/auctions/commands.ts'
+import { type Book, isLive, type Purchase } from '../office/billing/book.ts'
 import { lot, Room, saleId } from './room.ts'
 
 export class BillingRoom extends Room {

@@ -1,10 +1,10 @@
 /** A sale whose buyers can be charged in one line, for tests and for a recorded history. */
 import type { GroupId } from '../../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
-import type { Command, Reply } from '../domain.ts'
-import type { ChargeDecided, ReturnDecided } from '../domains/billing/cards/commands.ts'
-import { cardReads } from '../domains/billing/cards/reads.ts'
-import type { PaymentProblemView, PurchaseStanding } from '../domains/billing/cards/view.ts'
+import type { Command, Reply } from '../core/domain.ts'
+import type { ChargeDecided, ReturnDecided } from '../office/billing/cards/commands.ts'
+import { cardReads } from '../office/billing/cards/reads.ts'
+import type { PaymentProblemView, PurchaseStanding } from '../office/billing/cards/view.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { saleId } from './room.ts'
 

@@ -1,6 +1,6 @@
 /** A log in which a consigned lot changes its class and premium, and is settled, for the recorded histories. */
 import type { EntryTuple } from '../commands.ts'
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 import { lot, saleId, standard } from './room.ts'
 import { Sale } from './sale.ts'
 

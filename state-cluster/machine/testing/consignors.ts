@@ -1,7 +1,7 @@
 /** Commands of the consignors domain, for tests. */
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
-import type { Command } from '../domain.ts'
-import type { Consignor } from '../domains/billing/consignors/register.ts'
+import type { Command } from '../core/domain.ts'
+import type { Consignor } from '../office/billing/consignors/register.ts'
 import { saleId } from './room.ts'
 
 export const consignor = (id: string, change: Partial<Consignor> = {}): Consignor => ({

@@ -1,7 +1,7 @@
 /** A sale with a copy, between which lots can be moved in one line, for tests and for a recorded history. */
 import { decodeEntry, type EntryTuple } from '../commands.ts'
-import type { Command, Reply } from '../domain.ts'
-import { copies } from '../domains/copies/index.ts'
+import type { Command, Reply } from '../core/domain.ts'
+import { copies } from '../office/copies/index.ts'
 import { BillingRoom } from './billing.ts'
 import { lot, saleId, standard } from './room.ts'
 import { terms } from './sale.ts'

@@ -1,7 +1,7 @@
 /** Uses every command and event of intents and of customers' accounts, for tests and for a recorded history. */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
-import type { Command, Reply } from '../domain.ts'
+import type { Command, Reply } from '../core/domain.ts'
 import { consignor } from './consignors.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { saleId } from './room.ts'

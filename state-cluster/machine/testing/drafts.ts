@@ -1,5 +1,5 @@
 /** Random commands on two sales that are drafted, edited, published and removed. */
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 import { standard } from './room.ts'
 import { terms } from './sale.ts'
 

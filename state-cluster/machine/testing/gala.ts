@@ -1,6 +1,6 @@
 /** An evening from check-in to the thank-you letters, for the recorded histories. */
 import type { EntryTuple } from '../commands.ts'
-import type { Reply } from '../domain.ts'
+import type { Reply } from '../core/domain.ts'
 import { GivingRoom, idOf } from './giving.ts'
 import { saleId } from './room.ts'
 

@@ -1,8 +1,8 @@
 /** A sale with appeals, items and pledges in one line, for tests and for a recorded history. */
 import { noCharges } from '../../../protocol/charges.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
-import type { Command, Reply } from '../domain.ts'
-import { type GivingView, givingReads } from '../domains/billing/giving/reads.ts'
+import type { Command, Reply } from '../core/domain.ts'
+import { type GivingView, givingReads } from '../office/billing/giving/reads.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { saleId, standard } from './room.ts'
 

@@ -1,6 +1,6 @@
 /** One of each command of the guests domain, for the codec's test. */
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 
 const onBook = {
   subject: 'sam' as SubjectId,

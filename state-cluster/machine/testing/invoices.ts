@@ -2,9 +2,9 @@
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
-import type { Command, Reply } from '../domain.ts'
-import { invoiceReads } from '../domains/billing/invoices/reads.ts'
-import type { InvoiceView } from '../domains/billing/invoices/view.ts'
+import type { Command, Reply } from '../core/domain.ts'
+import { invoiceReads } from '../office/billing/invoices/reads.ts'
+import type { InvoiceView } from '../office/billing/invoices/view.ts'
 import { BillingRoom } from './billing.ts'
 import { consignor } from './consignors.ts'
 import { saleId } from './room.ts'

@@ -1,5 +1,5 @@
 /** A sample of each command for letters. */
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 
 const onBook = { subject: 'sam', requestId: 'letter', operator: false, bookId: 'spring', kind: 'buyers' }
 

@@ -2,7 +2,7 @@
 import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
-import type { Reply } from '../domain.ts'
+import type { Reply } from '../core/domain.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { lot } from './room.ts'
 

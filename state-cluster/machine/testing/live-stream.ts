@@ -2,8 +2,8 @@
 
 import { Random } from '../../../lib/runtime/random.ts'
 import type { EntryTuple } from '../commands.ts'
-import type { Command } from '../domain.ts'
-import { featureNumbers } from '../feature-numbers.ts'
+import type { Command } from '../core/domain.ts'
+import { featureNumbers } from '../core/feature-numbers.ts'
 import { lot, saleId, standard } from './room.ts'
 import { Sale, terms } from './sale.ts'
 

@@ -3,9 +3,9 @@
  * storage/history.ts.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { PublicEvent, StreamEvent } from '../domain.ts'
+import type { PublicEvent, StreamEvent } from '../core/domain.ts'
+import { type ReadSource, requireEvents } from '../core/read.ts'
 import { keyOfEvent, type PlacedEvent, type StreamId } from '../events.ts'
-import { type ReadSource, requireEvents } from '../read.ts'
 import { streamCodes, streamRulesOf } from '../tables.ts'
 
 export class MemoryHistory implements Omit<ReadSource, 'state'> {

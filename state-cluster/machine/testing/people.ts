@@ -4,7 +4,7 @@
  */
 import { Random } from '../../../lib/runtime/random.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 
 const ids = ['ann', 'bob', 'eve', 'zoe', 'ida', 'max'] as SubjectId[]
 const addresses = ['ann@example.org', 'bob@example.org', 'eve@example.org']

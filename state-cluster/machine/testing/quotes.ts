@@ -4,7 +4,7 @@
  * No quote trades with another. Placing a quote emits two events, and so does ending it.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 
 const marketId = 'm'
 const bookId = 'm:gold'

@@ -1,7 +1,7 @@
 /** A log in which a lot is corrected, offered, merged, voided and listed again, for the recorded histories. */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
-import type { Command } from '../domain.ts'
+import type { Command } from '../core/domain.ts'
 import { lot, saleId, standard } from './room.ts'
 import { Sale } from './sale.ts'
 

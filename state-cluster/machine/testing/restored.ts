@@ -3,8 +3,8 @@
  *
  * Source: docs/reference/spec.md HASH1, SNAP4.
  */
-import type { Row } from '../changes.ts'
-import type { Limits } from '../limits.ts'
+import type { Row } from '../core/changes.ts'
+import type { Limits } from '../core/limits.ts'
 import { restoring } from '../restore.ts'
 import type { State } from '../state.ts'
 

@@ -11,12 +11,12 @@ import type { AuctionId, RequestId, SaleId, ServerId, SubjectId } from '../../..
 import { defaultIncrements } from '../../../protocol/money.ts'
 import { entryVersion } from '../apply.ts'
 import type { MachineEntry } from '../commands.ts'
-import type { Command } from '../domain.ts'
-import type { AuctionTerms } from '../domains/auctions/commands.ts'
-import type { TermsPatch } from '../domains/auctions/edits/patch.ts'
-import { formats } from '../domains/auctions/formats/registry.ts'
-import type { SaleTerms } from '../domains/auctions/sales/commands.ts'
-import { knownFeatures } from '../features.ts'
+import type { Command } from '../core/domain.ts'
+import { knownFeatures } from '../core/features.ts'
+import type { AuctionTerms } from '../engine/auctions/commands.ts'
+import type { TermsPatch } from '../engine/auctions/edits/patch.ts'
+import { formats } from '../engine/auctions/formats/registry.ts'
+import type { SaleTerms } from '../engine/auctions/sales/commands.ts'
 import { startMs, terms } from './sale.ts'
 
 export const oddAmounts = [0, -1, 1.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, 2 ** 53 - 1, -0]

@@ -5,10 +5,10 @@
  * test uses it.
  */
 import { count, type Plain, variant } from '../../../lib/wire/codec.ts'
-import { Stored } from '../changes.ts'
-import type { ApplyContext } from '../domain.ts'
-import { accepted, type Domain, type Reply } from '../domain.ts'
-import { requested, resent } from '../requested.ts'
+import { Stored } from '../core/changes.ts'
+import type { ApplyContext } from '../core/domain.ts'
+import { accepted, type Domain, type Reply } from '../core/domain.ts'
+import { requested, resent } from '../core/requested.ts'
 import type { State } from '../state.ts'
 
 const totalMax = 100

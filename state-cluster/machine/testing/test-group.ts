@@ -5,12 +5,12 @@
  * Source: docs/reference/spec.md ARCHIVE3.
  */
 import { apply } from '../apply.ts'
-import type { Row } from '../changes.ts'
 import type { MachineEntry } from '../commands.ts'
+import type { Row } from '../core/changes.ts'
+import { knownFeatures } from '../core/features.ts'
+import type { Limits } from '../core/limits.ts'
+import type { ReadSource } from '../core/read.ts'
 import type { Applied } from '../events.ts'
-import { knownFeatures } from '../features.ts'
-import type { Limits } from '../limits.ts'
-import type { ReadSource } from '../read.ts'
 import { emptyState, rows, type State } from '../state.ts'
 import { MemoryHistory } from './memory-history.ts'
 import { restored } from './restored.ts'

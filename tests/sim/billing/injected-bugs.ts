@@ -1,10 +1,10 @@
 /** Bugs that are put into the production code from outside, to show that the auditor finds them. */
 import { vi } from 'vitest'
-import { Changes } from '../../../state-cluster/machine/changes.ts'
-import { Giving } from '../../../state-cluster/machine/domains/billing/giving/giving.ts'
-import { hooks } from '../../../state-cluster/machine/domains/billing/hooks.ts'
-import { Invoices } from '../../../state-cluster/machine/domains/billing/invoices/invoice.ts'
-import { Series } from '../../../state-cluster/machine/domains/billing/invoices/series.ts'
+import { Changes } from '../../../state-cluster/machine/core/changes.ts'
+import { Giving } from '../../../state-cluster/machine/office/billing/giving/giving.ts'
+import { hooks } from '../../../state-cluster/machine/office/billing/hooks.ts'
+import { Invoices } from '../../../state-cluster/machine/office/billing/invoices/invoice.ts'
+import { Series } from '../../../state-cluster/machine/office/billing/invoices/series.ts'
 
 function afterEachEvent(damage: (invoices: Invoices) => void): void {
   const { fold } = Invoices.prototype

@@ -1,0 +1,22 @@
+/** The check for routes that need the `people` feature, which is off in an upgraded deployment until the operator switches it on. */
+import { type Cluster, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { problemAnswer } from '../http/answers.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { firstGroup } from './revoked.ts'
+
+export async function isFeatureOn(
+  cluster: Cluster,
+  name: ReturnType<typeof featureNameOf>,
+): Promise<boolean> {
+  const { features } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  return features.some((feature) => featureNameOf(feature) === name)
+}
+
+export const isPeopleOn = (cluster: Cluster): Promise<boolean> => isFeatureOn(cluster, 'people')
+
+export const featureOffAnswer = (name: ReturnType<typeof featureNameOf>): HttpAnswer =>
+  problemAnswer('not_found', {
+    detail: `this needs the feature "${name}": the operator switches it on with \`martillo house configure --upgrade\``,
+  })
+
+export const peopleOffAnswer = (): HttpAnswer => featureOffAnswer('people')

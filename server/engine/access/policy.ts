@@ -1,0 +1,111 @@
+/**
+ * The one policy: who holds which permission, and where.
+ *
+ * The dispatcher asks it before every operation. A handler asks it only to choose the rows and fields of a response.
+ * Source: docs/reference/permissions.md.
+ */
+import type { SubjectId } from '../../../protocol/ids.ts'
+import {
+  bookkeeperPermissions,
+  type Permission,
+  rolePermissions,
+  type SaleJob,
+  type SalePermission,
+  salePermissions,
+} from '../../../protocol/permissions.ts'
+import type { Role } from '../../../protocol/server-frames.ts'
+import type { BillingBookView, SaleView } from '../../../state-cluster/index.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
+
+/** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
+export const theServer = Symbol('the server')
+
+/** `undefined` is an anonymous client, which holds only `public`. */
+export type Principal = Identity | typeof theServer | undefined
+
+export const subjectOf = (who: Principal): SubjectId | undefined =>
+  who === theServer ? undefined : who?.subject
+
+/** Something that has staff: a sale, its book, or a standalone auction. */
+export type Staffed = SaleView | BillingBookView | { readonly sellerId: SubjectId }
+
+const everySalePermission = Object.keys(salePermissions) as SalePermission[]
+
+const allBut = (...withheld: readonly SalePermission[]): Set<Permission> =>
+  new Set(everySalePermission.filter((one) => !withheld.includes(one)))
+
+const everyJob = ['sale.read', 'paddles.read'] as const
+
+/** What each position within a sale grants. A new permission reaches the first three by itself. */
+const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Permission>>> = {
+  seller: allBut(),
+  manager: allBut('sale.remove'),
+  auctioneer: allBut('sale.remove', 'sale.staff', 'reserves.read', 'results.import'),
+  clerk: new Set([
+    ...everyJob,
+    'catalogue.read',
+    'desk.read',
+    'lots.call',
+    'lots.manage',
+    'paddles.admit',
+    'papers.print',
+    'pledges.enter',
+  ]),
+  cashier: new Set([
+    ...everyJob,
+    'money.read',
+    'invoices.issue',
+    'invoices.adjust',
+    'payments.record',
+    'refunds.record',
+    'collection.record',
+    'pledges.enter',
+  ]),
+  door: new Set([...everyJob, 'paddles.admit']),
+}
+
+/** The roles that hold a permission everywhere. Operators alone hold a sale's permissions, unless they are listed here. */
+const holders: Readonly<Partial<Record<Permission, readonly Role[]>>> = {
+  ...Object.fromEntries(everySalePermission.map((one) => [one, ['operator']])),
+  'accounts.read': ['operator', 'auditor'],
+  ...rolePermissions,
+}
+
+function listPositions(subject: SubjectId, within: Staffed): readonly (keyof typeof grants)[] {
+  if (within.sellerId === subject) return ['seller']
+  const terms = 'terms' in within ? within.terms : within
+  if (!('auctioneers' in terms)) return []
+  const jobs = terms.staff?.find(({ id }) => id === subject)?.jobs ?? []
+  return terms.auctioneers.includes(subject) ? ['auctioneer', ...jobs] : jobs
+}
+
+/** Where the platform holds a seller's money, only its operators say that money has moved, or give any of it away. */
+const keptByPlatform: readonly Permission[] = [
+  'payments.record',
+  'refunds.record',
+  'invoices.adjust',
+  'statements.edit',
+  'payouts.record',
+]
+
+export const isKeptByPlatform = (permission: Permission, within: Staffed): boolean =>
+  'isMarketplace' in within && keptByPlatform.includes(permission)
+
+/** Whether `who` holds the permission: by a role, or as staff of `within`. */
+export function may(who: Principal, permission: Permission, within?: Staffed): boolean {
+  if (permission === 'public' || who === theServer) return true
+  if (who === undefined) return false
+  if (permission === 'token' || holders[permission]?.some((role) => hasRole(who, role))) return true
+  if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
+  if (within !== undefined && isKeptByPlatform(permission, within)) return false
+  return within !== undefined && listPositions(who.subject, within).some((one) => grants[one].has(permission))
+}
+
+/** Whether the caller is an operator or a bookkeeper, or has any position in the sale. Every position grants `sale.read`. */
+export const isStaff = (who: Principal, within: Staffed): boolean => may(who, 'sale.read', within)
+
+export const listPermissions = (who: Principal, within: Staffed): SalePermission[] =>
+  everySalePermission.filter((one) => may(who, one, within))
+
+/** Whether the caller sees every buyer's details on records of money. */
+export const seesAllPayers = (who: Principal): boolean => may(who, 'money.read')

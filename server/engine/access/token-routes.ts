@@ -1,0 +1,114 @@
+/** HTTP handlers that issue, renew and revoke tokens. See revoked.ts for how they avoid racing with a revocation. */
+
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { Cluster } from '../../../state-cluster/index.ts'
+import type { Tokens } from '../auth/auth.ts'
+import { isOutside, outsideSubject } from '../auth/outside.ts'
+import type { ServerConfig } from '../config.ts'
+import { jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { identityOf, invalid, propose, senderOf } from '../http/call-parts.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import {
+  awaitRevoked,
+  firstGroup,
+  isRevoked,
+  readRevoked,
+  refuseEndedSession,
+  revokedAnswer,
+} from './revoked.ts'
+
+interface TokenContext {
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly tokens: Tokens
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
+}
+
+export function tokenHandlers(context: TokenContext) {
+  return {
+    issueToken: (call, body) => issueToken(context, call, body),
+    renewToken: (call) => renewToken(context, call),
+    revokeTokens: (call, body) => revokeTokens(context, call, body),
+  } satisfies Partial<Handlers>
+}
+
+async function issueToken(
+  { clock, cluster, tokens, config }: TokenContext,
+  call: Call,
+  body: HttpBodyOf<'issueToken'>,
+): Promise<HttpAnswer> {
+  const { subject, roles } = body
+  if (isOutside(subject))
+    return invalid('this subject belongs to the identity provider, which issues its tokens')
+  const { subject: actor, ...by } = senderOf(call, body.reason)
+  const startedMs = clock.nowMs()
+  // Record the audit event first, so that no token is in use without one.
+  await propose(cluster, firstGroup(cluster), {
+    type: 'note_act',
+    act: 'issue_token',
+    object: subject,
+    actor,
+    role: 'operator',
+    ...by,
+  })
+  if (isRevoked(await readRevoked(cluster), identityOf(call))) return revokedAnswer()
+  const ttlSeconds = body.ttlSeconds ?? config.tokenTtlSeconds
+  const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs)
+  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: expiresAtMs }
+  return jsonAnswer(201, answer)
+}
+
+/**
+ * Issues a new token with the same lifetime, subject and roles. An identity provider's tokens must be renewed
+ * there.
+ */
+async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
+  const { subject, roles, issuedAtMs, expiresAtMs, isOwn, link } = identityOf(call)
+  if (!isOwn || isOutside(subject))
+    return problemAnswer('role_missing', {
+      detail: 'this token must be renewed at the identity provider that issued it',
+    })
+  const startedMs = clock.nowMs()
+  if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
+  const ended = await refuseEndedSession(cluster, identityOf(call))
+  if (ended !== undefined) return ended
+  const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
+  const ttlSeconds = roles.includes('operator') ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
+  const { token, expiresAtMs: until } = await tokens.issue(subject, roles, ttlSeconds, startedMs, link)
+  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: until }
+  return jsonAnswer(201, answer)
+}
+
+/** Responds once this server refuses the tokens. Other servers follow within a second. */
+async function revokeTokens(
+  { cluster, revoked }: TokenContext,
+  call: Call,
+  body: HttpBodyOf<'revokeTokens'>,
+): Promise<HttpAnswer> {
+  const { issuedUntil } = body
+  const outside = body.outsideSubject === undefined ? undefined : outsideSubject(body.outsideSubject)
+  if (body.outsideSubject !== undefined && (outside === undefined || body.subject !== undefined))
+    return invalid(
+      'outsideSubject must be 1 to 255 printable characters, and cannot be combined with subject',
+    )
+  const subject = outside ?? body.subject
+  const reply = await cluster.propose(firstGroup(cluster), {
+    type: 'revoke_tokens',
+    ...(subject !== undefined && { subject }),
+    ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
+    by: senderOf(call, body.reason),
+  })
+  if (!reply.ok) {
+    const detail =
+      "too many subjects have revoked tokens: revoke everyone's tokens up to a given time instead"
+    return problemAnswer(reply.code, { detail })
+  }
+  await revoked()
+  const answer: TokensRevokedBody = { ...(subject !== undefined && { subject }), revoked: true }
+  return jsonAnswer(200, answer)
+}

@@ -1,0 +1,154 @@
+/**
+ * Lists auctions by creation time, by deadline, or by bidder. The cluster provides the order and the cursors.
+ *
+ * A page ends early, with a `next` cursor, before its entries exceed `pageBytesMax`. A client can list only
+ * its own bids.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
+ */
+
+import type { AuctionsBody } from '../../../protocol/http-answers.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { pageBytesMax } from '../../../protocol/limits.ts'
+import { detailsOf, thumbnailOf } from '../../../protocol/lot-details.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import { isPractice } from '../../../protocol/practice.ts'
+import { hasWords, searchTextOf } from '../../../protocol/search.ts'
+import { type AuctionView, reads, type Standing } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
+import { wireView } from '../frames/frames.ts'
+import { jsonAnswer } from '../http/answers.ts'
+import { identityOf, invalid } from '../http/call-parts.ts'
+import type { Call } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+
+/** How many auctions one read fetches from the cluster. */
+const listedAtOnce = 100
+/**
+ * Reads for one page of auctions. A search that finds little ends its page early, with a `next`, so it costs no more
+ * than the largest page.
+ */
+const listPartsMax = 10
+
+/** The paging parameters of every list. */
+interface Part {
+  readonly after?: string
+  readonly limit: number
+}
+
+/** The result of one read from the cluster. */
+interface Found {
+  readonly auctions: readonly (readonly [AuctionView, Standing?])[]
+  readonly next?: string
+  /** How many auctions were read, if a filter dropped some. */
+  readonly scanned?: number
+  /**
+   * The bytes of the descriptions that were searched. They count towards the page size, which limits the
+   * work.
+   */
+  readonly parsedBytes?: number
+}
+
+const withoutAllocations = ({ allocations: _all, ...view }: AuctionView): AuctionView => view
+const brief = ({ item: _item, ...view }: AuctionView): AuctionView => withoutAllocations(view)
+
+function pictured(view: AuctionView): AuctionView {
+  const image = detailsOf(wireView(view).item).images?.[0]
+  return { ...brief(view), ...(image && { item: JSON.stringify({ images: [{ url: thumbnailOf(image) }] }) }) }
+}
+
+/** Leaves out the lots of practice sales, and the ended lots of hidden ones. */
+async function keepListed(cluster: Call['cluster'], views: readonly AuctionView[]): Promise<AuctionView[]> {
+  const saleIfEnded = ({ id, status }: AuctionView) =>
+    ['sold', 'passed', 'cancelled'].includes(status) ? lotOfId(id)?.saleId : undefined
+  const saleIds = [...new Set(views.flatMap((view) => saleIfEnded(view) ?? []))]
+  const mayBeHidden = saleIds.length > 0 && (await isFeatureOn(cluster, 'whole_gala'))
+  const hidden = new Set<string | undefined>(
+    mayBeHidden ? await cluster.read(reads.hiddenSales, { saleIds }) : [],
+  )
+  return views.filter((view) => !isPractice(view.id) && !hidden.has(saleIfEnded(view)))
+}
+
+export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auctions'>>): Promise<HttpAnswer> {
+  const { currency, item, order, q, status, tag, ...part } = query
+  if (order !== undefined && (status ?? 'open') !== 'open')
+    return invalid('order=closing lists only open auctions: leave status out')
+  const tagged = tag === undefined ? {} : { tag }
+  const fits = (view: AuctionView): boolean =>
+    (currency === undefined || view.currency === currency) &&
+    (q === undefined || hasWords(searchTextOf(wireView(view)), q))
+  const page = await pageOf(part, async (one) => {
+    const { auctions, ...rest } =
+      order === 'closing'
+        ? await cluster.read(reads.closing, { ...one, ...tagged })
+        : await cluster.read(reads.auctions, { ...one, ...tagged, ...(status && { status }) })
+    const parsed = (q ?? item) === undefined ? [] : auctions
+    return {
+      ...rest,
+      auctions: (await keepListed(cluster, auctions))
+        .filter(fits)
+        .map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)]),
+      scanned: auctions.length,
+      parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
+    }
+  })
+  return jsonAnswer(200, page)
+}
+
+/** Lists the auctions in which the token's subject has bid. */
+export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
+  const { subject: bidderId } = identityOf(call)
+  const page = await pageOf(call.query, async (one) => {
+    const { auctions, ...rest } = await call.cluster.read(reads.ownBids, { ...one, bidderId })
+    return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
+  })
+  return jsonAnswer(200, page)
+}
+
+const entriesOf = ({ auctions }: Found): AuctionsBody['auctions'] =>
+  auctions.map(([view, you]) => wireView(view, you))
+
+/** How many of the first entries fit into `bytesMax` bytes of JSON, and their size. */
+function measureFit(entries: readonly object[], bytesMax: number): { count: number; bytes: number } {
+  const fit = { count: 0, bytes: 0 }
+  for (const entry of entries) {
+    const bytes = fit.bytes + Buffer.byteLength(JSON.stringify(entry)) + ','.length
+    if (bytes > bytesMax) break
+    fit.bytes = bytes
+    fit.count += 1
+  }
+  return fit
+}
+
+/** Builds a page from several reads. If a read ends early, so does the page (ARCHIVE4, LIST1, LIST2). */
+async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promise<AuctionsBody> {
+  const auctions: AuctionsBody['auctions'][number][] = []
+  let bytes = 0
+  let next = asked.after
+  let isWhole = true
+  let parts = 0
+  do {
+    const limit = Math.min(listedAtOnce, asked.limit - auctions.length)
+    const from = next === undefined ? {} : { after: next }
+    let part = await read({ limit, ...from })
+    let entries = entriesOf(part)
+    const fit = measureFit(entries, pageBytesMax - bytes)
+    if (fit.count < entries.length) {
+      if (fit.count === 0 && auctions.length > 0) break
+      // The cluster gives a cursor only for the end of a read, so read again as far as the entries fit.
+      part = await read({ limit: Math.max(1, fit.count), ...from })
+      entries = entriesOf(part)
+    }
+    auctions.push(...entries)
+    bytes += fit.bytes + (part.parsedBytes ?? 0)
+    next = part.next
+    isWhole = (part.scanned ?? entries.length) === limit
+    parts += 1
+  } while (
+    next !== undefined &&
+    isWhole &&
+    parts < listPartsMax &&
+    auctions.length < asked.limit &&
+    bytes < pageBytesMax
+  )
+  return { auctions, ...(next !== undefined && { next }) }
+}

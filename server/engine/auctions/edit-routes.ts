@@ -1,0 +1,55 @@
+/**
+ * PATCH /auctions/:id, which edits an auction or a lot.
+ *
+ * Source: docs/reference/protocol.md, "Editing".
+ */
+
+import { assert } from '../../../lib/runtime/assert.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import type { Cluster, Command } from '../../../state-cluster/index.ts'
+import { readChanged } from '../access/sale-access.ts'
+import type { ServerConfig } from '../config.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
+import { actorOf, propose } from '../http/call-parts.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { buildPatch, buildPrivate } from './auction-terms.ts'
+
+interface EditContext {
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly dueAt: (auctionId: AuctionId, atMs: number) => void
+}
+
+export function editHandlers(context: EditContext) {
+  return { editAuction: (call, body) => editAuction(context, call, body) } satisfies Partial<Handlers>
+}
+
+async function editAuction(
+  { cluster, config, dueAt }: EditContext,
+  call: Call,
+  { lot, reason, version, ...changes }: HttpBodyOf<'editAuction'>,
+): Promise<HttpAnswer> {
+  const auctionId = call.params['id'] as AuctionId
+  const before = changes.increments === null ? await readChanged(call, auctionId) : undefined
+  const command: Command = {
+    type: 'edit_auction',
+    ...actorOf(call),
+    auctionId,
+    patch: buildPatch(changes, before?.currency ?? config.defaultCurrency),
+    ...(version !== undefined && { version }),
+    ...(reason !== undefined && { reason }),
+    ...(lot !== undefined && lot !== lotOfId(auctionId)?.number && { lot }),
+    ...buildPrivate(changes),
+  }
+  const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
+  if (!reply.ok) return rejectionAnswer(reply)
+  assert(reply.type === 'auction', 'the reply to an edit names the auction')
+  const view = await readChanged(call, reply.auctionId)
+  if (view === undefined) return problemAnswer('auction_not_found')
+  if (!view.draft && (view.status === 'scheduled' || view.status === 'open'))
+    dueAt(auctionId, view.status === 'scheduled' ? view.opensAt : view.closesAt)
+  return jsonAnswer(200, view)
+}

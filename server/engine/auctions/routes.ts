@@ -1,0 +1,266 @@
+import { assert } from '../../../lib/runtime/assert.ts'
+import { showsRanks } from '../../../protocol/formats.ts'
+import type { BidsBody } from '../../../protocol/http-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { type AuctionId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
+import { correctedEventsMax, dropRetracted } from '../../../protocol/retractions.ts'
+import type {
+  AuctionView,
+  BidPlaced,
+  Cluster,
+  Command,
+  Expected,
+  SaleView,
+} from '../../../state-cluster/index.ts'
+import { reads, termsFault } from '../../../state-cluster/index.ts'
+import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
+import { bidEntry, wireView } from '../frames/frames.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
+import { actorOf, identityOf, propose, requestOf } from '../http/call-parts.ts'
+import { auctionIdOf } from '../http/derived-ids.ts'
+import type { Call, Handlers, Outcome } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { listAuctions } from './auction-lists.ts'
+import { buildPrivate, buildTerms } from './auction-terms.ts'
+import { missingAnswer, missingAuction } from './missing-auction.ts'
+
+export interface AuctionContext {
+  readonly config: ServerConfig
+  readonly cluster: Cluster
+  /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
+  readonly dueAt: (auctionId: AuctionId, atMs: number) => void
+}
+
+/** The auctioneer's actions on a lot. */
+export function lotHandlers(context: AuctionContext) {
+  return {
+    openLot: (call, body) =>
+      change(context, call, (base) => ({ type: 'open_lot', ...base, ...conditionsOf(body) })),
+    reopenLot: (call, body) =>
+      change(context, call, (base) => ({ type: 'reopen_lot', ...base, ...conditionsOf(body) })),
+    retractBid: (call, body) =>
+      change(context, call, (base) => ({ type: 'retract_bid', ...base, ...conditionsOf(body) })),
+    restartLot: (call, body) =>
+      change(context, call, (base) => ({ type: 'restart_lot', ...base, ...conditionsOf(body) })),
+    removeBids: (call, { bidderId, ...body }) =>
+      change(context, call, (base) => ({ type: 'remove_bids', ...base, bidderId, ...conditionsOf(body) })),
+    async removeSaleBids(call, body, { id: saleId }) {
+      const command: Command = { type: 'remove_sale_bids', ...actorOf(call), saleId, ...body }
+      const reply = await propose(
+        call.cluster,
+        call.cluster.groupOf(saleId as string as AuctionId),
+        command,
+        call.span,
+      )
+      return reply.ok ? jsonAnswer(200, { accepted: true }) : rejectionAnswer(reply)
+    },
+    executeWrittenBid: (call, { expect, ...body }) =>
+      change(context, call, (base) => ({
+        type: 'execute_written_bid',
+        ...base,
+        ...body,
+        ...(expect && conditionsOf({ expect })),
+      })),
+    setAskingBid: (call, { amount, ...body }) =>
+      change(context, call, (base) => ({ type: 'set_asking_bid', ...base, amount, ...conditionsOf(body) })),
+    placeFloorBid: (call, { amount, paddle = 0, source, ...body }) =>
+      change(context, call, (base) => ({
+        type: 'place_floor_bid',
+        ...base,
+        paddle,
+        amount,
+        ...(source === 'telephone' && { byTelephone: true }),
+        ...conditionsOf(body),
+      })),
+    hammerLot: (call, { belowReserve, paddle, ...body }) =>
+      change(context, call, (base) => ({
+        type: 'hammer_lot',
+        ...base,
+        ...(paddle !== undefined && { paddle }),
+        ...(belowReserve && { belowReserve }),
+        ...conditionsOf(body),
+      })),
+    passLot: (call, body) =>
+      change(context, call, (base) => ({ type: 'pass_lot', ...base, ...conditionsOf(body) })),
+    enterPaperResult: (call, { belowReserve, overrides, ...body }) =>
+      change(context, call, (base) => ({
+        type: 'enter_paper_result',
+        ...base,
+        ...body,
+        ...(belowReserve && { belowReserve }),
+        ...(overrides && { overrides }),
+      })),
+    announce: (call, body) => change(context, call, (base) => ({ type: 'announce', ...base, ...body })),
+  } satisfies Partial<Handlers>
+}
+
+export function auctionHandlers(context: AuctionContext) {
+  const manage =
+    (type: 'close_auction' | 'cancel_auction' | 'pause_auction' | 'resume_auction') =>
+    (call: Call, terms: HttpBodyOf<'manageAuction'>): Outcome =>
+      change(context, call, (base) => ({ type, ...base, ...conditionsOf(terms) }))
+  return {
+    listAuctions,
+    createAuction: (call, body) => createAuction(context, call, body),
+    showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
+    listBids: (call) => withAuction(call, (id) => listBids(call, id)),
+
+    closeAuction: manage('close_auction'),
+    cancelAuction: manage('cancel_auction'),
+    cancelAuctionByOldPath: manage('cancel_auction'),
+    pauseAuction: manage('pause_auction'),
+    resumeAuction: manage('resume_auction'),
+    extendAuction: (call, { byMs, ...terms }) =>
+      change(context, call, (base) => ({ type: 'extend_auction', ...base, byMs, ...conditionsOf(terms) })),
+  } satisfies Partial<Handlers>
+}
+
+export async function createAuction(
+  context: AuctionContext,
+  call: Call,
+  body: Parameters<typeof buildTerms>[0],
+  auctionId: AuctionId = auctionIdOf(identityOf(call).subject, call.requestId),
+  sale?: SaleView,
+): Promise<HttpAnswer> {
+  const { config, cluster } = context
+  const { subject } = identityOf(call)
+  const terms = buildTerms(body, config.defaultCurrency)
+  // Reject invalid terms before they reach the log. The state machine would reject them in any state.
+  const fault = termsFault(terms)
+  if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
+  const serverId = config.serverId as ServerId
+  const command: Command = {
+    type: 'create_auction',
+    subject,
+    ...requestOf(call),
+    auctionId,
+    serverId,
+    terms,
+    ...buildPrivate(body),
+    ...(sale && pickStaffRole(identityOf(call), sale)),
+  }
+  const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
+  if (!reply.ok) return rejectionAnswer(reply)
+  const view = await readChanged(call, auctionId)
+  if (view === undefined) return problemAnswer('auction_not_found')
+  if (!view.draft) context.dueAt(auctionId, view.status === 'scheduled' ? view.opensAt : view.closesAt)
+  return jsonAnswer(201, view, { Location: `/auctions/${auctionId}` })
+}
+
+async function showAuction({ cluster, identity }: Call, auctionId: AuctionId): Promise<HttpAnswer> {
+  const view = await cluster.read(reads.auction, { auctionId })
+  if (view === undefined) {
+    const preview = await findPreview({ cluster, identity }, auctionId)
+    return preview ? jsonAnswer(200, preview) : missingAnswer(await missingAuction(cluster, auctionId))
+  }
+  const isBidder = identity !== undefined && hasRole(identity, 'bidder')
+  const you = isBidder
+    ? await cluster.read(reads.standing, { auctionId, bidderId: identity.subject })
+    : undefined
+  const ranking = showsRanks(view)
+    ? await cluster.read(reads.ranking, {
+        auctionId,
+        ...(identity !== undefined && { subject: identity.subject }),
+        operator: hasRole(identity, 'operator'),
+      })
+    : undefined
+  return jsonAnswer(200, wireView(view, you, ranking))
+}
+
+/** Pages over the auction's events, so a page may have fewer bids than its limit, or none. */
+async function listBids(
+  { cluster, identity, query: { after, limit } }: Call<HttpQueryOf<'bids'>>,
+  auctionId: AuctionId,
+): Promise<HttpAnswer> {
+  const view = await cluster.read(reads.auction, { auctionId })
+  if (view === undefined) return missingAnswer(await missingAuction(cluster, auctionId))
+  const bids: BidPlaced[] = []
+  let from = Math.max(after, view.relistedSeq ?? 0)
+  const standing: BidPlaced[] = []
+  const retracted = new Set<number>()
+  let isAtEnd = false
+  // A correction may come long after the page's bids, unless every later event is a bid.
+  const mayBeCorrected = (): boolean => {
+    const { bidCount = 0, seq = 0 } = bids.at(-1) ?? {}
+    return from <= correctedEventsMax && view.seq - seq > view.bidCount - bidCount
+  }
+  while ((bids.length <= limit || mayBeCorrected()) && !isAtEnd) {
+    const events = await cluster.read(reads.events, { auctionId, afterSeq: from, limit: pageLimitMax })
+    for (const event of events) {
+      if (event.type === 'bid_placed') {
+        bids.push(event)
+        standing.push(event)
+      } else if (event.type === 'bid_retracted')
+        for (const { seq } of dropRetracted(standing, event)) retracted.add(seq)
+    }
+    from = events.at(-1)?.seq ?? from
+    isAtEnd = events.length < pageLimitMax
+  }
+  const shown = bids.slice(0, limit)
+  const last = shown.at(-1)
+  const answer: BidsBody = {
+    bids: shown.map((event) => ({
+      ...bidEntry(event, identity?.subject),
+      ...(retracted.has(event.seq) && { retracted: true as const }),
+    })),
+    ...(bids.length > limit && last !== undefined ? { next: last.seq } : {}),
+  }
+  return jsonAnswer(200, answer)
+}
+
+function conditionsOf({ expect, reason }: HttpBodyOf<'manageAuction'>): {
+  expected?: Expected
+  reason?: string
+} {
+  const given = reason === undefined ? {} : { reason }
+  if (expect === undefined) return given
+  const { seq, closesAt } = expect
+  return {
+    ...given,
+    expected: {
+      ...(seq === undefined ? {} : { seq }),
+      ...(closesAt === undefined ? {} : { closesAtMs: closesAt }),
+    },
+  }
+}
+
+type ManagedFields = {
+  readonly subject: SubjectId
+  readonly requestId: Call['requestId']
+  readonly ageMs?: number
+  readonly auctionId: AuctionId
+  readonly operator: boolean
+}
+
+async function change(
+  context: AuctionContext,
+  call: Call,
+  commandOf: (base: ManagedFields) => Command,
+): Promise<HttpAnswer> {
+  const { cluster } = context
+  const auctionId = call.params['id'] as AuctionId
+  const reply = await propose(
+    cluster,
+    cluster.groupOf(auctionId),
+    commandOf({ ...actorOf(call), auctionId }),
+    call.span,
+  )
+  if (!reply.ok) return rejectionAnswer(reply)
+  return jsonAnswer(200, wireView(await viewOf(call.cluster, auctionId)))
+}
+
+async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionView> {
+  const view = await cluster.read(reads.auction, { auctionId })
+  assert(view !== undefined, 'an auction that a reply named can be read')
+  return view
+}
+
+/** Calls `use` with the auction id from the path. A malformed id is reported as an unknown auction. */
+export function withAuction<Answer>(call: Call, use: (auctionId: AuctionId) => Answer): Answer | HttpAnswer {
+  const id = call.params['id']
+  return isId(id) ? use(id as AuctionId) : problemAnswer('auction_not_found')
+}

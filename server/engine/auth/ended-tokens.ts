@@ -1,0 +1,69 @@
+/** Follows the buyers whose earlier tokens were ended by the first verification of their address, aliases, and the ended sessions of clerks' links. */
+
+import { type Cluster, featureNameOf, type HouseView, reads } from '../../../state-cluster/index.ts'
+import type { Alias } from './aliases.ts'
+import type { Tokens } from './auth.ts'
+
+export class EndedTokens {
+  readonly #cluster: Pick<Cluster, 'read'>
+  readonly #tokens: Tokens
+  /** Everything before this time has been read. */
+  #fromMs = 0
+  #lastCutoffMs = 0
+
+  constructor(cluster: Pick<Cluster, 'read'>, tokens: Tokens) {
+    this.#cluster = cluster
+    this.#tokens = tokens
+  }
+
+  /** Applies what is new since the last call, and returns whether there was anything. Rejects with `ClusterError`. */
+  async catchUp({ features }: HouseView): Promise<boolean> {
+    // State nodes of an older version do not have the read.
+    if (!features.some((feature) => featureNameOf(feature) === 'people')) return false
+    const fromMs = this.#fromMs
+    let asOfMs = Number.POSITIVE_INFINITY
+    let after: string | undefined
+    let hasChanged = false
+    let aliasCount = 0
+    do {
+      const page = await this.#cluster.read(reads.endedTokens, {
+        fromMs,
+        ...(after !== undefined && { after }),
+      })
+      for (const [buyerId, untilMs] of page.ended)
+        hasChanged = this.#tokens.endBuyerTokens(buyerId, untilMs) || hasChanged
+      asOfMs = Math.min(asOfMs, page.asOfMs)
+      after = page.next
+      aliasCount = page.aliasCount ?? 0
+    } while (after !== undefined)
+    // This goes back if the cluster's clock was set back, and the next read then finds the times that were lowered.
+    this.#fromMs = asOfMs
+    hasChanged = (await this.#followAliases(aliasCount, asOfMs < fromMs)) || hasChanged
+    const hasLinks = features.some((feature) => featureNameOf(feature) === 'staff_jobs')
+    return (hasLinks && (await this.#followLinks())) || hasChanged
+  }
+
+  /** Runs after the ended tokens are applied, so that a token which ended before a merge never reaches the merged person. */
+  async #followAliases(count: number, hasTimeGoneBack: boolean): Promise<boolean> {
+    const { aliases } = this.#tokens
+    const known = hasTimeGoneBack ? 0 : aliases.size
+    const found: Alias[] = []
+    while (known + found.length < count) {
+      const page = await this.#cluster.read(reads.aliases, { skip: known + found.length })
+      if (page.length === 0) break
+      found.push(...page.slice(0, count - known - found.length))
+    }
+    if (hasTimeGoneBack) aliases.clear()
+    for (const alias of found) aliases.add(alias)
+    return found.length > 0
+  }
+
+  async #followLinks(): Promise<boolean> {
+    const cutoffs = await this.#cluster.read(reads.endedLinks, { afterMs: this.#lastCutoffMs })
+    for (const [subject, cutoffMs] of cutoffs) {
+      this.#tokens.endLinkSessions(subject, cutoffMs)
+      this.#lastCutoffMs = cutoffMs
+    }
+    return cutoffs.length > 0
+  }
+}

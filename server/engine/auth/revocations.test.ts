@@ -1,0 +1,91 @@
+import { describe, expect, test } from 'vitest'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { silentLogger } from '../../../lib/runtime/logger.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { ClusterError, type HouseView } from '../../../state-cluster/index.ts'
+import { Tokens } from './auth.ts'
+import { Revocations } from './revocations.ts'
+
+function scene() {
+  const clock = new ManualClock()
+  const tokens = new Tokens({
+    secret: new Uint8Array(32),
+    audience: 'a',
+    toleranceSeconds: 0,
+    cacheMax: 10,
+    clock,
+    logger: silentLogger,
+  })
+  let answer: HouseView['revoked'] | Error = { allUntilMs: 0, subjects: [] }
+  const counts = { changed: 0, kept: 0, faults: 0 }
+  const revocations = new Revocations({
+    cluster: {
+      groups: [0 as never],
+      read: async () => {
+        if (answer instanceof Error) throw answer
+        return { revoked: answer, features: [] } as never
+      },
+    },
+    clock,
+    tokens,
+    changed: () => counts.changed++,
+    keepOperatorToken: async () => {
+      counts.kept++
+      clock.advance(5)
+    },
+    fault: () => counts.faults++,
+  })
+  return { clock, tokens, revocations, counts, say: (next: typeof answer) => (answer = next) }
+}
+
+describe('revocations', () => {
+  test('AUTH11 a token for the operator that was made at the moment of the revocation itself is made again', async () => {
+    const { clock, revocations, counts, say } = scene()
+    await revocations.look()
+    expect(counts).toEqual({ changed: 1, kept: 1, faults: 0 })
+    say({ allUntilMs: clock.nowMs(), subjects: [] })
+    await revocations.look()
+    expect(counts.kept).toBe(2)
+    await revocations.look()
+    expect(counts.kept).toBe(3)
+    await revocations.look()
+    expect(counts).toEqual({ changed: 2, kept: 3, faults: 0 })
+  })
+
+  test("AUTH8 a running server checks the operator's token every hour, and after a jump of the clock", async () => {
+    const { clock, revocations, counts } = scene()
+    const kept: number[] = []
+    for (const minutes of [0, 59, 2, 1, -120]) {
+      clock.jump(minutes * 60_000)
+      await revocations.look()
+      kept.push(counts.kept)
+    }
+    expect(kept).toEqual([1, 1, 2, 2, 3])
+  })
+
+  test('AUTH11 every server looks again within a second', async () => {
+    const { clock, tokens, revocations, say } = scene()
+    const { token } = await tokens.issue('ann' as SubjectId, ['bidder'], 600)
+    revocations.start()
+    for (let round = 0; round < 3; round += 1) {
+      clock.advance(500)
+      // The look of this round, to its end.
+      for (let turn = 0; turn < 20; turn += 1) await Promise.resolve()
+      if (round === 0) say({ allUntilMs: 0, subjects: [['ann' as SubjectId, clock.nowMs()]] })
+    }
+    expect(await tokens.verify(token)).toMatchObject({ ok: false })
+    revocations.close()
+    expect(clock.timerCount).toBe(0)
+  })
+
+  test('AUTH11 what was read stays in force while the cluster cannot be read', async () => {
+    const { clock, tokens, revocations, counts, say } = scene()
+    const { token } = await tokens.issue('ann' as SubjectId, ['bidder'], 600)
+    say({ allUntilMs: 0, subjects: [['ann' as SubjectId, clock.nowMs()]] })
+    await revocations.look()
+    say(new ClusterError('unavailable', 'nobody answers'))
+    await revocations.look()
+    expect(await tokens.verify(token)).toMatchObject({ ok: false })
+    expect(counts.faults).toBe(0)
+  })
+})

@@ -1,0 +1,92 @@
+/**
+ * Keeps this server's list of revoked tokens in step with the replicated state.
+ *
+ * Revocations cause no feed event, so they are polled several times per second. While the cluster cannot be
+ * read, the last list stays in force. Source: docs/reference/spec.md AUTH10, AUTH11.
+ */
+
+import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
+import { type Cluster, ClusterError, type RevokedTokens, reads } from '../../../state-cluster/index.ts'
+import type { Tokens } from './auth.ts'
+import { EndedTokens } from './ended-tokens.ts'
+
+export interface RevocationsOptions {
+  readonly cluster: Pick<Cluster, 'groups' | 'read'>
+  readonly clock: Clock
+  readonly tokens: Tokens
+  /** Called when more tokens have been revoked. */
+  readonly changed: () => void
+  /** Renews the operator's token file if its token is no longer valid, or expires soon. */
+  readonly keepOperatorToken: () => Promise<void>
+  readonly fault: (error: unknown, where: string) => void
+}
+
+/**
+ * The polling interval. With a follower's lag added, a revocation takes effect on every server within a
+ * second.
+ */
+const lookEveryMs = 300
+/** How often the operator's token is checked for its expiry. Tokens expire by the wall clock, so this follows it too. */
+const renewEveryMs = 3_600_000
+
+export class Revocations {
+  readonly #options: RevocationsOptions
+  readonly #ended: EndedTokens
+  #known = ''
+  /** Whether the operator's token must be checked at the next poll. */
+  #isTokenDue = false
+  #tokenCheckedAtMs = 0
+  #cancelNext: CancelTimer = () => undefined
+  #isClosed = false
+
+  constructor(options: RevocationsOptions) {
+    this.#options = options
+    this.#ended = new EndedTokens(options.cluster, options.tokens)
+  }
+
+  /** Polls once. Resolves when the result is in force, or when the read has failed. */
+  async look(): Promise<void> {
+    const { changed, cluster, fault } = this.#options
+    const [groupId] = cluster.groups
+    if (groupId === undefined) return
+    try {
+      const house = await cluster.read(reads.house, { groupId })
+      await this.#apply(house.revoked)
+      if (await this.#ended.catchUp(house)) changed()
+    } catch (error) {
+      if (!(error instanceof ClusterError)) fault(error, 'revocations')
+    }
+  }
+
+  /** Polls until `close`. */
+  start(): void {
+    if (this.#isClosed) return
+    this.#cancelNext = this.#options.clock.setTimer(lookEveryMs, () => {
+      void this.look().then(() => this.start())
+    })
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#cancelNext()
+  }
+
+  async #apply(revoked: RevokedTokens): Promise<void> {
+    const { clock, tokens, changed, keepOperatorToken } = this.#options
+    const known = JSON.stringify(revoked)
+    if (known !== this.#known) {
+      this.#known = known
+      tokens.revoke(revoked)
+      changed()
+      this.#isTokenDue = true
+    }
+    const madeMs = clock.nowMs()
+    if (!this.#isTokenDue && Math.abs(madeMs - this.#tokenCheckedAtMs) < renewEveryMs) return
+    this.#tokenCheckedAtMs = madeMs
+    await keepOperatorToken()
+    // A token issued at the moment of a revocation, by this clock or the leader's, is revoked too, so check
+    // again.
+    const latestMs = Math.max(revoked.allUntilMs, ...revoked.subjects.map(([, untilMs]) => untilMs))
+    this.#isTokenDue = madeMs <= latestMs
+  }
+}

@@ -1,0 +1,59 @@
+import type { Metrics } from '../../../lib/runtime/metrics.ts'
+import type { Cluster } from '../../../state-cluster/index.ts'
+import type { Admission } from '../auth/admission.ts'
+import { jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { senderOf } from '../http/call-parts.ts'
+import type { Handlers } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
+
+export interface DeploymentContext {
+  readonly admission: Admission
+  readonly cluster: Cluster
+  readonly registry: Metrics
+  readonly beforeUpgrade?: (() => Promise<void>) | undefined
+  readonly isDraining: () => boolean
+}
+
+/** Health checks and metrics. */
+export function processHandlers({ admission, cluster, isDraining, registry }: DeploymentContext) {
+  const alive = (): HttpAnswer => jsonAnswer(200, { status: 'up' })
+  return {
+    isUp: alive,
+    isAlive: alive,
+    // The transport handles valid WebSocket upgrades, so only other requests get here.
+    openSocket: () => problemAnswer('upgrade_required', {}, { Upgrade: 'websocket' }),
+    isReady: () => {
+      if (isDraining()) return problemAnswer('draining')
+      return cluster.status().ready
+        ? jsonAnswer(200, { status: 'ready' })
+        : problemAnswer('unavailable', { detail: 'no leader of the state nodes is reachable' })
+    },
+    readMetrics: async (call) => {
+      if (!admission.isFromOperator(call.request, call.identity))
+        return problemAnswer('role_missing', {
+          detail: "metrics need an operator's token, or a request from an operator network",
+        })
+      const headers = { 'Content-Type': registry.contentType, 'Cache-Control': 'no-store' }
+      return { status: 200, headers, body: await registry.text() }
+    },
+  } satisfies Partial<Handlers>
+}
+
+export function houseHandlers({ beforeUpgrade, cluster }: DeploymentContext) {
+  return {
+    showHouse: () => showHouse(cluster),
+    async configureHouse(call, body) {
+      try {
+        if (body.features !== undefined) await beforeUpgrade?.()
+      } catch (error) {
+        return problemAnswer('terms_invalid', { detail: (error as Error).message })
+      }
+      return await configureHouse(cluster, body, {
+        by: senderOf(call, body.reason),
+        ifMatch: call.request.header('if-match'),
+      })
+    },
+    shiftClock: (call, { reason, to }) => shiftClock(cluster, to, senderOf(call, reason)),
+  } satisfies Partial<Handlers>
+}

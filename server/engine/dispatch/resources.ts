@@ -1,0 +1,191 @@
+/**
+ * Loads the resource that a request names, and asks the policy whether the caller may use it.
+ *
+ * A draft does not exist for anybody but its staff, and neither do a sale's records of money.
+ */
+
+import { type AuctionId, isId, type SaleId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import type { Operation, ResourceKind } from '../../../protocol/operations/operation.ts'
+import { type BillingBookView, bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
+import { findBook, missingBookAnswer } from '../../office/billing/find-book.ts'
+import { findInvoice } from '../../office/billing/invoice-reader.ts'
+import { noStatement } from '../../office/billing/statement-routes.ts'
+import { readFamily } from '../../office/directory/aliases.ts'
+import { isKeptByPlatform, isStaff, may, type Staffed } from '../access/policy.ts'
+import { findSale } from '../access/sale-access.ts'
+import { missingAnswer, missingAuction } from '../auctions/missing-auction.ts'
+import { problemAnswer } from '../http/answers.ts'
+import type { Call, Resources } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+
+export interface Admitted<Resource = unknown> {
+  readonly resource: Resource
+  /** False if the caller was admitted as an owner, and does not act as staff. */
+  readonly isGranted: boolean
+  /** The id of the sale or auction that the resource belongs to. */
+  readonly homeId?: string
+}
+
+type Decision<Resource> = Admitted<Resource> | HttpAnswer
+
+type Guard<Resource> = (
+  call: Call,
+  operation: Operation,
+  body: unknown,
+) => Decision<Resource> | Promise<Decision<Resource>>
+
+const idOf = (call: Call): string => call.params['id'] ?? ''
+
+function refuseInSale({ identity }: Call, { permission }: Operation, within: Staffed): HttpAnswer {
+  const whom = isKeptByPlatform(permission, within)
+    ? 'an operator of the marketplace'
+    : 'the seller of the sale or an operator'
+  return problemAnswer('not_the_seller', {
+    detail: isStaff(identity, within)
+      ? `this needs the permission ${permission}: ask ${whom}`
+      : 'only the seller of the sale, its auctioneers and operators may do this',
+  })
+}
+
+/** Admits the holders of the permission and, with `allowsOwn`, owners. Outsiders get `hidden`, if it is given. */
+function decide<Resource>(
+  call: Call,
+  operation: Operation,
+  resource: Resource,
+  within: Staffed & { readonly id: string },
+  { hidden, isOwner = true }: { readonly hidden?: HttpAnswer | undefined; readonly isOwner?: boolean } = {},
+): Decision<Resource> {
+  const isGranted = may(call.identity, operation.permission, within)
+  // The state machine lets all staff act for others, so it cannot confine those whose job lacks the permission.
+  const isUnconfined =
+    operation.method !== 'GET' && operation.resource !== 'invoice' && isStaff(call.identity, within)
+  if (isGranted || (operation.allowsOwn && isOwner && !isUnconfined))
+    return { resource, isGranted, homeId: within.id }
+  return hidden === undefined || isStaff(call.identity, within)
+    ? refuseInSale(call, operation, within)
+    : hidden
+}
+
+async function guardSale(call: Call, operation: Operation, saleId: string, hidden?: HttpAnswer) {
+  const sale = isId(saleId) ? await findSale(call, saleId as SaleId) : undefined
+  return sale && decide(call, operation, sale, sale, { hidden })
+}
+
+async function guardAuction(call: Call, operation: Operation): Promise<Decision<undefined>> {
+  const { cluster, identity } = call
+  const auctionId = idOf(call) as AuctionId
+  if (!isId(auctionId)) return problemAnswer('auction_not_found')
+  if (may(identity, operation.permission)) return { resource: undefined, isGranted: true, homeId: auctionId }
+  const saleId = lotOfId(auctionId)?.saleId
+  const sale = saleId && (await cluster.read(reads.sale, { saleId }))
+  // The lots of a draft are not auctions yet, and a lot outlives its sale.
+  const within = sale && isStaff(identity, sale) ? sale : await cluster.read(reads.auction, { auctionId })
+  if (within !== undefined) return decide(call, operation, undefined, within)
+  const missing = await missingAuction(cluster, auctionId)
+  // The state machine says the same of a command on an auction whose history was removed.
+  return missing.code === 'history_removed' && operation.method !== 'GET'
+    ? problemAnswer('auction_closed')
+    : missingAnswer(missing)
+}
+
+const guardBook =
+  (decideOn: (call: Call, operation: Operation, book: BillingBookView) => Decision<BillingBookView>) =>
+  async (call: Call, operation: Operation): Promise<Decision<BillingBookView>> => {
+    const found = await findBook(call)
+    return 'headers' in found ? found : decideOn(call, operation, found)
+  }
+
+const guardAnyBook = guardBook((call, operation, book) =>
+  decide(call, operation, book, book, { hidden: missingBookAnswer(call) }),
+)
+
+const guardPerson =
+  (refusal: () => HttpAnswer): Guard<undefined> =>
+  ({ identity, params }, { allowsOwn, permission }) => {
+    if (identity === undefined) return problemAnswer('token_missing')
+    if (allowsOwn && identity.subject === (params['subject'] ?? params['id']))
+      return { resource: undefined, isGranted: false }
+    return may(identity, permission) ? { resource: undefined, isGranted: true } : refusal()
+  }
+
+const noSale = (): HttpAnswer => problemAnswer('sale_not_found')
+
+export const guards: { readonly [Kind in ResourceKind]: Guard<Resources[Kind]> } = {
+  none({ identity }, { allowsOwn, permission }) {
+    const isGranted = may(identity, permission)
+    if (isGranted || allowsOwn) return { resource: undefined, isGranted }
+    return identity === undefined
+      ? problemAnswer('token_missing')
+      : problemAnswer('role_missing', { detail: `this needs the permission ${permission}` })
+  },
+
+  async sale(call, operation, body) {
+    // A tax exemption is a record of money, which outsiders are told does not exist.
+    const hidden = Object(body).taxExempt === undefined ? undefined : noSale()
+    // Without a status, the request changes nothing else, so a cashier may send it.
+    const permission =
+      hidden && operation.body === 'admitBidder' && Object(body).status === undefined
+        ? 'invoices.adjust'
+        : operation.permission
+    return (await guardSale(call, { ...operation, permission }, idOf(call), hidden)) ?? noSale()
+  },
+
+  async 'sale-if-any'(call, operation) {
+    const saleId = idOf(call) as SaleId
+    const sale = isId(saleId) ? await call.cluster.read(reads.sale, { saleId }) : undefined
+    if (sale === undefined) return { resource: undefined, isGranted: false }
+    return decide(call, operation, sale, sale, { hidden: sale.stage === 'draft' ? noSale() : undefined })
+  },
+
+  async 'chosen-sale'(call, operation, body) {
+    const saleId: string | undefined = Object(body).saleId ?? Object(call.query).saleId
+    if (saleId === undefined) return { resource: undefined, isGranted: true }
+    return (await guardSale(call, operation, saleId)) ?? noSale()
+  },
+
+  async lot(call, operation) {
+    const saleId = isId(idOf(call)) ? lotOfId(idOf(call) as AuctionId)?.saleId : undefined
+    return (await guardSale(call, operation, saleId ?? '')) ?? problemAnswer('auction_not_found')
+  },
+
+  auction: guardAuction,
+
+  book: guardAnyBook,
+
+  'payment-problem'(call, operation) {
+    const homeId = bookIdOfRecord(idOf(call))
+    return homeId !== undefined && may(call.identity, operation.permission)
+      ? { resource: undefined, isGranted: true, homeId }
+      : guardAnyBook(call, operation)
+  },
+
+  'sale-book': guardBook((call, operation, book) =>
+    book.kind === 'sale' && book.id === idOf(call)
+      ? decide(call, operation, book, book, { hidden: noSale() })
+      : noSale(),
+  ),
+
+  async statement(call, operation) {
+    const { cluster, identity, params } = call
+    const book = await findBook(call)
+    if ('headers' in book) return book
+    const ids = identity === undefined ? [] : await readFamily(cluster, identity.subject)
+    return decide(call, operation, book, book, {
+      hidden: noStatement(),
+      isOwner: ids.some((id) => id === params['consignorId']),
+    })
+  },
+
+  async invoice(call, operation) {
+    const found = await findInvoice(call, idOf(call))
+    const hidden = problemAnswer('invoice_not_found')
+    return found === undefined ? hidden : decide(call, operation, found, found.book, { hidden })
+  },
+
+  person: guardPerson(() =>
+    problemAnswer('role_missing', { detail: "only the buyer or an operator may use a buyer's records" }),
+  ),
+
+  'person-billing': guardPerson(() => problemAnswer('not_found')),
+}

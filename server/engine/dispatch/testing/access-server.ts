@@ -1,0 +1,131 @@
+/** The server of the access table, with a token for each kind of caller. To add a kind, add it to `callerRoles`. */
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { systemClock as clock } from '../../../../lib/runtime/clock.ts'
+import { loadConfig } from '../../../../lib/runtime/config.ts'
+import { createLogger } from '../../../../lib/runtime/logger.ts'
+import { createMetrics } from '../../../../lib/runtime/metrics.ts'
+import { type RunningServer, serverSection, startServer } from '../../../index.ts'
+import type { OrderDesk } from '../../../office/after-sale/routes.ts'
+import { MemoryCluster } from '../../../testing/memory-cluster.ts'
+
+/** A caller's name is its subject. `Scene` gives each one its part in a sale. */
+const callerRoles = {
+  anonymous: undefined,
+  operator: 'operator',
+  auditor: 'auditor',
+  seller: 'seller',
+  auctioneer: 'seller',
+  otherSeller: 'seller',
+  otherAuctioneer: 'seller',
+  /** Owns the purchase, the invoice, the offer and the pledges, and is the person in `/buyers/:id`. */
+  buyer: 'bidder',
+  /** Has a paddle in the sale, and nothing else. */
+  rival: 'bidder',
+  consignor: 'bidder',
+  outsider: 'bidder',
+  /** These four have that job in the sale. */
+  manager: 'seller',
+  clerk: 'seller',
+  cashier: 'seller',
+  door: 'seller',
+  otherManager: 'seller',
+  bookkeeper: 'bookkeeper',
+} as const
+
+export type Caller = keyof typeof callerRoles
+export const callers = Object.keys(callerRoles) as Caller[]
+
+export const isStaffCaller = (caller: Caller): boolean =>
+  callerRoles[caller] !== undefined && callerRoles[caller] !== 'bidder'
+
+export interface Sent {
+  readonly status: number
+  readonly body: Record<string, unknown>
+}
+
+const unlimited = Object.fromEntries(
+  ['requests', 'bids', 'registrations', 'registrationsOfAll'].flatMap((what) => [
+    [`${what}PerSecond`, 100_000],
+    [`${what}Burst`, 100_000],
+  ]),
+)
+
+/** The after-sale services need PostgreSQL. This stand-in knows one order. */
+const order = { id: 'order', buyerId: 'buyer', sellerId: 'seller' }
+const orderDesk = new Proxy(
+  { order: async () => order, mark: async () => ({ order }) },
+  { get: (known, name) => Reflect.get(known, name) ?? (async () => []) },
+) as unknown as OrderDesk
+
+export class AccessServer {
+  readonly cluster = new MemoryCluster(clock)
+  consignorId = ''
+  readonly #tokens = new Map<Caller, string>()
+  #server: RunningServer | undefined
+  #dataDir = ''
+
+  async start(): Promise<void> {
+    const dataDir = await mkdtemp(join(tmpdir(), 'martillo-access-'))
+    this.#dataDir = dataDir
+    const overrides = { port: 0, dataDir, drainGraceMs: 0, ...unlimited }
+    this.#server = await startServer({
+      config: loadConfig({ server: serverSection }, { env: {}, overrides }).server,
+      cluster: this.cluster,
+      clock,
+      random: Math.random,
+      logger: createLogger({ level: 'error', role: 'server', destination: process.stderr }),
+      metrics: createMetrics({ withProcess: false }),
+      orderDesk: () => orderDesk,
+      openBackup: async () => ({ body: Readable.from([new Uint8Array(1)]), extension: 'tar' }),
+    })
+    this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
+    const consignor = { name: 'Cleo', commission: { bands: [] } }
+    this.consignorId = String((await this.arrange('seller', '/consignors', consignor))['id'])
+    const other = await this.arrange('otherSeller', '/sales', {
+      title: 'Another sale',
+      auctioneers: ['otherAuctioneer'],
+    })
+    await this.send('otherSeller', 'PUT', `/sales/${other['id']}/staff/otherManager`, { jobs: ['manager'] })
+  }
+
+  async stop(): Promise<void> {
+    await this.#server?.close()
+    await rm(this.#dataDir, { recursive: true, force: true })
+  }
+
+  async send(caller: Caller, method: string, path: string, body?: object, key?: string): Promise<Sent> {
+    const token = await this.#readToken(caller)
+    const response = await fetch(`${this.#server?.url}${path}`, {
+      method,
+      redirect: 'manual',
+      headers: {
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
+        ...(key !== undefined && { 'idempotency-key': key }),
+      },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    })
+    const text = await response.text()
+    const isJson = response.headers.get('content-type')?.includes('json') && text !== ''
+    return { status: response.status, body: isJson ? JSON.parse(text) : {} }
+  }
+
+  /** Sends a request that must succeed: a POST, or a GET if there is no body. */
+  async arrange(caller: Caller, path: string, body?: object): Promise<Sent['body']> {
+    const sent = await this.send(caller, body === undefined ? 'GET' : 'POST', path, body)
+    if (sent.status >= 300) throw new Error(`${caller} ${path}: ${JSON.stringify(sent.body)}`)
+    return sent.body
+  }
+
+  async #readToken(caller: Caller): Promise<string | undefined> {
+    const role = callerRoles[caller]
+    if (role !== undefined && !this.#tokens.has(caller)) {
+      const subject = caller === 'consignor' ? this.consignorId : caller
+      const { token } = await this.arrange('operator', '/tokens', { subject, roles: [role] })
+      this.#tokens.set(caller, String(token))
+    }
+    return this.#tokens.get(caller)
+  }
+}

@@ -1,0 +1,74 @@
+/** Builds the state machine commands for the five kinds of bid. HTTP routes and WebSocket frames both use it. */
+import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { Command, PlaceBid } from '../../../state-cluster/index.ts'
+import type { Arrivals } from '../arrivals.ts'
+import { unitsOf } from './frames.ts'
+
+export type BidType = 'place_bid' | 'buy_now' | 'withdraw_bid' | 'commit_bid' | 'reveal_bid'
+
+/** A bid frame without its frame id. HTTP routes assemble the same shape from the path, headers and body. */
+export type BidRequest = { [Type in BidType]: Omit<ClientFrameOf<Type>, 'id'> }[BidType]
+
+/** A group without versions would refuse a bid that names them, although version 1 is all that it has. */
+function readSeen(
+  {
+    auctionId,
+    conditionsVersion,
+    version,
+  }: Pick<ClientFrameOf<'buy_now'>, 'auctionId' | 'conditionsVersion' | 'version'>,
+  arrivals: Pick<Arrivals, 'hasVersions'>,
+): Pick<PlaceBid, 'seen'> | undefined {
+  if (version === undefined && conditionsVersion === undefined) return undefined
+  if ((version ?? 1) === 1 && (conditionsVersion ?? 1) === 1 && !arrivals.hasVersions(auctionId))
+    return undefined
+  return { seen: { ...(version && { version }), ...(conditionsVersion && { conditionsVersion }) } }
+}
+
+/** `subject` comes from the token. Fields are copied by name, so nothing else that a client sends reaches the log. */
+export function buildBidCommand(
+  bid: BidRequest,
+  subject: SubjectId,
+  arrivals: Pick<Arrivals, 'hasSaleDay' | 'hasVersions' | 'of'>,
+): Command {
+  const { ageMs, auctionId, requestId } = bid
+  // An age of 0 means a first attempt.
+  const age = ageMs === undefined || ageMs === 0 ? undefined : { ageMs }
+  switch (bid.type) {
+    case 'place_bid': {
+      const { amount, kind = 'max', type } = bid
+      const arrival = arrivals.of(auctionId)
+      return {
+        type,
+        subject,
+        requestId,
+        ...age,
+        auctionId,
+        amount,
+        kind,
+        arrival,
+        ...unitsOf(bid),
+        ...(bid.mayLower === false && arrivals.hasSaleDay(auctionId) && { mustNotLower: true as const }),
+        ...readSeen(bid, arrivals),
+      }
+    }
+    case 'buy_now':
+      return { type: bid.type, subject, requestId, ...age, auctionId, ...readSeen(bid, arrivals) }
+    case 'withdraw_bid': {
+      const { amount, type } = bid
+      return { type, subject, requestId, ...age, auctionId, ...(amount !== undefined && { amount }) }
+    }
+    case 'commit_bid':
+      return {
+        type: bid.type,
+        subject,
+        requestId,
+        ...age,
+        auctionId,
+        commitment: bid.commitment,
+        ...readSeen(bid, arrivals),
+      }
+    case 'reveal_bid':
+      return { type: bid.type, subject, requestId, ...age, auctionId, amount: bid.amount, nonce: bid.nonce }
+  }
+}

@@ -1,0 +1,52 @@
+import { describe, expect, test } from 'vitest'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
+import type { Reply } from '../../../state-cluster/index.ts'
+import { type RouteContext, routes } from '../../routes.ts'
+import { MemoryCluster } from '../../testing/memory-cluster.ts'
+import { Backlog } from '../limits/backlog.ts'
+import type { Call } from './route.ts'
+
+const call = {
+  identity: { subject: 'ann' as SubjectId, roles: ['bidder'] },
+  requestId: 'one' as RequestId,
+  query: new URLSearchParams(),
+} as unknown as Call<URLSearchParams>
+const counter = { add: () => {}, observe: () => {} }
+const bodies = {
+  '/bids': { auctionId: 'some-auction', amount: 500 },
+  '/orders': { bookId: 'some:book', number: 1, side: 'buy', price: 500, quantity: 1 },
+}
+
+describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
+  test('LOAD1: beyond the bound of the backlog one is refused before it is proposed', async () => {
+    const body = JSON.stringify(fields)
+    const clock = new ManualClock()
+    const cluster = new MemoryCluster(clock)
+    const outcomes: ((reply: Reply) => void)[] = []
+    cluster.propose = () => new Promise((settle) => outcomes.push(settle))
+    const backlog = new Backlog(clock)
+    const context = {
+      arrivals: { of: () => undefined },
+      config: {},
+      intents: { define: () => {} },
+      admission: { bid: () => 0, worked: () => {} },
+      backlog,
+      clock,
+      cluster,
+      metrics: { bids: counter, bidSeconds: counter, orders: counter, orderSeconds: counter },
+    } as unknown as RouteContext
+    const route = routes(context).find(
+      ({ operation }) => operation.method === 'POST' && operation.path === wanted,
+    )
+    const answers: unknown[] = []
+    while (!backlog.isFull && answers.length < 100_000) answers.push(route?.handle(call, body))
+    const most = outcomes.length
+    expect(most).toBeGreaterThan(255)
+    expect(await route?.handle(call, body)).toMatchObject({ status: 503 })
+    expect(outcomes).toHaveLength(most)
+    for (const settle of outcomes) settle({ ok: false, code: 'auction_not_found' })
+    await Promise.all(answers)
+    expect(backlog.isFull).toBe(false)
+  })
+})

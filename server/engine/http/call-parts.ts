@@ -1,0 +1,104 @@
+/**
+ * Helpers that several routes share, for reading a call, proposing commands and building common responses.
+ *
+ * Source: docs/reference/protocol.md, "HTTP".
+ */
+import { assert } from '../../../lib/runtime/assert.ts'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Span } from '../../../lib/runtime/traces.ts'
+import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/index.ts'
+import type { Admission } from '../auth/admission.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
+import { followNext } from '../following.ts'
+import type { Backlog } from '../limits/backlog.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import { causeOf } from '../rejections/rejection-causes.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { type Explained, problemAnswer, rateAnswer } from './answers.ts'
+import type { Call } from './route.ts'
+
+/** The command fields that make a retry idempotent. */
+export function requestOf({ requestId, ageMs }: Call): { requestId: Call['requestId']; ageMs?: number } {
+  return ageMs === undefined ? { requestId } : { requestId, ageMs }
+}
+
+/**
+ * Proposes a command, and adds an explanation to a rejection. `span` is set if the request is traced. Rejects
+ * with `ClusterError`.
+ */
+export async function propose(
+  cluster: Cluster,
+  groupId: number,
+  command: Command,
+  span?: Span,
+): Promise<Reply> {
+  const group = groupId as Cluster['groups'][number]
+  followNext(cluster, group, command, span)
+  const reply = await cluster.propose(group, command)
+  if (reply.ok) return reply
+  const explained: Explained = { ...reply, detail: await causeOf(cluster, group, command, reply) }
+  return explained
+}
+
+interface Trade {
+  readonly admission: Pick<Admission, 'bid'>
+  readonly backlog: Backlog
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly metrics: Pick<ServerMetrics, 'rateLimited'>
+}
+
+/**
+ * Charges a bid or `count` orders to the sender's rate limit. Returns the refusal if the limit is exceeded or
+ * the server is overloaded.
+ */
+export function refusalNow(
+  { admission, backlog, clock, metrics }: Trade,
+  identity: Identity,
+  count = 1,
+): HttpAnswer | undefined {
+  if (backlog.isFull) return problemAnswer('overloaded')
+  const waitMs = admission.bid(identity, clock.monotonicMs(), count)
+  if (waitMs === 0) return undefined
+  metrics.rateLimited.add(1, { what: 'bid' })
+  return rateAnswer(waitMs)
+}
+
+/** Proposes a bid or an order, which counts as waiting until it has an outcome. Rejects with `ClusterError`. */
+export async function proposeCounted(
+  { backlog, cluster }: Trade,
+  groupId: number,
+  command: Command,
+  span?: Span,
+): Promise<Reply> {
+  backlog.add()
+  try {
+    return await propose(cluster, groupId, command, span)
+  } finally {
+    backlog.remove(1)
+  }
+}
+
+/** Returns the caller's identity on a route that requires a role, where a token is guaranteed. */
+export function identityOf(call: Call): Identity {
+  assert(call.identity !== undefined, 'a route that needs a role is called with a token')
+  return call.identity
+}
+
+/** The command fields that identify a member of staff, whom the state machine checks again. */
+export function actorOf(call: Call) {
+  const identity = identityOf(call)
+  return { subject: identity.subject, ...requestOf(call), operator: hasRole(identity, 'operator') }
+}
+
+/**
+ * Identifies the sender of a command that has no subject field, for the audit event in the `house` stream.
+ */
+export function senderOf(call: Call, reason: string | undefined): Sender {
+  const { subject } = identityOf(call)
+  return { subject, request: call.requestId, ...(reason !== undefined && { reason }) }
+}
+
+export function invalid(detail: string): HttpAnswer {
+  return problemAnswer('field_invalid', { detail })
+}

@@ -1,0 +1,478 @@
+/**
+ * The HTTP request pipeline: routing, body, token, role, rate limit and handler. The handlers are in
+ * the feature folders, and `server/routes.ts` assembles them.
+ *
+ * Every request gets its route's or page's response, or a problem with a stable code. A body is read only up
+ * to its size limit. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md HTTP.
+ */
+
+import { groupBy } from 'es-toolkit'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../../protocol/limits.ts'
+import { listRoles } from '../../../protocol/operations/operation.ts'
+import type { ProblemCode } from '../../../protocol/problems.ts'
+import type { Role } from '../../../protocol/server-frames.ts'
+import type { Admission } from '../auth/admission.ts'
+import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
+import type { Following, RequestKind } from '../following.ts'
+import type { Holder } from '../limits/budget.ts'
+import { Tally } from '../limits/tally.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../transport/socket.ts'
+import { clusterFault, faultFacts, problemAnswer, rateAnswer } from './answers.ts'
+import { compressed } from './compression.ts'
+import { newRequestId, requestIdOf } from './derived-ids.ts'
+import type { Call, Content, Outcome, Route } from './route.ts'
+
+export interface HttpContext {
+  readonly config: ServerConfig
+  readonly clock: Clock
+  readonly tokens: Tokens
+  readonly admission: Admission
+  readonly metrics: ServerMetrics
+  readonly routes: readonly Route[]
+  readonly following: Following
+  readonly clusterFor: (holder: Holder) => Call['cluster']
+  readonly buildPayUrl?: Call['buildPayUrl']
+  /** A page of the web client, or `undefined` when there is none at this path. */
+  readonly page: (request: HttpRequest) => HttpAnswer | undefined
+}
+
+type Token = TokenCheck | Promise<TokenCheck> | undefined
+
+/** What is known so far about the client and its request. */
+interface Asker {
+  readonly token: Token
+  readonly holder: Holder
+  /** Set if the body is already being read. */
+  readonly body: Promise<BodyRead> | undefined
+}
+
+interface Match {
+  readonly route: Route
+  readonly params: Readonly<Record<string, string>>
+}
+
+const utf8 = new TextDecoder('utf-8', { fatal: true })
+
+/**
+ * The content types that are parsed as JSON: JSON itself, none, and the defaults of curl, fetch and Python's
+ * urllib. This allows no cross-site request forgery, because there are no cookies and every request for a
+ * subject needs a token.
+ */
+const mayBeJson = /^(application\/([\w.+-]+\+)?json|text\/plain|application\/x-www-form-urlencoded)? *(;|$)/i
+
+export class Http {
+  readonly #context: HttpContext
+  /** By the first part of the path, which is never a parameter. */
+  readonly #routes: ReadonlyMap<
+    string,
+    readonly { readonly route: Route; readonly parts: readonly string[] }[]
+  >
+  readonly #pending: Tally
+  /** While the server drains, each connection is closed after its response. */
+  isDraining = false
+
+  constructor(context: HttpContext) {
+    this.#context = context
+    this.#pending = new Tally(context.clock)
+    const split = context.routes.map((route) => ({ route, parts: route.operation.path.split('/').slice(1) }))
+    this.#routes = new Map(Object.entries(groupBy(split, ({ parts: [first = ''] }) => first)))
+  }
+
+  get routes(): readonly Route[] {
+    return this.#context.routes
+  }
+
+  /** Handles one request. Rejects only if a handler throws an unexpected error. */
+  answer(exchange: HttpExchange): HttpAnswer | Promise<HttpAnswer> {
+    const { clock } = this.#context
+    const sinceMs = clock.monotonicMs()
+    const outcome = this.#answer(exchange)
+    if (!(outcome instanceof Promise)) return this.#finish(exchange.request, outcome, sinceMs)
+    this.#pending.add()
+    return outcome
+      .then((answer) => this.#finish(exchange.request, answer, sinceMs))
+      .finally(() => {
+        this.#pending.remove()
+      })
+  }
+
+  /** Resolves when no request is in flight, or after `ms`. */
+  untilIdle(ms: number): Promise<void> {
+    return this.#pending.untilZero(ms)
+  }
+
+  #answer(exchange: HttpExchange): HttpAnswer | Promise<HttpAnswer> {
+    const { request } = exchange
+    if (request.method === 'OPTIONS') return this.#preflight(request)
+    const method = request.method === 'HEAD' ? 'GET' : request.method
+    const matches = this.#match(request.path)
+    const match = matches.find(({ route }) => route.operation.method === method)
+    if (match === undefined) {
+      if (matches.length > 0) {
+        const allowed = allowedMethods(matches)
+        return { ...problemAnswer('method_not_allowed', {}, { Allow: allowed }), isLast: hasBody(request) }
+      }
+      const page = this.#context.page(request)
+      if (page !== undefined && method === 'GET') return page
+      const problem =
+        page === undefined
+          ? problemAnswer('not_found')
+          : problemAnswer('method_not_allowed', {}, { Allow: pageMethods })
+      return { ...problem, isLast: hasBody(request) }
+    }
+    if (match.route.operation.isProbe === true)
+      return this.#identify(request, match, '', this.#tokenOf(request))
+    return this.#inSlot(exchange, match)
+  }
+
+  /**
+   * Handles a request within the client's concurrency limit, which is keyed by subject, or by address without
+   * a token. Our own tokens are verified first, so that other clients' requests can never lock an operator
+   * out.
+   */
+  #inSlot(exchange: HttpExchange, match: Match): Outcome {
+    const { request } = exchange
+    const { tokens, config } = this.#context
+    const bytesMax = bytesMaxOf(match)
+    if (bytesMax > 0 && isDeclaredTooLarge(request, bytesMax)) return tooLarge(bytesMax)
+    const token = this.#tokenOf(request)
+    if (
+      !(token instanceof Promise) ||
+      // An upload is too large to read before it has a budget.
+      match.route.operation.upload !== undefined ||
+      tokens.asksAuthority(bearerToken(request.header('authorization')) ?? '')
+    )
+      return this.#holdingSlot(exchange, match, token)
+    // Reading must start now, or the transport discards the body.
+    const body =
+      match.route.operation.body !== undefined
+        ? exchange.readBody(bodyBytesMax, config.bodyTimeoutMs)
+        : undefined
+    return token.then((check) => this.#holdingSlot(exchange, match, check, body))
+  }
+
+  #holdingSlot(exchange: HttpExchange, match: Match, token: Token, body?: Promise<BodyRead>): Outcome {
+    const { request } = exchange
+    const { admission } = this.#context
+    const identity = token instanceof Promise || token?.ok !== true ? undefined : token.identity
+    const holder = admission.holder(identity, admission.addressOf(request))
+    if (!admission.slots.hold(holder)) return overloaded(request)
+    const release = (): void => admission.slots.release(holder)
+    let outcome: Outcome
+    try {
+      outcome =
+        bytesMaxOf(match) > 0
+          ? this.#withBody(exchange, match, { token, holder, body })
+          : this.#identify(request, match, '', token)
+    } catch (error) {
+      release()
+      throw error
+    }
+    if (outcome instanceof Promise) return outcome.finally(release)
+    release()
+    return outcome
+  }
+
+  /** Reads the body, and charges it to the client's memory budget while it is held. */
+  #withBody(exchange: HttpExchange, match: Match, { token, holder, body }: Asker): Outcome {
+    const { request } = exchange
+    const { admission, clock, config } = this.#context
+    const declaredBytes = lengthOf(request)
+    if (declaredBytes === undefined) return { ...problemAnswer('request_malformed'), isLast: true }
+    const isChunked = request.header('transfer-encoding') !== ''
+    const bytesMax = bytesMaxOf(match)
+    const keptBytes = isChunked ? bytesMax : Math.min(declaredBytes, bytesMax)
+    const waitMs = admission.received(holder, isChunked ? bytesMax : declaredBytes, clock.monotonicMs())
+    if (waitMs > 0) return { ...rateAnswer(waitMs), isLast: true }
+    if (!admission.heldBytes.hold(holder, keptBytes)) return overloaded(request)
+    return this.#readBody(
+      exchange,
+      match,
+      token,
+      body ?? exchange.readBody(bytesMax, config.bodyTimeoutMs),
+    ).finally(() => admission.heldBytes.release(holder, keptBytes))
+  }
+
+  async #readBody(
+    { request }: HttpExchange,
+    match: Match,
+    token: Token,
+    body: Promise<BodyRead>,
+  ): Promise<HttpAnswer> {
+    const read = await body
+    if (!read.ok) {
+      if (read.why === 'too_large') return tooLarge(bytesMaxOf(match))
+      return { ...problemAnswer('request_timeout'), isLast: true }
+    }
+    if (match.route.operation.upload !== undefined) return this.#identify(request, match, read.bytes, token)
+    const contentType = request.header('content-type')
+    if (read.bytes.length > 0 && !mayBeJson.test(contentType)) return problemAnswer('unsupported_media_type')
+    let text: string
+    try {
+      text = utf8.decode(read.bytes)
+    } catch {
+      return problemAnswer('malformed_json', { detail: 'the body is not UTF-8' })
+    }
+    return this.#identify(request, match, text, token)
+  }
+
+  /** Verifies the request's token. Returns `undefined` if it has none. */
+  #tokenOf(request: HttpRequest): Token {
+    const authorization = request.header('authorization')
+    if (authorization === '') return undefined
+    const token = bearerToken(authorization)
+    if (token === undefined) return { ok: false, message: 'Authorization must be Bearer and a token' }
+    return this.#context.tokens.verify(token)
+  }
+
+  #identify(request: HttpRequest, match: Match, body: Content, token: Token): Outcome {
+    if (token === undefined) return this.#admit(request, match, body, undefined)
+    if (token instanceof Promise) return token.then((later) => this.#checked(request, match, body, later))
+    return this.#checked(request, match, body, token)
+  }
+
+  #checked(request: HttpRequest, match: Match, body: Content, verified: TokenCheck): Outcome {
+    // The token may have been revoked while the body was arriving.
+    const check = this.#context.tokens.recheck(verified)
+    if (check.ok) return this.#admit(request, match, body, check.identity)
+    const { clock, admission } = this.#context
+    const waitMs = admission.request(undefined, admission.addressOf(request), clock.monotonicMs())
+    if (waitMs > 0) return rateAnswer(waitMs)
+    const facts = { detail: check.message }
+    if (check.retryAfterMs === undefined) return problemAnswer('token_invalid', facts)
+    const seconds = Math.max(1, Math.ceil(check.retryAfterMs / 1000))
+    return problemAnswer('unavailable', facts, { 'Retry-After': String(seconds) })
+  }
+
+  /** The id of a merged record leads to its person. */
+  #resolveAlias({ params, route }: Match): Match['params'] {
+    const { aliases } = this.#context.tokens
+    const name =
+      aliases.size === 0 ? undefined : /^\/(?:buyers|customers)\/:(\w+)/.exec(route.operation.path)?.[1]
+    return name === undefined ? params : { ...params, [name]: aliases.resolve(params[name] as SubjectId) }
+  }
+
+  #admit(request: HttpRequest, match: Match, body: Content, identity: Identity | undefined): Outcome {
+    const { route } = match
+    const params = this.#resolveAlias(match)
+    const { allow, isProbe } = route.operation
+    const { clock, admission, metrics } = this.#context
+    const address = admission.addressOf(request)
+    if (isProbe !== true) {
+      const waitMs = admission.request(identity, address, clock.monotonicMs())
+      if (waitMs > 0) {
+        metrics.rateLimited.add(1, { what: 'request' })
+        return rateAnswer(waitMs)
+      }
+    }
+    if (allow !== undefined && !listRoles(route.operation)?.some((role) => hasRole(identity, role)))
+      return refusedRole(allow, identity)
+    // Some clients always send the header, and leave it empty when they have no key.
+    const key = request.header('idempotency-key')
+    const requestId = key === '' ? newRequestId() : requestIdOf(key)
+    if (requestId === undefined)
+      return problemAnswer('field_invalid', {
+        detail: 'Idempotency-Key must be at most 255 visible characters',
+      })
+    const ageMs = ageOf(request.header('idempotency-age'))
+    if (ageMs === undefined)
+      return problemAnswer('field_invalid', {
+        detail: 'Idempotency-Age must be a whole number of milliseconds',
+      })
+    const query = new URLSearchParams(request.query)
+    const cluster = this.#context.clusterFor(admission.holder(identity, address))
+    const { buildPayUrl } = this.#context
+    const first = { request, params, query, identity, address, requestId, cluster, buildPayUrl }
+    const call = ageMs === 0 ? first : { ...first, ageMs }
+    const span =
+      isProbe === true
+        ? undefined
+        : this.#context.following.begin(route.id, request.header('traceparent'), kindOf(route))
+    if (span === undefined) return handled(route, call, body)
+    const outcome = handled(route, { ...call, span }, body)
+    const end = (answer: HttpAnswer): HttpAnswer => {
+      // The key of a registration is a secret: its retry returns the buyer's token.
+      const asked =
+        allow === undefined ? {} : { request: requestId, path: request.path.slice(0, loggedPathLength) }
+      span.end({ attributes: { ...asked, 'http.response.status_code': answer.status } })
+      return { ...answer, headers: { ...answer.headers, 'Request-Id': requestId } }
+    }
+    return outcome instanceof Promise ? outcome.then(end) : end(outcome)
+  }
+
+  #match(path: string): readonly Match[] {
+    const given = path.split('/').slice(1)
+    if (given.length > 1 && given.at(-1) === '') given.pop()
+    const matches: Match[] = []
+    for (const { route, parts } of this.#routes.get(given[0] ?? '') ?? []) {
+      const params = paramsOf(parts, given)
+      if (params !== undefined) matches.push({ route, params })
+    }
+    return matches
+  }
+
+  #preflight(request: HttpRequest): HttpAnswer {
+    const matches = this.#match(request.path)
+    const allowed = matches.length > 0 ? allowedMethods(matches) : pageMethods
+    const isPreflight = request.header('access-control-request-method') !== ''
+    const headers: Record<string, string> = { Allow: allowed }
+    if (isPreflight) {
+      headers['Access-Control-Allow-Methods'] = allowed
+      headers['Access-Control-Allow-Headers'] = allowedHeaders(
+        request.header('access-control-request-headers'),
+      )
+      headers['Access-Control-Max-Age'] = '86400'
+    }
+    return { status: 204, headers, body: '' }
+  }
+
+  /**
+   * Finishes every response: counts it, adds the CORS headers, and closes the connection if the server is
+   * draining or has too many connections.
+   */
+  #finish(request: HttpRequest, answer: HttpAnswer, sinceMs: number): HttpAnswer {
+    const { admission, config, metrics, clock } = this.#context
+    metrics.requests.add(1, { status: `${Math.floor(answer.status / 100)}xx` })
+    metrics.requestSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
+    const isLast =
+      answer.isLast === true || this.isDraining || !admission.connectionMayStay(request.peerAddress)
+    const origin = request.header('origin')
+    const isForAll = config.corsOrigins.includes('*')
+    const headers = { ...answer.headers }
+    // Set `Vary` even without an Origin header, or a cache could serve this response to a page of an allowed
+    // origin.
+    if (!isForAll) headers['Vary'] = [answer.headers['Vary'], 'Origin'].filter(Boolean).join(', ')
+    if (origin !== '' && (isForAll || config.corsOrigins.includes(origin))) {
+      headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
+      headers['Access-Control-Expose-Headers'] =
+        'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs'
+    }
+    return { ...answer, headers, isLast }
+  }
+}
+
+const loggedPathLength = 256
+
+function kindOf({ id, operation: { allow, method } }: Route): RequestKind {
+  if (method === 'GET' || allow === undefined || id === 'noteReportRun') return 'other'
+  return allow.includes('bidder') ? 'write' : 'act'
+}
+
+function handled(route: Route, call: Parameters<Route['handle']>[0], body: Content): Outcome {
+  const encoded = (answer: HttpAnswer): HttpAnswer => compressed(route.id, call.request, answer)
+  try {
+    const outcome = route.handle(call, body)
+    return outcome instanceof Promise ? outcome.then(encoded, faultAnswer) : encoded(outcome)
+  } catch (error) {
+    return faultAnswer(error)
+  }
+}
+
+/** The maximum body size of an operation, or 0 if it takes no body. */
+function bytesMaxOf({ route: { operation } }: Match): number {
+  if (operation.upload !== undefined) return pictureBytesMax
+  return operation.body === undefined ? 0 : bodyBytesMax
+}
+
+const tooLarge = (bytesMax: number): HttpAnswer => ({
+  ...problemAnswer('body_too_large', { detail: `the body must be at most ${bytesMax} bytes` }),
+  isLast: true,
+})
+
+function overloaded(request: HttpRequest): HttpAnswer {
+  return { ...problemAnswer('overloaded'), isLast: hasBody(request) }
+}
+
+function refusedRole(allow: readonly Role[], identity: Identity | undefined): HttpAnswer {
+  if (identity === undefined) return problemAnswer('token_missing')
+  const isForBidders = allow.length === 1 && allow[0] === 'bidder'
+  const code: ProblemCode = isForBidders ? 'not_a_bidder' : 'role_missing'
+  return problemAnswer(code, { detail: `this needs the role ${allow.join(' or ')}` })
+}
+
+/** Converts a cluster failure to a response, and rethrows any other error. */
+function faultAnswer(error: unknown): HttpAnswer {
+  const fault = clusterFault(error)
+  if (fault === undefined) throw error
+  return problemAnswer(fault, faultFacts(error))
+}
+
+/**
+ * Returns the Content-Length: 0 if it is absent, and `undefined` if it is malformed or has conflicting
+ * values.
+ */
+function lengthOf(request: HttpRequest): number | undefined {
+  const header = request.header('content-length')
+  if (header === '') return 0
+  const [first = '', ...others] = header.split(',').map((text) => text.trim())
+  const length = /^\d{1,15}$/.test(first) ? Number(first) : undefined
+  return others.every((other) => other === first) ? length : undefined
+}
+
+/**
+ * Whether the declared body is too large even to discard. A smaller oversized body is read and discarded, so
+ * that the client can see the response.
+ */
+function isDeclaredTooLarge(request: HttpRequest, bytesMax: number): boolean {
+  // A client that expects "100 Continue" (curl) has not sent the body yet, so nothing needs to be discarded.
+  const isWaiting = request.header('expect') !== ''
+  return (lengthOf(request) ?? 0) > (isWaiting ? bytesMax : discardedBytesMax)
+}
+
+function hasBody(request: HttpRequest): boolean {
+  return request.header('transfer-encoding') !== '' || lengthOf(request) !== 0
+}
+
+const pageMethods = 'GET, HEAD, OPTIONS'
+const ownHeaders = ['Authorization', 'Content-Type', 'Idempotency-Key', 'Idempotency-Age']
+const headerName = /^[\w!#$%&'*+.^`|~-]{1,64}$/
+/** Header names that one CORS preflight may ask for. Further names are not allowed. */
+const headerNamesMax = 64
+
+/**
+ * The headers that a page may send: ours, and all that it asks for. Tracing libraries add headers of their own, and
+ * without cookies there is nothing that a header could abuse.
+ */
+function allowedHeaders(asked: string): string {
+  const names = asked.split(',').map((name) => name.trim())
+  const own = new Set(ownHeaders.map((name) => name.toLowerCase()))
+  const others = names.filter((name) => headerName.test(name) && !own.has(name.toLowerCase()))
+  return [...ownHeaders, ...others.slice(0, headerNamesMax)].join(', ')
+}
+
+function allowedMethods(matches: readonly Match[]): string {
+  const methods = new Set<string>(matches.map(({ route }) => route.operation.method))
+  if (methods.has('GET')) methods.add('HEAD')
+  return [...methods, 'OPTIONS'].join(', ')
+}
+
+/** The decoded parameters if the path matches the route, else `undefined`. */
+function paramsOf(
+  parts: readonly string[],
+  given: readonly string[],
+): Readonly<Record<string, string>> | undefined {
+  const hasRest = parts.at(-1) === ':rest' && given.length > parts.length
+  if (parts.length !== given.length && !hasRest) return undefined
+  if (parts.some((part, index) => part !== given[index] && part[0] !== ':')) return undefined
+  const params: Record<string, string> = {}
+  for (const [index, part] of parts.entries()) {
+    if (part[0] !== ':') continue
+    const value = part === ':rest' ? given.slice(index).join('/') : (given[index] as string)
+    try {
+      params[part.slice(1)] = decodeURIComponent(value)
+    } catch {
+      return undefined
+    }
+  }
+  return params
+}
+
+/** Parses `Idempotency-Age` in milliseconds: 0 if it is absent, and `undefined` if it is malformed. */
+function ageOf(header: string): number | undefined {
+  if (header === '') return 0
+  return /^\d{1,15}$/.test(header) ? Number(header) : undefined
+}

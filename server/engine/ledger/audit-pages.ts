@@ -1,0 +1,113 @@
+/**
+ * Collects the events of one id for an audit, page by page. routes.ts adds the proofs.
+ *
+ * The id is looked up in every kind of stream, so the caller need not say what it identifies. A client that
+ * follows `next` gets each event exactly once. Source: docs/reference/spec.md AUDIT1.
+ */
+import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuditBody } from '../../../protocol/ledger/answers.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import {
+  type Cluster,
+  featureNumberOf,
+  type PlacedEvent,
+  reads,
+  type StreamEvent,
+} from '../../../state-cluster/index.ts'
+
+type Reader = Pick<Cluster, 'read'>
+type Related = AuditBody['related']
+
+export interface AuditQuery {
+  readonly groupId: GroupId
+  readonly id: string
+  /** Whether the id is that of an auction whose history is kept. */
+  readonly isAuction: boolean
+  /** Only the bids of this subject. */
+  readonly bidder?: string | undefined
+  /** Positions with after < position ≤ upTo. */
+  readonly after: number
+  readonly upTo: number
+  readonly limit: number
+}
+
+/** Rejects with `ClusterError`. */
+export async function auditPage(reader: Reader, query: AuditQuery) {
+  const { after, bidder, groupId, id, isAuction, limit, upTo } = query
+  const kinds = isAuction
+    ? (['auction', 'dossier'] as const)
+    : id === 'house'
+      ? (['house'] as const)
+      : (['trail', 'account', 'sale', 'book', 'conditions'] as const)
+  const all: PlacedEvent[] = []
+  for (const kind of kinds) {
+    // State nodes of release 0.3.0 do not know this stream.
+    if (kind === 'conditions' && !(await keepsVersions(reader, groupId))) continue
+    const page = await reader.read(reads.stream, {
+      groupId,
+      kind,
+      key: kind === 'house' ? '' : id,
+      after,
+      limit,
+    })
+    all.push(...(page?.events ?? []).filter(({ position }) => position <= upTo))
+  }
+  const taken = all.sort((a, b) => a.position - b.position).slice(0, limit)
+  const events: PlacedEvent[] = []
+  for (const placed of taken) {
+    const { event } = placed
+    if (bidder !== undefined && bidderOf(event) !== bidder) continue
+    if (!('actAt' in event)) events.push(placed)
+    else {
+      const acts = await reader.read(reads.stream, {
+        groupId,
+        kind: 'house',
+        key: '',
+        after: event.actAt - 1,
+        limit: 1,
+      })
+      events.push(...(acts?.events ?? []))
+    }
+  }
+  const related = kinds[0] === 'trail' ? events.flatMap(({ event }) => relatedBy(id, event)) : []
+  return { events, related, next: taken.length === limit ? taken.at(-1)?.position : undefined }
+}
+
+async function keepsVersions(reader: Reader, groupId: GroupId): Promise<boolean> {
+  const { features } = await reader.read(reads.house, { groupId })
+  return features.includes(featureNumberOf('catalogue') ?? 0)
+}
+
+export function bidderOf(event: StreamEvent): SubjectId | undefined {
+  if (event.type === 'bid_placed') return event.secret.bidderId
+  return event.type === 'bid_unsealed' ? event.bidderId : undefined
+}
+
+function relatedBy(id: string, event: StreamEvent): Related {
+  if ('auctionId' in event) return [{ id: event.auctionId, bidder: id }]
+  if (event.type !== 'act_done' || event.object === undefined) return []
+  if (lotOfId(event.object as AuctionId)?.saleId === id) return [{ id: event.object }]
+  return event.act === 'cancel_auction' && event.actor !== id ? [{ id: event.object, bidder: id }] : []
+}
+
+/**
+ * Lists the running auctions in which a subject has bid, because its account stream may not show them yet.
+ * Rejects with `ClusterError`.
+ */
+export async function ledBy(reader: Reader, bidderId: SubjectId): Promise<Related> {
+  const related: Related[number][] = []
+  let after: string | undefined
+  do {
+    const page = await reader.read(reads.ownBids, {
+      bidderId,
+      limit: 50,
+      ...(after !== undefined && { after }),
+    })
+    // An auction with sealed bids has no high bidder, and must not be listed, because that would reveal the
+    // bid (SEALED2).
+    for (const { auction } of page.auctions)
+      if (auction.highBidder !== undefined) related.push({ id: auction.id, bidder: bidderId })
+    after = page.next
+  } while (after !== undefined)
+  return related
+}

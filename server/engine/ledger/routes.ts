@@ -1,0 +1,257 @@
+/**
+ * HTTP handlers of the ledger: checkpoints, tiles, receipts and audits.
+ *
+ * Only a bid's own bidder and auditors get its secret parts. An auditor gets maximum bids and the reserve
+ * only after the auction has ended. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8,
+ * AUDIT2.
+ */
+
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { type AuctionId, type GroupId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
+import { writePolicy } from '../../../protocol/ledger/checkpoint.ts'
+import { type Entry, writeReceipt } from '../../../protocol/ledger/entry.ts'
+import { tileWidth } from '../../../protocol/ledger/merkle.ts'
+import { attachVersions } from '../../../protocol/ledger/promised.ts'
+import type { ledgerOperations } from '../../../protocol/operations/ledger.ts'
+import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/index.ts'
+import type { OrderDesk } from '../../office/after-sale/routes.ts'
+import { may } from '../access/policy.ts'
+import { jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { identityOf } from '../http/call-parts.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import type { PacedReads } from '../limits/paced-reads.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
+import { notFound, type Prover } from './prover.ts'
+import { findBoundVersions, readConditions, readLotVersions } from './version-pages.ts'
+
+export interface LedgerContext {
+  readonly cluster: Cluster
+  readonly orderDesk?: () => OrderDesk | undefined
+}
+
+export function ledgerHandlers(
+  context: LedgerContext,
+  prover: Prover,
+): Pick<Handlers, keyof typeof ledgerOperations> {
+  const ledger = new LedgerRoutes(context, prover)
+  const { admitted } = prover
+  return {
+    showLedger: admitted(() => ledger.overview()),
+    showCheckpoint: admitted((call) => ledger.checkpoint(call)),
+    showTile: admitted((call) => ledger.tile(call)),
+    proveConsistency: admitted((call) => ledger.consistency(call)),
+    readAudit: admitted((call) => ledger.audit(call)),
+    showReceipt: admitted((call) => ledger.receipt(call)),
+    showOutcome: admitted((call) => ledger.outcome(call)),
+    listVersions: admitted((call) => ledger.versions(call)),
+    listConditions: admitted((call) => ledger.conditions(call)),
+    showBuyerData: admitted((call) => buyerData(call.cluster, call)),
+  }
+}
+
+class LedgerRoutes {
+  readonly #context: LedgerContext
+  readonly #paced: PacedReads
+  readonly #prover: Prover
+
+  constructor(context: LedgerContext, prover: Prover) {
+    this.#context = context
+    this.#paced = prover.paced
+    this.#prover = prover
+  }
+
+  async overview(): Promise<HttpAnswer> {
+    const all = await Promise.all(this.#context.cluster.groups.map((groupId) => this.#prover.signed(groupId)))
+    const policy = writePolicy({
+      origins: all.map(({ origin }) => origin),
+      keys: [...new Set(all.flatMap(({ keys }) => keys))],
+      quorum: Math.min(...all.map(({ quorum }) => quorum)),
+    })
+    const groups = all.map(({ note: checkpoint, size }, group) => ({ group, size, checkpoint }))
+    return jsonAnswer(200, { policy, groups, forks: all.flatMap(({ forks }) => forks) } satisfies LedgerBody)
+  }
+
+  async checkpoint(call: Call): Promise<HttpAnswer> {
+    return plainAnswer((await this.#prover.signed(this.#groupOf(call))).note)
+  }
+
+  async tile(call: Call): Promise<HttpAnswer> {
+    const path = /^(\d)\/((?!x000)(?:x\d{3}\/){0,3}\d{3})(?:\.p\/([1-9]\d{0,2}))?$/.exec(
+      call.params['rest'] ?? '',
+    )
+    const [, level, digits = '', part] = path ?? []
+    if (path === null || Number(part) >= tileWidth) notFound('this is not the path of a tile')
+    const place = {
+      level: Number(level),
+      index: Number(digits.replace(/\D/g, '')),
+      width: Number(part ?? tileWidth),
+    }
+    const tile = await this.#paced.read(reads.tile, { groupId: this.#groupOf(call), ...place })
+    return plainAnswer(tile ?? notFound('the ledger has no such tile yet'))
+  }
+
+  async consistency(call: Call<HttpQueryOf<'consistency'>>): Promise<HttpAnswer> {
+    const proof = await this.#paced.read(reads.consistencyProof, {
+      groupId: this.#groupOf(call),
+      ...call.query,
+    })
+    return jsonAnswer(200, {
+      proof: proof ?? notFound('the ledger cannot prove growth between these two sizes'),
+    })
+  }
+
+  async receipt(call: Call<HttpQueryOf<'receipt'>>): Promise<HttpAnswer> {
+    const auctionId = idOf(call) as AuctionId
+    const { disclose, seq, versions } = call.query
+    const placed =
+      (await this.#paced.read(reads.eventAt, { auctionId, seq })) ??
+      notFound('there is no such auction, or no such event in it')
+    const isOwn = call.identity !== undefined && bidderOf(placed.event) === call.identity.subject
+    return plainAnswer(
+      await this.#receiptOf(auctionId, placed, { disclose: isOwn ? disclose : 'none', versions }),
+    )
+  }
+
+  async outcome(call: Call<HttpQueryOf<'outcome'>>): Promise<HttpAnswer> {
+    const auctionId = idOf(call) as AuctionId
+    const found = await this.#paced.read(reads.outcome, { auctionId, bidderId: identityOf(call).subject })
+    const {
+      decidedBy,
+      own,
+      rule = '',
+    } = found ??
+    notFound(
+      'the ledger has no bid of yours in this auction: an absentee bid enters it when the lot opens, and a sealed bid at the close',
+    )
+    const receipt = await this.#receiptOf(auctionId, own, call.query)
+    const lost = decidedBy && {
+      rule,
+      receipt: await this.#receiptOf(auctionId, decidedBy, { ...call.query, disclose: 'none' }),
+    }
+    return jsonAnswer(200, { receipt, ...(lost && { lost }) } satisfies OutcomeBody)
+  }
+
+  async versions(call: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
+    const auctionId = idOf(call) as AuctionId
+    const { version = 1 } =
+      (await this.#paced.read(reads.auction, { auctionId })) ?? notFound('there is no such auction')
+    return jsonAnswer(200, await readLotVersions(this.#paced, auctionId, call.query.after, version))
+  }
+
+  async conditions({ params: { id }, query }: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
+    const sale = isId(id) ? await this.#paced.read(reads.sale, { saleId: id as SaleId }) : undefined
+    if (sale === undefined || sale.stage === 'draft') return problemAnswer('sale_not_found')
+    return jsonAnswer(200, await readConditions(this.#paced, sale, query.after))
+  }
+
+  async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {
+    const [groupId, id] = [this.#groupOf(call), idOf(call)]
+    const { after, bidder, limit, size } = call.query
+    const { base } = await this.#prover.ledgerOf(groupId)
+    const auction = await this.#paced.read(reads.auction, { auctionId: id as AuctionId })
+    const isAuction = auction !== undefined
+    const range = { after: Math.max(after, base), upTo: base + size, limit }
+    const { events, next, related } = await auditPage(this.#paced, {
+      groupId,
+      id,
+      isAuction,
+      bidder,
+      ...range,
+    })
+    const ofAuditor = isOver(auction) ? 'all' : 'party'
+    const entries = await this.#prover.prove(
+      groupId,
+      size,
+      may(call.identity, 'people.manage') ? events : await this.#withoutOpenOffers(events),
+      may(call.identity, 'secrets.read') ? ofAuditor : 'none',
+    )
+    const more = !isAuction && after === 0 && groupId === 0 ? await this.#auctionsOf(id) : []
+    return jsonAnswer(200, {
+      entries,
+      related: [...related, ...more],
+      ...(next !== undefined && { next }),
+    } satisfies AuditBody)
+  }
+
+  /** Leaves out the bids of ranked auctions that are not over. Their leaves hold the amount in the clear (RANK4). */
+  async #withoutOpenOffers(events: readonly PlacedEvent[]): Promise<readonly PlacedEvent[]> {
+    const ids = new Set(events.flatMap(({ event }) => (event.type === 'offer_made' ? [event.auctionId] : [])))
+    const open = new Set<AuctionId>()
+    for (const auctionId of ids) {
+      const auction = await this.#paced.read(reads.auction, { auctionId })
+      if (auction !== undefined && !isOver(auction)) open.add(auctionId)
+    }
+    return events.filter(({ event }) => event.type !== 'offer_made' || !open.has(event.auctionId))
+  }
+
+  /** Finds the auctions related to an order id or a bidder id that the id's own streams do not mention. */
+  async #auctionsOf(id: string): Promise<AuditBody['related']> {
+    // The audit must still work while the orders database is down.
+    const order = await this.#context
+      .orderDesk?.()
+      ?.order(id)
+      .catch((error: unknown) => {
+        if (Object(error).retryable !== true) throw error
+      })
+    return order ? [{ id: order.auctionId }] : await ledBy(this.#paced, id as SubjectId)
+  }
+
+  #groupOf({ params }: Call): GroupId {
+    return (
+      this.#context.cluster.groups.find((groupId) => String(groupId) === params['group']) ??
+      notFound('there is no such group')
+    )
+  }
+
+  async #receiptOf(
+    auctionId: AuctionId,
+    placed: PlacedEvent,
+    { disclose, versions }: HttpQueryOf<'outcome'>,
+  ): Promise<string> {
+    const groupId = this.#context.cluster.groupOf(auctionId)
+    const { base } = await this.#prover.ledgerOf(groupId)
+    const found = versions === 'omit' ? [] : await findBoundVersions(this.#paced, auctionId, placed)
+    const bound = found.filter(({ position }) => position > base)
+    // A lot's first version follows a bid that came in the same log entry.
+    const { note, size } = await this.#prover.signed(
+      groupId,
+      Math.max(...[placed, ...bound].map(({ position }) => position)),
+    )
+    const [entry, ...attached] = await this.#prover.prove(groupId, size, [placed, ...bound], disclose)
+    return attachVersions(writeReceipt(entry as Entry, note), attached)
+  }
+}
+
+async function buyerData(cluster: Cluster, call: Call): Promise<HttpAnswer> {
+  const id = idOf(call)
+  const buyer = await cluster.read(reads.buyer, { buyerId: id as SubjectId })
+  const webhooks = [buyer?.endpoint ?? [], ...(buyer?.endpoints ?? []).map(({ url }) => url)].flat()
+  return jsonAnswer(200, {
+    id,
+    ...(buyer && { name: buyer.name }),
+    interests: buyer?.interests ?? [],
+    webhooks,
+  } satisfies BuyerDataBody)
+}
+
+const isOver = (auction: { readonly status: string } | undefined): boolean =>
+  ['sold', 'passed', 'cancelled'].includes(auction?.status ?? '')
+
+function idOf({ params: { id } }: Call): string {
+  return isId(id) ? id : notFound('this is not an id')
+}
+
+/**
+ * Nothing is cached, not even tiles, because a cluster restored from a backup serves different content at the
+ * same URLs.
+ */
+function plainAnswer(body: string | Uint8Array): HttpAnswer {
+  const type = typeof body === 'string' ? 'text/plain; charset=utf-8' : 'application/octet-stream'
+  return {
+    status: 200,
+    headers: { 'Content-Type': type, 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' },
+    body,
+  }
+}

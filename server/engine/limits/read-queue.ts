@@ -1,0 +1,142 @@
+/**
+ * Limits the concurrent cluster reads that clients cause.
+ *
+ * Anybody can request pages of history on thousands of sockets. Forwarded all at once, those reads would fill
+ * the link that also carries bids. So only a few are in flight, and clients are served round-robin: a client
+ * waits for one read of each other client, however many they have queued. The server's background jobs bypass
+ * this queue.
+ *
+ * Source: docs/reference/spec.md LOAD6.
+ */
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
+import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
+import { type Cluster, ClusterError, type Read, reads } from '../../../state-cluster/index.ts'
+
+/**
+ * Slots for reads in flight to the cluster. Further reads wait, and clients are served round-robin.
+ *
+ * A read takes one slot per `itemsPerSlot` requested items, up to `slotsPerReadMax`. A client gets more slots only
+ * while it holds fewer than are free, so slow readers leave some for others.
+ */
+export const readSlotsMax = 128
+/** The most slots that one large page takes. */
+const slotsPerReadMax = 16
+const itemsPerSlot = 64
+/** Slots used by a single-item read. The pool is sized to half of the link's in-flight request limit. */
+const slotsOfOne = 1 / 4
+/** With this many reads queued, only clients with fewer than `ownQueuedReadsMax` may add more. */
+export const queuedReadsMax = 20_000
+/** Reads that one client may have queued while the queue is full (`overloaded`). */
+const ownQueuedReadsMax = 64
+/** How long a read may wait in the queue before it gets `overloaded`. */
+export const queuedReadMsMax = 5_000
+
+interface Queued {
+  /** The read's deadline, in monotonic ms. */
+  readonly untilMs: number
+  readonly slots: number
+  /** Which end of the client's queue is served first. The same for all of a client's reads. */
+  readonly first: 'newest' | 'oldest'
+  readonly run: () => Promise<void>
+  readonly reject: (error: ClusterError) => void
+}
+
+const tooMany = (): ClusterError => new ClusterError('overloaded', 'too many reads are in progress')
+
+export class ReadQueue {
+  readonly #cluster: Cluster
+  readonly #clock: Clock
+  readonly #queued = new FairQueue<string, Queued>({ total: queuedReadsMax, perKey: ownQueuedReadsMax })
+  readonly #slotsHeld = new KeyedCounts()
+
+  constructor(cluster: Cluster, clock: Clock) {
+    this.#cluster = cluster
+    this.#clock = clock
+  }
+
+  /**
+   * A queued `Cluster.read` for a client's sockets. The newest read goes first, so that the client's
+   * subscriptions catch up one at a time. Served evenly, they would all fall behind together.
+   */
+  readOf(client: string): Cluster['read'] {
+    return this.#reading('newest', `sockets ${client}`)
+  }
+
+  /**
+   * A cluster whose reads are queued in order for one client. Without a client, each kind of read queues
+   * apart.
+   */
+  clusterOf(client?: string): Cluster {
+    const cluster = this.#cluster
+    const { groups, presence } = cluster
+    return {
+      groups,
+      ...(presence && { presence }),
+      ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
+      read: this.#reading('oldest', client && `requests ${client}`),
+      groupOf: (auctionId) => cluster.groupOf(auctionId),
+      add: (groupId, command, followers, lane) => cluster.add(groupId, command, followers, lane),
+      propose: (groupId, command) => cluster.propose(groupId, command),
+      subscribe: (groupId, listener, onGap) => cluster.subscribe(groupId, listener, onGap),
+      processes: () => cluster.processes(),
+      status: () => cluster.status(),
+      close: () => cluster.close(),
+    }
+  }
+
+  #reading(first: Queued['first'], asker: string | undefined): Cluster['read'] {
+    return (read, args) =>
+      new Promise((resolve, reject) => {
+        const untilMs = this.#clock.monotonicMs() + queuedReadMsMax
+        const run = async (): Promise<void> => resolve(await this.#cluster.read(read, args))
+        this.#add(asker ?? `read ${read.code}`, { untilMs, slots: slotsOf(read, args), first, run, reject })
+      })
+  }
+
+  #add(asker: string, one: Queued): void {
+    if (this.#queued.add(asker, one)) this.#runQueued()
+    else one.reject(tooMany())
+  }
+
+  #runQueued(): void {
+    for (const asker of this.#queued.keys()) {
+      const slotsFree = readSlotsMax - this.#slotsHeld.total
+      if (slotsFree <= 0) return
+      if (this.#slotsHeld.get(asker) >= slotsFree) continue
+      this.#rejectExpired(asker)
+      const next = this.#queued.take(asker, this.#queued.peek(asker)?.first)
+      if (next !== undefined) void this.#run(asker, next)
+    }
+  }
+
+  #rejectExpired(asker: string): void {
+    const nowMs = this.#clock.monotonicMs()
+    let error: ClusterError | undefined
+    while ((this.#queued.peek(asker)?.untilMs ?? Number.POSITIVE_INFINITY) <= nowMs) {
+      error ??= tooMany()
+      this.#queued.take(asker)?.reject(error)
+    }
+  }
+
+  async #run(asker: string, { reject, run, slots }: Queued): Promise<void> {
+    this.#slotsHeld.add(asker, slots)
+    await run().catch(reject)
+    this.#slotsHeld.add(asker, -slots)
+    this.#runQueued()
+  }
+}
+
+/** A read with a `limit` argument returns a page, which may be large. */
+function isOfPage(args: unknown): args is { readonly limit: number; readonly first?: number } {
+  return typeof args === 'object' && args !== null && 'limit' in args
+}
+
+function slotsOf<Args>({ code, shrink }: Read<Args, unknown>, args: Args): number {
+  // After a server dies, all its bidders request their own events together, and few have any.
+  if (code === reads.ownSince.code || code === reads.ownSinceEach.code) return 1
+  if (!isOfPage(args)) return slotsOfOne
+  // Reads that can shrink return large items: whole auctions or report rows.
+  const items = (args.first ?? args.limit) * (shrink === undefined ? 1 : 8)
+  return Math.min(slotsPerReadMax, Math.ceil(items / itemsPerSlot) || 1)
+}

@@ -1,0 +1,46 @@
+import type { StreamBody } from '../../../protocol/http-answers.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { firstCursor, readCursor, readStreamName, writeCursor } from '../../../protocol/streams.ts'
+import { missingAnswer } from '../auctions/missing-auction.ts'
+import { streamEventBody } from '../frames/frames.ts'
+import { jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { invalid } from '../http/call-parts.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
+
+export const streamHandlers = { readStream, readStreamOf: readStream } satisfies Partial<Handlers>
+
+/** Returns a page of a stream. A client tails the stream by passing `next` as its cursor. */
+async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer> {
+  const { cluster } = call
+  const { id, kind } = call.params
+  const name = readStreamName(id === undefined ? `${kind}` : `${kind}/${id}`)
+  if (name === undefined) return problemAnswer('not_found', { detail: 'there is no such stream' })
+  const { after: cursor = firstCursor, from, limit, to, type } = call.query
+  const stream = streamOf(cluster, name, call.identity)
+  if (stream === 'role_missing')
+    return problemAnswer(call.identity === undefined ? 'token_missing' : stream, {
+      detail: 'only its owner or an operator may read this stream',
+    })
+  if (cursor !== firstCursor && readCursor(cursor) === undefined)
+    return invalid('after must be the `next` or `cursor` of a page')
+  const isFirst = from !== undefined && cursor === firstCursor
+  const after = isFirst ? await placesFrom(cluster, stream, from) : placesOf(stream, cursor)
+  const page = after && (await readPage(cluster, stream, after, limit, { type, fromMs: from, toMs: to }))
+  // Only an empty page needs another read to check that the stream exists.
+  const isEmpty = page === undefined || page.events.length === 0
+  const missing = isEmpty ? await missingStream(cluster, stream) : undefined
+  if (missing !== undefined) return missingAnswer(missing)
+  if (page === undefined) return problemAnswer('cursor_unknown', { detail: cursorUnknown })
+  const answer: StreamBody = {
+    events: page.events.map(({ event, places }) => ({
+      cursor: writeCursor(places),
+      event: streamEventBody(event),
+    })),
+    next: writeCursor(page.places),
+    isEnd: page.isEnd,
+    ...(page.removedUntilMs === 0 ? {} : { removedUntil: page.removedUntilMs }),
+  }
+  return jsonAnswer(200, answer)
+}

@@ -1,0 +1,201 @@
+/**
+ * Pushes a topic's value to its listeners whenever it differs from the last one.
+ *
+ * A shared topic is read and encoded once, however many listen. Only the latest value counts, so a larger crowd gets
+ * fewer updates, and a new socket needs no cursor. Source: docs/reference/spec.md ROOM3, ROOM4.
+ */
+import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
+import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
+import { topicsPerSocketMax } from '../../../protocol/limits.ts'
+import type { TopicKind } from '../../../protocol/topics.ts'
+import type { Cluster, FeedBatch } from '../../../state-cluster/index.ts'
+import { clusterFault } from '../http/answers.ts'
+import { refuse } from '../ws/refuse.ts'
+import type { SocketSession } from '../ws/socket-session.ts'
+import { type IncrementalTask, socketCost, type TaskScheduler } from '../ws/task-scheduler.ts'
+import { RecordChanges } from './record-changes.ts'
+import { type Reading, type Source, sources } from './sources.ts'
+
+const gapMs = 500
+/** A topic sends at most about 500 frames or 500 kB per second. */
+const msPerFrame = 2
+const bytesPerMs = 500
+/** Topics with one listener share about 250 periodic reads per second. */
+const msPerTopic = 4
+
+interface TopicsContext extends Pick<Reading, 'routes' | 'buildPayUrl'> {
+  readonly clock: Clock
+  /** Returns a cluster whose reads are queued for this client. */
+  readonly clusterFor: (client: string) => Cluster
+  readonly sweeps: TaskScheduler
+  readonly fault: (error: unknown, where: string) => void
+}
+
+interface Topic extends Pick<Reading, 'id' | 'identity'> {
+  readonly name: string
+  /** The name, and for a private topic the session's id too. */
+  readonly place: string
+  readonly source: Source
+  readonly keys: readonly string[]
+  readonly listeners: Set<SocketSession>
+  changes: number
+  frame?: EncodedFrame
+  stage: 'reading' | 'due' | 'resting'
+  /** Monotonic. */
+  notBeforeMs: number
+  cancel?: CancelTimer
+}
+
+export class Topics {
+  readonly #context: TopicsContext
+  readonly #topics = new Map<string, Topic>()
+  readonly #bySession = new Map<SocketSession, Map<string, Topic>>()
+  readonly #byKey = new Map<string, Set<Topic>>()
+  readonly #records: RecordChanges
+  #periodicCount = 0
+
+  constructor(context: TopicsContext) {
+    this.#context = context
+    this.#records = new RecordChanges({
+      clock: context.clock,
+      cluster: context.clusterFor('/topics'),
+      failed: (error) => this.#fail(error),
+      changed: (key) => {
+        for (const topic of this.#byKey.get(key) ?? []) {
+          topic.changes += 1
+          this.#wake(topic)
+        }
+      },
+    })
+  }
+
+  listen(session: SocketSession, { id: replyTo, topic: name }: ClientFrameOf<'listen'>): void {
+    const [kind = '', id = ''] = name.split('/')
+    const own = this.#bySession.get(session) ?? new Map<string, Topic>()
+    if (!Object.hasOwn(sources, kind))
+      refuse(session, replyTo, {
+        code: 'field_invalid',
+        message: `topic must begin with one of ${Object.keys(sources).join(', ')}`,
+      })
+    else if (!own.has(name) && own.size >= topicsPerSocketMax)
+      refuse(session, replyTo, {
+        code: 'limit_exceeded',
+        message: `a socket listens to at most ${topicsPerSocketMax} topics`,
+      })
+    else {
+      const topic = this.#open(session, name, id, sources[kind as TopicKind])
+      topic.listeners.add(session)
+      this.#bySession.set(session, own.set(name, topic))
+      session.send(encodeServerFrame({ type: 'listening', replyTo }))
+      if (topic.frame !== undefined) session.send(topic.frame)
+      this.#wake(topic)
+    }
+  }
+
+  unlisten(session: SocketSession, name: string): void {
+    const own = this.#bySession.get(session)
+    const topic = own?.get(name)
+    own?.delete(name)
+    topic?.listeners.delete(session)
+    if (topic?.listeners.size !== 0) return
+    topic.cancel?.()
+    this.#topics.delete(topic.place)
+    if (topic.source.everyMs !== undefined) this.#periodicCount -= 1
+    for (const key of topic.keys) {
+      this.#byKey.get(key)?.delete(topic)
+      if (this.#byKey.get(key)?.size === 0) this.#byKey.delete(key)
+    }
+    if (this.#byKey.size === 0) this.#records.stop()
+  }
+
+  leave(session: SocketSession): void {
+    for (const name of this.#bySession.get(session)?.keys() ?? []) this.unlisten(session, name)
+    this.#bySession.delete(session)
+  }
+
+  deliver(batch: FeedBatch): void {
+    this.#records.deliver(batch)
+  }
+
+  #open(session: SocketSession, name: string, id: string, source: Source): Topic {
+    const identity = source.keys && session.identity
+    const place = identity === undefined ? name : `${name} ${session.id}`
+    const known = this.#topics.get(place)
+    if (known !== undefined) return known
+    const keys = (identity && source.keys?.(id, identity.subject)) ?? source.sharedKeys ?? []
+    const topic: Topic = {
+      name,
+      place,
+      id,
+      identity,
+      source,
+      keys,
+      listeners: new Set(),
+      changes: 0,
+      stage: 'resting',
+      notBeforeMs: 0,
+    }
+    this.#topics.set(place, topic)
+    if (source.everyMs !== undefined) this.#periodicCount += 1
+    for (const key of keys) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Topic>()).add(topic))
+    if (keys.length > 0) this.#records.start()
+    return topic
+  }
+
+  #wake(topic: Topic): void {
+    if (topic.stage === 'resting') this.#schedule(topic, 0)
+  }
+
+  #schedule(topic: Topic, delayMs: number): void {
+    const { clock } = this.#context
+    topic.cancel?.()
+    topic.stage = delayMs === 0 ? 'due' : 'resting'
+    topic.cancel = clock.setTimer(
+      Math.max(delayMs, topic.notBeforeMs - clock.monotonicMs()),
+      () => void this.#update(topic),
+    )
+  }
+
+  async #update(topic: Topic): Promise<void> {
+    const { changes, listeners, source } = topic
+    topic.stage = 'reading'
+    const restMs = await this.#push(topic).catch((error: unknown) => this.#fail(error))
+    topic.stage = 'resting'
+    if (listeners.size === 0) return
+    topic.notBeforeMs = this.#context.clock.monotonicMs() + Math.max(gapMs, restMs ?? 10 * gapMs)
+    if (restMs === undefined || topic.changes !== changes) this.#schedule(topic, 0)
+    else if (source.everyMs !== undefined)
+      this.#schedule(topic, Math.max(source.everyMs, (this.#periodicCount * msPerTopic) / listeners.size))
+  }
+
+  /** Resolves with the time for which the topic must rest. */
+  async #push(topic: Topic): Promise<number> {
+    const { buildPayUrl, clusterFor, routes, sweeps } = this.#context
+    const { changes, id, identity, listeners, name, source } = topic
+    const [first] = listeners
+    const cluster = clusterFor(first?.holder.network ?? first?.holder.key ?? '')
+    const value = await source.read({ buildPayUrl, changes, cluster, id, identity, routes })
+    const frame = encodeServerFrame({ type: 'pushed', topic: name, value })
+    if (frame.json() === topic.frame?.json()) return 0
+    const isFirst = topic.frame === undefined
+    topic.frame = frame
+    sweeps.add(sendLatest(topic))
+    // Listeners do not read again after the first value.
+    return (
+      (isFirst ? undefined : source.gapMs) ??
+      listeners.size * Math.max(msPerFrame, frame.json().length / bytesPerMs)
+    )
+  }
+
+  #fail(error: unknown): undefined {
+    if (clusterFault(error) === undefined) this.#context.fault(error, 'topics')
+  }
+}
+
+function* sendLatest(topic: Topic): IncrementalTask {
+  for (const session of topic.listeners) {
+    session.send(topic.frame as EncodedFrame)
+    yield socketCost
+  }
+}

@@ -1,0 +1,644 @@
+/**
+ * Implements the interfaces of `socket.ts` with uWebSockets.js.
+ *
+ * Only this file imports the library. Two versions are installed under aliases, because no version runs on
+ * every supported Node.
+ *
+ * Invariant: the process keeps running if a handler throws, rejects, responds late or responds to a client
+ * that is gone. The library itself would crash it on an exception, an exchange without an abort handler, or
+ * an idle timeout of 1 to 7 seconds.
+ *
+ * A port that is in use is an error, not a second listener. A socket is opened in the same event-loop
+ * iteration as its request, because version 20.51 sometimes drops one that is opened later, taking it for an
+ * HTTP connection.
+ *
+ * Source: docs/reference/spec.md EDGE; the documentation of uWebSockets.js.
+ */
+import { STATUS_CODES } from 'node:http'
+import type { Readable } from 'node:stream'
+import type {
+  HttpRequest as NativeRequest,
+  HttpResponse as NativeResponse,
+  TemplatedApp,
+  us_listen_socket,
+  us_socket,
+  WebSocket,
+  WebSocketBehavior,
+} from 'uws-node20'
+import { assert } from '../../../lib/runtime/assert.ts'
+import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
+import { discardedBytesMax, headerBytesMax } from '../../../protocol/limits.ts'
+import { carrierProblem, internalProblem } from './carrier-problems.ts'
+import { isMisframed } from './framing.ts'
+import { Later } from './later.ts'
+import type {
+  BodyRead,
+  Edge,
+  EdgeHandlers,
+  EdgeOptions,
+  HttpAnswer,
+  HttpExchange,
+  HttpRequest,
+  Socket,
+} from './socket.ts'
+import { keptHeaders, ListenError } from './socket.ts'
+import type { TlsPair } from './tls-files.ts'
+
+/** The typings lack the form of `listen` with a host and options. */
+type NativeApp = Omit<TemplatedApp, 'listen'> & {
+  listen(host: string, port: number, options: number, done: (socket: us_listen_socket | false) => void): void
+}
+
+/** The part of uWebSockets.js that Martillo uses, which is the same in both supported versions. */
+export interface Native {
+  App(): NativeApp
+  SSLApp(options: { readonly cert_file_name: string; readonly key_file_name: string }): NativeApp
+  us_listen_socket_close(listener: us_listen_socket): void
+  us_socket_local_port(socket: us_socket): number
+  readonly LIBUS_LISTEN_EXCLUSIVE_PORT: number
+}
+
+export class EdgeUnavailableError extends Error {
+  readonly code = 'edge_unavailable'
+  readonly retryable = false
+}
+
+/**
+ * Aliases to try on a Node version, best first. 20.69 runs on Node 22, 24 and 26 with glibc 2.38 or newer; 20.51
+ * on Node 20, 22 and 23 with any glibc.
+ */
+export function nativeCandidates(nodeMajor: number): readonly ('uws-node20' | 'uws-node22')[] {
+  if (nodeMajor === 22) return ['uws-node22', 'uws-node20']
+  return nodeMajor < 24 ? ['uws-node20'] : ['uws-node22']
+}
+
+/** Loads the version that runs here. Rejects with `EdgeUnavailableError`, which names the remedy. */
+export async function loadNative(
+  nodeVersion: string = process.versions.node,
+  load: (alias: string) => Promise<unknown> = (alias) => import(alias),
+): Promise<Native> {
+  const reasons: string[] = []
+  // The library reads this when it is loaded; its default is 4 KiB.
+  process.env['UWS_HTTP_MAX_HEADERS_SIZE'] = String(headerBytesMax)
+  for (const alias of nativeCandidates(Number.parseInt(nodeVersion, 10))) {
+    try {
+      return (await load(alias)) as Native
+    } catch (error) {
+      const text = error instanceof Error ? error.message : String(error)
+      reasons.push(
+        `${alias}: ${
+          text
+            .split('\n')
+            .filter((line) => line.trim() !== '')
+            .at(-1) ?? text
+        }`,
+      )
+    }
+  }
+  throw new EdgeUnavailableError(
+    `uWebSockets.js does not load on Node ${nodeVersion} (${process.platform} ${process.arch}). ` +
+      'It needs Node 20 or 22 with glibc, or Node 24 or 26 with glibc 2.38 or newer; musl (Alpine) is not ' +
+      `supported. Run \`npm ci\` with the Node version that will run the server. ${reasons.join('; ')}`,
+  )
+}
+
+/** A session's socket. Native calls throw once the socket is closed, so each call checks that first. */
+class NativeSocket<SocketSession> implements Socket {
+  readonly session: SocketSession
+  readonly #later: Later
+  #native: WebSocket<SocketData<SocketSession>> | undefined
+  #isEnding = false
+  #isDrainDue = false
+
+  constructor(session: SocketSession, native: WebSocket<SocketData<SocketSession>>, later: Later) {
+    this.session = session
+    this.#native = native
+    this.#later = later
+  }
+
+  get isClosed(): boolean {
+    return this.#native === undefined || this.#isEnding
+  }
+
+  get bufferedBytes(): number {
+    return this.#native?.getBufferedAmount() ?? 0
+  }
+
+  send(message: string | Uint8Array): boolean {
+    if (this.#native === undefined || this.#isEnding || this.#later.isInside) return false
+    return this.#native.send(message, typeof message !== 'string') !== droppedStatus
+  }
+
+  cork(write: () => void): void {
+    this.#use((native) => native.cork(write))
+  }
+
+  subscribe(topic: string): void {
+    this.#use((native) => native.subscribe(topic))
+  }
+
+  unsubscribe(topic: string): void {
+    this.#use((native) => native.unsubscribe(topic))
+  }
+
+  ping(): void {
+    this.#use((native) => native.ping())
+  }
+
+  end(code: number, reason: string): void {
+    if (this.isClosed) return
+    this.#isEnding = true
+    this.#later.run(() => this.#native?.end(code, reason))
+  }
+
+  terminate(): void {
+    this.#isEnding = true
+    this.#later.run(() => this.#native?.close())
+  }
+
+  /** Reports a drain later, combining all drain events until then. */
+  drained(report: () => void): void {
+    if (this.#isDrainDue) return
+    this.#isDrainDue = true
+    this.#later.run(() => {
+      this.#isDrainDue = false
+      if (this.#native !== undefined) report()
+    })
+  }
+
+  markClosed(): void {
+    this.#native = undefined
+  }
+
+  #use(work: (native: WebSocket<SocketData<SocketSession>>) => void): void {
+    if (this.isClosed) return
+    if (this.#later.isInside) this.#later.run(() => this.#use(work))
+    else if (this.#native !== undefined) work(this.#native)
+  }
+}
+
+const droppedStatus = 2
+
+interface SocketData<SocketSession> {
+  readonly session: SocketSession
+  /** Absent until the socket is open. */
+  socket?: NativeSocket<SocketSession>
+}
+
+/** Runs a handler of an open socket; an error of it closes the socket with 1011. */
+function guard<SocketSession>(
+  socket: Socket,
+  where: string,
+  handlers: EdgeHandlers<SocketSession>,
+  run: () => void,
+): void {
+  try {
+    run()
+  } catch (error) {
+    socket.end(1011, 'internal')
+    handlers.fault(error, where)
+  }
+}
+
+const addressText = new TextDecoder()
+const kept: ReadonlySet<string> = new Set(keptHeaders)
+const framingHeaders = ['content-length', 'transfer-encoding'] as const
+
+/** One HTTP request and its response. `request` is a copy, because the native request is invalid once the handler returns. */
+class NativeExchange<SocketSession> implements HttpExchange {
+  readonly request: HttpRequest
+  /** Set if the request is rejected because its length is ambiguous. */
+  readonly isRefused: boolean = false
+  readonly #handlers: EdgeHandlers<SocketSession>
+  readonly #clock: Clock
+  #response: NativeResponse | undefined
+  #onAborted: (() => void) | undefined
+  #isReading = false
+  #isHeld = false
+
+  constructor(
+    response: NativeResponse,
+    request: NativeRequest,
+    handlers: EdgeHandlers<SocketSession>,
+    clock: Clock,
+  ) {
+    this.#response = response
+    this.#handlers = handlers
+    this.#clock = clock
+    response.onAborted(() => {
+      this.#response = undefined
+      this.#onAborted?.()
+    })
+    // A lookup by name would return only the first of a repeated header.
+    const headers: Partial<Record<string, string>> = {}
+    request.forEach((name, value) => {
+      if (kept.has(name)) headers[name] = headers[name] === undefined ? value : `${headers[name]}, ${value}`
+    })
+    this.request = {
+      method: request.getCaseSensitiveMethod(),
+      path: request.getUrl(),
+      query: request.getQuery() ?? '',
+      peerAddress: addressText.decode(response.getRemoteAddressAsText()),
+      header: (name) => headers[name] ?? '',
+      has: (name) => headers[name] !== undefined,
+    }
+    if (framingHeaders.some((name) => headers[name] !== undefined && isMisframed(name, headers[name]))) {
+      this.isRefused = true
+      // Respond later, so that any bytes sent with this request close the connection instead of being parsed
+      // as a request.
+      setImmediate(() => this.answer(carrierProblem(400)))
+    }
+  }
+
+  get isGone(): boolean {
+    return this.#response === undefined
+  }
+
+  /**
+   * Stops reading from the connection until this request has its response. A pipelined request in the same
+   * chunk is still read, and closes the connection in this event-loop iteration.
+   */
+  hold(): void {
+    const response = this.#response
+    if (response === undefined || this.#isHeld) return
+    this.#isHeld = true
+    // Without this handler uWebSockets.js ends the connection after 10 s.
+    response.onWritable(() => true)
+    response.pause()
+  }
+
+  /** Like `hold`, unless the request's body is still being read. */
+  holdUnlessReading(): void {
+    if (!this.#isReading) this.hold()
+  }
+
+  /** Resolves only after this event-loop iteration, when it is certain that a response can be sent. */
+  readBody(bytesMax: number, deadlineMs: number): Promise<BodyRead> {
+    this.#isReading = true
+    return new Promise((resolve) => {
+      const response = this.#response
+      if (response === undefined) return resolve({ ok: false, why: 'aborted' })
+      let chunks: Uint8Array[] = []
+      let length = 0
+      let isDone = false
+      const finish = (read: BodyRead): void => {
+        if (isDone) return
+        isDone = true
+        cancel()
+        resolve(read)
+      }
+      const cancel = this.#clock.setTimer(deadlineMs, () => finish({ ok: false, why: 'too_slow' }))
+      this.#onAborted = () => finish({ ok: false, why: 'aborted' })
+      response.onData((chunk, isLast) => {
+        if (isDone) return
+        length += chunk.byteLength
+        if (length > bytesMax) {
+          chunks = []
+          if (isLast || length > discardedBytesMax) finish({ ok: false, why: 'too_large' })
+          return
+        }
+        chunks.push(new Uint8Array(chunk.slice(0)))
+        if (!isLast) return
+        this.hold()
+        const bytes = chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks)
+        setImmediate(() => finish({ ok: true, bytes }))
+      })
+    })
+  }
+
+  /** Computes a result, now or later, and delivers it; any failure is answered with 500. */
+  settle<Result>(
+    where: string,
+    compute: () => Result | Promise<Result>,
+    deliver: (result: Result) => void,
+  ): void {
+    const fail = (error: unknown): void => {
+      this.answer(internalProblem(this.#handlers.fault(error, where)))
+    }
+    try {
+      const result = compute()
+      if (result instanceof Promise) result.then(deliver).catch(fail)
+      else deliver(result)
+    } catch (error) {
+      fail(error)
+    }
+  }
+
+  answer({ status, headers, body, stream, isLast = false }: HttpAnswer): void {
+    if (this.isGone) stream?.destroy()
+    const line = `${status} ${STATUS_CODES[status] ?? ''}`
+    const isBare = status === 204 || status === 304
+    const length = Buffer.byteLength(body)
+    this.take((response) => {
+      response.writeStatus(line)
+      for (const [name, value] of Object.entries(headers)) response.writeHeader(name, value)
+      if (stream !== undefined) return sendStream(response, stream)
+      // With any argument `endWithoutBody` leaves its request without an end, and the next one ends the connection.
+      const isHead = this.request.method === 'HEAD'
+      if (isHead && !isBare) response.writeHeader('Content-Length', String(length))
+      if ((isBare || isHead) && isLast) response.writeHeader('Connection', 'close')
+      if (isBare || isHead) response.endWithoutBody()
+      else if (isLast) response.end(body, true)
+      else sendAsRead(response, body, length)
+    })
+  }
+
+  /** Passes on the native response for the last time, unless the client is gone. */
+  take(use: (response: NativeResponse) => void): void {
+    const response = this.#response
+    this.#response = undefined
+    response?.cork(() => {
+      if (this.#isHeld) response.resume()
+      use(response)
+    })
+  }
+}
+
+/**
+ * Sends a response as fast as the client reads, because `end` would buffer every response in memory. A client
+ * that sends its next request before reading this response is disconnected.
+ */
+function sendAsRead(response: NativeResponse, body: string | Uint8Array, length: number): void {
+  const from = response.getWriteOffset()
+  const [, isDone] = response.tryEnd(body, length)
+  if (isDone) return
+  const bytes = typeof body === 'string' ? Buffer.from(body) : body
+  response.onWritable((offset) => response.tryEnd(bytes.subarray(offset - from), length)[0])
+}
+
+/** Sends a chunked response. uWebSockets.js buffers what the client has not read, so the stream pauses until it has. */
+function sendStream(response: NativeResponse, stream: Readable): void {
+  let isOpen = true
+  const finish = (end: () => void): void => {
+    if (!isOpen) return
+    isOpen = false
+    end()
+  }
+  // Pausing the input turns off the 10 s timeout, which writes do not renew. A client that stops reading still times out.
+  response.pause()
+  response.onAborted(() => finish(() => stream.destroy()))
+  response.onWritable(() => {
+    stream.resume()
+    return true
+  })
+  stream
+    .on('data', (chunk: Uint8Array) => {
+      if (isOpen) response.cork(() => response.write(chunk) || stream.pause())
+    })
+    .on('end', () =>
+      finish(() =>
+        response.cork(() => {
+          response.resume()
+          response.end()
+        }),
+      ),
+    )
+    .on('error', () => undefined)
+    .on('close', () => finish(() => response.close()))
+}
+
+/** Requests per address that are served in one event-loop iteration. Further GET and HEAD requests wait. */
+const requestsPerTurnMax = 256
+
+/** Counts this iteration's requests by address, so that one client's burst cannot delay the others. */
+class PerTurn {
+  readonly #counts = new Map<string, number>()
+
+  isBeyond(address: string): boolean {
+    const count = (this.#counts.get(address) ?? 0) + 1
+    if (this.#counts.size === 0) setImmediate(() => this.#counts.clear())
+    this.#counts.set(address, count)
+    return count > requestsPerTurnMax
+  }
+}
+
+/** All connections under one certificate. uWebSockets.js reads a certificate once, when an app is made. */
+interface Generation {
+  readonly app: NativeApp
+  /** Open WebSockets. */
+  sockets: number
+}
+
+/** How often the apps of replaced certificates are checked, and the minimum time that one is kept. */
+const retireMs = 60_000
+
+class NativeEdge<SocketSession> implements Edge {
+  readonly carrier = 'uws'
+  readonly host: string
+  port: number
+  readonly #native: Native
+  readonly #options: EdgeOptions
+  readonly #handlers: EdgeHandlers<SocketSession>
+  readonly #later: Later
+  readonly #perTurn = new PerTurn()
+  /** The newest first, which is the one that listens. */
+  #generations: Generation[] = []
+  #listener: us_listen_socket | undefined
+  #cancelRetiring: CancelTimer = () => undefined
+  #isClosed = false
+
+  constructor(native: Native, options: EdgeOptions, handlers: EdgeHandlers<SocketSession>) {
+    this.#native = native
+    this.#options = options
+    this.#handlers = handlers
+    this.#later = new Later((error, where) => handlers.fault(error, where))
+    this.host = options.host
+    this.port = options.port
+  }
+
+  /** Throws `ListenError`. */
+  open(): void {
+    const { tls } = this.#options
+    const generation = this.#newGeneration(tls)
+    let listener = this.#listen(generation.app)
+    if (tls !== undefined && listener !== undefined && this.port === 0) {
+      // `renew` must listen again, which fails on an auto-assigned port that has connections. So bind it
+      // explicitly.
+      this.port = this.#native.us_socket_local_port(listener as us_socket)
+      this.#native.us_listen_socket_close(listener)
+      listener = this.#listen(generation.app)
+    }
+    if (listener === undefined)
+      throw new ListenError(
+        `cannot listen on ${this.host}:${this.port}: the port is in use, or the address is not this machine's`,
+      )
+    this.#generations = [generation]
+    this.#listener = listener
+    this.port = this.#native.us_socket_local_port(listener as us_socket)
+  }
+
+  async renew(tls: TlsPair): Promise<void> {
+    const [current] = this.#generations
+    if (this.#isClosed || this.#listener === undefined || current === undefined) return
+    const next = this.#newGeneration(tls)
+    // A port has only one listener, so no connection is accepted during this synchronous swap.
+    this.#native.us_listen_socket_close(this.#listener)
+    this.#listener = this.#listen(next.app)
+    if (this.#listener === undefined) {
+      next.app.close()
+      this.#listener = this.#listen(current.app)
+      throw new ListenError(`cannot listen on ${this.host}:${this.port} with the new certificate`)
+    }
+    this.#generations.unshift(next)
+    this.#cancelRetiring()
+    this.#retireLater()
+  }
+
+  publish(topic: string, message: string | Uint8Array): void {
+    if (this.#isClosed) return
+    if (this.#later.isInside) this.#later.run(() => this.publish(topic, message))
+    else for (const { app } of this.#generations) app.publish(topic, message, typeof message !== 'string')
+  }
+
+  stopListening(): void {
+    const listener = this.#listener
+    this.#listener = undefined
+    if (listener !== undefined) this.#native.us_listen_socket_close(listener)
+  }
+
+  close(): void {
+    if (this.#isClosed) return
+    this.stopListening()
+    this.#isClosed = true
+    this.#cancelRetiring()
+    for (const { app } of this.#generations) app.close()
+  }
+
+  /** Apps of earlier certificates are closed once they have no WebSocket; requests have ended long before. */
+  #retireLater(): void {
+    this.#cancelRetiring = this.#options.clock.setTimer(retireMs, () => {
+      const [current, ...earlier] = this.#generations
+      const kept = earlier.filter(({ sockets }) => sockets > 0)
+      for (const { app, sockets } of earlier) if (sockets === 0) app.close()
+      if (current !== undefined) this.#generations = [current, ...kept]
+      if (kept.length > 0) this.#retireLater()
+    })
+  }
+
+  #listen(app: NativeApp): us_listen_socket | undefined {
+    let listener: us_listen_socket | undefined
+    // It calls back before it returns.
+    app.listen(this.host, this.port, this.#native.LIBUS_LISTEN_EXCLUSIVE_PORT, (socket) => {
+      if (socket) listener = socket
+    })
+    return listener
+  }
+
+  #newGeneration(tls: TlsPair | undefined): Generation {
+    const options = this.#options
+    const handlers = this.#handlers
+    const app =
+      tls === undefined
+        ? this.#native.App()
+        : this.#native.SSLApp({ cert_file_name: tls.certFile, key_file_name: tls.keyFile })
+    const generation: Generation = { app, sockets: 0 }
+    const behavior = socketBehavior(options, handlers, this.#later, generation)
+    for (const path of [options.socketPath, `${options.socketPath}/`])
+      app.ws<SocketData<SocketSession>>(path, behavior)
+    const { connections } = options
+    const look = (response: NativeResponse, change: unknown): void => {
+      if (change === -1) connections?.closed()
+      else if (connections?.opened(addressText.decode(response.getRemoteAddressAsText())) === false)
+        response.close()
+    }
+    app.filter(look)
+    app.any('/*', (response, request) => {
+      const exchange = new NativeExchange(response, request, handlers, options.clock)
+      if (exchange.isRefused) return
+      const answer = (): void =>
+        exchange.settle(
+          'http',
+          () => {
+            const settled = handlers.http(exchange)
+            if (settled instanceof Promise) exchange.holdUnlessReading()
+            return settled
+          },
+          (settled) => exchange.answer(settled),
+        )
+      const { method, peerAddress } = exchange.request
+      // A body must be read in this iteration, so only requests without one wait. A pipelined request closes
+      // a waiting connection.
+      const mayWait = method === 'GET' || method === 'HEAD'
+      if (method === 'DELETE') this.#later.run(() => exchange.isGone || answer())
+      else if (mayWait && this.#perTurn.isBeyond(peerAddress)) this.#later.run(answer)
+      else answer()
+    })
+    return generation
+  }
+}
+
+/** Listens. Rejects with `ListenError` (port in use, address not ours). */
+export async function openNativeEdge<SocketSession>(
+  native: Native,
+  options: EdgeOptions,
+  handlers: EdgeHandlers<SocketSession>,
+): Promise<Edge> {
+  assert(
+    options.idleTimeoutSeconds >= 8 && options.idleTimeoutSeconds <= 960,
+    'an idle timeout is 8 to 960 seconds',
+  )
+  const edge = new NativeEdge(native, options, handlers)
+  edge.open()
+  return edge
+}
+
+/** The callbacks of a socket. Those in which sockets must not be touched are run by `later`. */
+function socketBehavior<SocketSession>(
+  options: EdgeOptions,
+  handlers: EdgeHandlers<SocketSession>,
+  later: Later,
+  generation: Generation,
+): WebSocketBehavior<SocketData<SocketSession>> {
+  type Ws = WebSocket<SocketData<SocketSession>>
+  const call = (ws: Ws, where: string, run: (session: SocketSession) => void): void => {
+    const { socket, session } = ws.getUserData()
+    if (socket !== undefined && (where === 'close' || !socket.isClosed))
+      guard(socket, where, handlers, () => run(session))
+  }
+  return {
+    maxPayloadLength: options.messageBytesMax,
+    maxBackpressure: options.bufferedBytesMax,
+    idleTimeout: options.idleTimeoutSeconds,
+    sendPingsAutomatically: false,
+    upgrade: (response, request, context) => {
+      const exchange = new NativeExchange(response, request, handlers, options.clock)
+      if (exchange.isRefused) return
+      const key = exchange.request.header('sec-websocket-key')
+      const extensions = exchange.request.header('sec-websocket-extensions')
+      exchange.settle(
+        'upgrade',
+        () => handlers.upgrade(exchange.request),
+        (decision) => {
+          if (!decision.accept) return exchange.answer(decision.answer)
+          const data: SocketData<SocketSession> = { session: decision.session }
+          exchange.take((taken) => {
+            taken.upgrade(data, key, decision.subprotocol, extensions, context)
+            options.connections?.closed()
+          })
+        },
+      )
+    },
+    open: (ws) => {
+      generation.sockets += 1
+      const data = ws.getUserData()
+      const socket = new NativeSocket(data.session, ws, later)
+      data.socket = socket
+      call(ws, 'open', (session) => handlers.open(session, socket))
+    },
+    message: (ws, message, isBinary) =>
+      call(ws, 'message', (session) => handlers.message(session, new Uint8Array(message), isBinary)),
+    dropped: (ws, message, isBinary) =>
+      later.inside(() =>
+        call(ws, 'dropped', (session) => handlers.dropped(session, new Uint8Array(message), isBinary)),
+      ),
+    drain: (ws) =>
+      ws.getUserData().socket?.drained(() => call(ws, 'drain', (session) => handlers.drain(session))),
+    ping: (ws) => later.inside(() => call(ws, 'ping', (session) => handlers.ping(session))),
+    pong: (ws) => later.inside(() => call(ws, 'pong', (session) => handlers.pong(session))),
+    close: (ws, code) => {
+      generation.sockets -= 1
+      ws.getUserData().socket?.markClosed()
+      later.inside(() => call(ws, 'close', (session) => handlers.close(session, code)))
+    },
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * Thins out the lot events of a sale's stream for followers that asked for `brief`.
+ *
+ * When 3,000 lots close together, 5,000 phones must not each get 3,000 events. Source: docs/reference/spec.md ROOM5.
+ */
+import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
+import type { StreamEvent } from '../../../state-cluster/index.ts'
+
+/** One event in this many passes anyway, so that cursors stay within a page of the end. */
+const skippedRun = 200
+
+export class BriefStream {
+  readonly #rate = new TokenBucket({ perSecond: 1, burst: 10 }, 0)
+  #skipped = 0
+
+  passes({ atMs, type }: StreamEvent): boolean {
+    if (type !== 'lot_changed' && type !== 'lot_edited') return true
+    if (this.#rate.take(atMs) > 0 && ++this.#skipped < skippedRun) return false
+    this.#skipped = 0
+    return true
+  }
+}

@@ -1,0 +1,326 @@
+/**
+ * The handlers of client frames, one for each type.
+ *
+ * The gateway has already decoded and rate-limited the frames, and the state machine applies the rules.
+ *
+ * Invariant: while its socket is open, each frame with an `id` gets exactly one response with that `replyTo`.
+ * The bidder is always the token's subject, never a field of the frame.
+ * Source: docs/reference/protocol.md, "WebSocket".
+ */
+
+import { assert } from '../../../lib/runtime/assert.ts'
+import type { Span } from '../../../lib/runtime/traces.ts'
+import type { ClientFrameHandlers, ClientFrameOf, FrameId } from '../../../protocol/client-frames.ts'
+import { encodeServerFrame } from '../../../protocol/encode.ts'
+import { type FrameErrorCode, frameErrors } from '../../../protocol/frame-errors.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { booksPerSocketMax, streamsPerSocketMax } from '../../../protocol/limits.ts'
+import { readStreamName } from '../../../protocol/streams.ts'
+import type { Cluster, Rejected } from '../../../state-cluster/index.ts'
+import type { Arrivals } from '../arrivals.ts'
+import type { Admission } from '../auth/admission.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
+import { reaches } from '../auth/link-scope.ts'
+import { type Following, followNext } from '../following.ts'
+import { buildBidCommand } from '../frames/bid-commands.ts'
+import type { OrderRequest } from '../frames/exchange-frames.ts'
+import { rejectedFrame } from '../frames/frames.ts'
+import { cursorUnknown, placesOf, streamOf } from '../streams/stream-pages.ts'
+import { type BidFrame, bidAnswer } from './bids.ts'
+import type { Books } from './books.ts'
+import type { Answer, CommandContext, Commands } from './commands.ts'
+import type { FanOut } from './fan-out.ts'
+import type { Orders } from './orders.ts'
+import { type FrameError, refuse, tooBusy } from './refuse.ts'
+import type { SocketSession } from './socket-session.ts'
+import type { StreamReaders } from './stream-readers.ts'
+
+export interface FrameContext extends CommandContext {
+  readonly cluster: Cluster
+  readonly admission: Admission
+  readonly fanOut: FanOut
+  readonly streams: StreamReaders
+  readonly topics: {
+    listen(session: SocketSession, frame: ClientFrameOf<'listen'>): void
+    unlisten(session: SocketSession, topic: string): void
+  }
+  readonly books: Books
+  readonly commands: Commands
+  readonly orders: Orders
+  readonly arrivals: Arrivals
+  readonly following: Following
+  /** Whether new bids are refused, because the sockets are about to be closed. */
+  readonly isEnding: () => boolean
+  readonly sessionCount: () => number
+  readonly limits: { readonly subscriptionsPerSocketMax: number; readonly commandsPerSocketMax: number }
+}
+
+/** The rate at which another server can accept this server's sessions and still serve its own bidders. */
+const returnsPerSecond = 4_000
+/** Clients spread their reconnects over this long by default. */
+const spreadMsMin = 50
+/** The longest time over which a server asks its clients to spread their reconnections. */
+const spreadMsMax = 10_000
+
+/**
+ * The time over which clients should spread reconnects. A server cannot pace them, as it reads all at once.
+ */
+function spreadOf(sessionCount: number): { readonly spreadMs?: number } {
+  const spreadMs = Math.min(spreadMsMax, Math.round((1_000 * sessionCount) / returnsPerSecond))
+  return spreadMs > spreadMsMin ? { spreadMs } : {}
+}
+
+export function frameHandlers(
+  context: FrameContext,
+): ClientFrameHandlers<SocketSession, void | Promise<void>> {
+  const { clock, fanOut, streams } = context
+  return {
+    subscribe: (session, frame) => subscribe(context, session, frame, false),
+
+    async resume(session, { auctions, id }) {
+      await Promise.all(auctions.map((one) => subscribe(context, session, one, true)))
+      session.send(encodeServerFrame({ type: 'all_resumed', replyTo: id }))
+    },
+
+    listen: (session, frame) => context.topics.listen(session, frame),
+
+    unlisten(session, { id, topic }) {
+      context.topics.unlisten(session, topic)
+      session.send(encodeServerFrame({ type: 'unlistened', replyTo: id }))
+    },
+
+    unsubscribe(session, frame) {
+      const { id, auctionId } = frame
+      return inTurn(session, auctionId, () => {
+        if (!fanOut.unsubscribe(session, auctionId))
+          return refuse(session, id, {
+            code: 'not_subscribed',
+            message: 'this session does not watch that auction',
+          })
+        session.send(encodeServerFrame({ type: 'unsubscribed', replyTo: id, auctionId }))
+      })
+    },
+
+    subscribe_stream(session, frame) {
+      return inTurn(session, turnOf(frame.stream), () => followStream(context, session, frame))
+    },
+
+    unsubscribe_stream(session, { id, stream }) {
+      return inTurn(session, turnOf(stream), () => {
+        if (!streams.unfollow(session, stream))
+          return refuse(session, id, {
+            code: 'not_subscribed',
+            message: 'this session does not follow that stream',
+          })
+        session.send(encodeServerFrame({ type: 'stream_unsubscribed', replyTo: id, stream }))
+      })
+    },
+
+    ...bidHandlers(context),
+    ...exchangeHandlers(context),
+
+    sync_time(session, frame) {
+      const t1 = session.receivedAtMs
+      const t2 = clock.nowMs()
+      const spread = spreadOf(context.sessionCount())
+      session.send(encodeServerFrame({ type: 'time', replyTo: frame.id, t0: frame.t0, t1, t2, ...spread }))
+    },
+  }
+}
+
+function subscribe(
+  { admission, fanOut, limits }: FrameContext,
+  session: SocketSession,
+  { auctionId, id, since }: Omit<ClientFrameOf<'subscribe'>, 'type'>,
+  isQuiet: boolean,
+): void | Promise<void> {
+  const isNew = !session.subscriptions.has(auctionId)
+  if (isNew && session.subscriptions.size >= limits.subscriptionsPerSocketMax) {
+    const message = `a socket watches at most ${limits.subscriptionsPerSocketMax} auctions`
+    return refuse(session, id, { code: 'limit_exceeded', message })
+  }
+  if (isNew && fanOut.isFull) {
+    admission.reached.note('MARTILLO_SUBSCRIPTIONS_MAX')
+    return refuse(session, id, {
+      code: 'overloaded',
+      message: 'this server has reached its subscription limit',
+    })
+  }
+  return inTurn(session, auctionId, () => fanOut.subscribe(session, id, auctionId, since, isQuiet))
+}
+
+/** The handlers of a bidder's frames, each of which becomes a command. */
+function bidHandlers(
+  context: FrameContext,
+): Pick<ClientFrameHandlers<SocketSession, void>, BidFrame['type']> {
+  const answer = bidAnswer(context)
+  const handle = (session: SocketSession, frame: BidFrame): void => bid(context, answer, session, frame)
+  return { place_bid: handle, buy_now: handle, withdraw_bid: handle, commit_bid: handle, reveal_bid: handle }
+}
+
+type ExchangeFrameType =
+  | 'place_order'
+  | 'replace_order'
+  | 'cancel_order'
+  | 'cancel_orders'
+  | 'batch_orders'
+  | 'open_session'
+  | 'subscribe_book'
+  | 'unsubscribe_book'
+
+function exchangeHandlers(
+  context: FrameContext,
+): Pick<ClientFrameHandlers<SocketSession, void>, ExchangeFrameType> {
+  const { books, orders } = context
+  const order = (session: SocketSession, frame: OrderRequest): void =>
+    asTrader(context, session, frame.id, 1, (subject) => orders.ask(session, subject, frame))
+  return {
+    place_order: order,
+    replace_order: order,
+    cancel_order: order,
+    cancel_orders: order,
+
+    batch_orders(session, frame) {
+      const { id, requests } = frame
+      asTrader(context, session, id, requests.length, (subject) =>
+        orders.askTogether(session, subject, frame),
+      )
+    },
+
+    open_session(session, frame) {
+      asTrader(context, session, frame.id, 1, (subject) => orders.open(session, subject, frame))
+    },
+
+    subscribe_book(session, { bookId, depth, id }) {
+      if (!session.books.has(bookId) && session.books.size >= booksPerSocketMax) {
+        const message = `a socket watches at most ${booksPerSocketMax} books`
+        return refuse(session, id, { code: 'limit_exceeded', message })
+      }
+      books.subscribe(session, id, bookId, depth)
+    },
+
+    unsubscribe_book(session, { bookId, id }) {
+      if (!books.unsubscribe(session, bookId))
+        return refuse(session, id, {
+          code: 'not_subscribed',
+          message: 'this session does not watch that book',
+        })
+      session.send(encodeServerFrame({ type: 'book_unsubscribed', replyTo: id, bookId }))
+    },
+  }
+}
+
+/** A stream's key for `inTurn`. The slash keeps it apart from auction ids. */
+const turnOf = (stream: string): string => `/${stream}`
+
+async function followStream(
+  { cluster, streams }: FrameContext,
+  session: SocketSession,
+  { brief, id, since, stream: name }: ClientFrameOf<'subscribe_stream'>,
+): Promise<void> {
+  const decline = (code: FrameErrorCode, message: string): void => refuse(session, id, { code, message })
+  const read = readStreamName(name)
+  assert(read !== undefined, 'the schema of the frame has read the name')
+  const stream = streamOf(cluster, read, session.identity)
+  if (stream === 'role_missing') return decline(stream, 'this token may not read that stream')
+  if (!streams.follows(session, name) && streams.countOf(session) >= streamsPerSocketMax)
+    return decline('limit_exceeded', `a socket follows at most ${streamsPerSocketMax} streams`)
+  const after = since === undefined ? undefined : placesOf(stream, since)
+  if (since !== undefined && after === undefined) return decline('cursor_unknown', cursorUnknown)
+  return await streams.follow(session, id, {
+    name,
+    stream: brief && stream.kind === 'sale' ? { ...stream, isBrief: true } : stream,
+    after,
+  })
+}
+
+/**
+ * Handles a session's `subscribe` and `unsubscribe` frames for one auction or stream one at a time. Otherwise a second
+ * `subscribe` of a client that does not wait would replace the first one before its answer.
+ */
+function inTurn(session: SocketSession, key: string, work: () => void | Promise<void>): void | Promise<void> {
+  const before = session.turns.get(key)
+  const outcome = before === undefined ? work() : before.then(() => (session.isOpen ? work() : undefined))
+  if (!(outcome instanceof Promise)) return
+  const done = outcome
+    .catch(() => undefined)
+    .then(() => {
+      if (session.turns.get(key) === done) session.turns.delete(key)
+    })
+  session.turns.set(key, done)
+  return outcome
+}
+
+/** Proposes a bid of the token's subject. */
+function bid(context: FrameContext, answer: Answer<BidFrame>, session: SocketSession, frame: BidFrame): void {
+  const { cluster, commands, following, metrics } = context
+  const { id, requestId, auctionId } = frame
+  const { identity } = session
+  if (identity === undefined || !hasRole(identity, 'bidder') || !reaches(identity, auctionId)) {
+    metrics.bids.add(1, { outcome: 'not_a_bidder' })
+    const reply: Rejected = { ok: false, code: 'not_a_bidder' }
+    session.send(encodeServerFrame(rejectedFrame(id, requestId, auctionId, reply)))
+    return
+  }
+  const refusal = refusalOf(context, session, identity)
+  if (refusal !== undefined) refuse(session, id, refusal)
+  else {
+    const span = following.begin(frame.type, frame.traceparent)
+    const groupId = cluster.groupOf(auctionId)
+    const command = buildBidCommand(frame, identity.subject, context.arrivals)
+    followNext(cluster, groupId, command, span)
+    const added = cluster.add(groupId, command)
+    commands.wait(session, frame, added, span === undefined ? answer : followed(answer, span))
+  }
+}
+
+/** Wraps a response callback so that it also ends the request's span. */
+function followed(answer: Answer<BidFrame>, span: Span): Answer<BidFrame> {
+  return (asked, outcome) => {
+    answer(asked, outcome)
+    const { auctionId, requestId: request } = asked.frame
+    if (typeof outcome === 'string') span.end({ fault: outcome, attributes: { request, auctionId } })
+    else span.end({ attributes: { request, auctionId, outcome: outcome.ok ? 'accepted' : outcome.code } })
+  }
+}
+
+/** Calls `work` for the subject of a token that may trade; each of `count` orders counts as a bid. */
+function asTrader(
+  context: FrameContext,
+  session: SocketSession,
+  id: FrameId,
+  count: number,
+  work: (subject: SubjectId) => void,
+): void {
+  const { identity } = session
+  if (identity === undefined || !hasRole(identity, 'bidder') || identity.link !== undefined) {
+    session.send(encodeServerFrame({ type: 'order_rejected', replyTo: id, code: 'not_a_bidder' }))
+    return
+  }
+  const refusal = refusalOf(context, session, identity, count)
+  if (refusal === undefined) work(identity.subject)
+  else refuse(session, id, refusal)
+}
+
+/** Why the session may not bid or trade now. */
+function refusalOf(
+  { admission, backlog, clock, isEnding, limits, metrics }: FrameContext,
+  session: SocketSession,
+  identity: Identity,
+  count = 1,
+): FrameError | undefined {
+  if (isEnding()) return { code: 'draining', message: frameErrors.draining.title }
+  if (backlog.isFull) return tooBusy
+  const waitMs = admission.bid(identity, clock.monotonicMs(), count)
+  if (waitMs > 0) {
+    metrics.rateLimited.add(1, { what: 'bid' })
+    return {
+      code: 'rate_limited',
+      message: 'too many bids and orders from this bidder',
+      retryAfterMs: waitMs,
+    }
+  }
+  const most = limits.commandsPerSocketMax
+  if (session.commandCount < most) return undefined
+  return { code: 'overloaded', message: `at most ${most} bids and orders may be in flight` }
+}

@@ -1,0 +1,458 @@
+/**
+ * Runs WebSocket sessions: upgrade, token, rates, incoming frames, heartbeats, close.
+ *
+ * `frame-handlers.ts` handles the frames, and `fan-out.ts` delivers events.
+ *
+ * Invariant: every message is size-checked, counted and decoded before it is acted on. The server closes a
+ * session only with a close code that the protocol defines.
+ * Source: docs/reference/protocol.md, "WebSocket"; RFC 6455; docs/reference/spec.md RATE, FLOW, AUTH.
+ */
+import { randomBytes } from 'node:crypto'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import { type Rate, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
+import type {
+  ClientFrame,
+  ClientFrameHandlers,
+  FrameRead,
+  FrameRefused,
+} from '../../../protocol/client-frames.ts'
+import type { CloseCode } from '../../../protocol/close-codes.ts'
+import { decodeClientBinary, decodeClientText } from '../../../protocol/decode.ts'
+import { encodeServerFrame } from '../../../protocol/encode.ts'
+import { type AuctionId, isId } from '../../../protocol/ids.ts'
+import { readJson } from '../../../protocol/json.ts'
+import { frameBytesMax } from '../../../protocol/limits.ts'
+import { readMsgpack } from '../../../protocol/msgpack.ts'
+import { protocolVersion } from '../../../protocol/server-frames.ts'
+import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../../protocol/subprotocols.ts'
+import type { Admission } from '../auth/admission.ts'
+import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../auth/auth.ts'
+import { TokenQueue } from '../auth/token-queue.ts'
+import type { ServerConfig } from '../config.ts'
+import { rejectedFrame } from '../frames/frames.ts'
+import { problemAnswer, rateAnswer } from '../http/answers.ts'
+import type { Backlog } from '../limits/backlog.ts'
+import { Tally } from '../limits/tally.ts'
+import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
+import type { Books } from './books.ts'
+import type { FanOut } from './fan-out.ts'
+import { LoadShedder } from './load-shedder.ts'
+import type { Orders } from './orders.ts'
+import { PacedFrames } from './paced-frames.ts'
+import { type FaultContext, refuse, refuseByFault } from './refuse.ts'
+import type { Published } from './sections.ts'
+import { type SessionContext, SocketSession } from './socket-session.ts'
+import type { StreamReaders } from './stream-readers.ts'
+import { TaskScheduler } from './task-scheduler.ts'
+
+export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultContext {
+  readonly config: ServerConfig
+  readonly clock: Clock
+  readonly tokens: Tokens
+  readonly admission: Admission
+  readonly fanOut: FanOut
+  readonly streams: StreamReaders
+  readonly topics?: { leave(session: SocketSession): void }
+  readonly backlog: Backlog
+  readonly books: Books
+  readonly orders: Orders
+  /** New bids are refused as `draining`. */
+  readonly isEnding: () => boolean
+  readonly handlers: ClientFrameHandlers<SocketSession, void | Promise<void>>
+}
+
+/**
+ * Frames over the rate limit get an error response up to this rate. Beyond it, the session closes with 4429.
+ */
+const strikeRate = { perSecond: 10, burst: 200 }
+/** How long a client may take to read enough to make room for the close frame. */
+const closeGraceMs = 5000
+
+/**
+ * Bytes of frames buffered while a socket's token is verified, so that clients need not wait for `hello`. With more,
+ * the socket closes with 4429.
+ */
+const earlyBytesMax = 128 * 1024
+/** The memory overhead charged for each frame that is buffered during token verification. */
+const earlyFrameBytes = 256
+
+const text = new TextDecoder()
+
+export class Gateway {
+  readonly #context: GatewayContext
+  readonly #sessionContext: SessionContext
+  readonly #sessions = new Set<SocketSession>()
+  /** Sessions whose token is being verified. */
+  readonly #waiting = new Set<SocketSession>()
+  readonly #open: Tally
+  readonly #shedder: LoadShedder
+  readonly #newTokens: TokenQueue
+  readonly #paced = new PacedFrames(new TaskScheduler(setImmediate), (session, frame) =>
+    this.#handle(session, frame),
+  )
+  readonly #frameRate: Rate
+  #isDraining = false
+  /** When sessions were checked last (monotonic ms). */
+  #tendedMs: number
+
+  constructor(context: GatewayContext) {
+    this.#context = context
+    this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
+    this.#open = new Tally(context.clock)
+    this.#newTokens = new TokenQueue(context.tokens, context.admission.heldBytes)
+    this.#frameRate = { perSecond: context.config.framesPerSecond, burst: context.config.framesBurst }
+    this.#shedder = new LoadShedder(context.metrics, context.clock.monotonicMs())
+    this.#tendedMs = context.clock.monotonicMs()
+  }
+
+  get sessionCount(): number {
+    return this.#sessions.size
+  }
+
+  /** Decides about an upgrade. A bad token gets a close code later: browsers hide the status of a refused upgrade. */
+  upgrade(request: HttpRequest): UpgradeDecision<SocketSession> {
+    const { clock, tokens, admission, metrics } = this.#context
+    const header = request.header('sec-websocket-protocol')
+    const { subprotocol, token: offered } = readOffer(header)
+    if (subprotocol === undefined && header !== '') {
+      const detail = `offer ${jsonSubprotocol} or ${msgpackSubprotocol} as a subprotocol`
+      return { accept: false, answer: problemAnswer('field_invalid', { detail }) }
+    }
+    const authorization = request.header('authorization')
+    const token = authorization === '' ? offered : (bearerToken(authorization) ?? '')
+    const cached = token !== undefined && tokens.isKnown(token) ? tokens.verify(token) : undefined
+    const known =
+      cached !== undefined && !(cached instanceof Promise) && cached.ok ? cached.identity : undefined
+    const address = admission.addressOf(request)
+    const nowMs = clock.monotonicMs()
+    const waitMs = admission.request(known, address, nowMs)
+    if (waitMs > 0) {
+      metrics.rateLimited.add(1, { what: 'request' })
+      return { accept: false, answer: rateAnswer(waitMs) }
+    }
+    const holder = admission.holder(undefined, address)
+    const isNew = token !== undefined && cached === undefined
+    const asksAuthority = isNew && tokens.asksAuthority(token)
+    const check = !isNew
+      ? cached
+      : asksAuthority
+        ? tokens.verify(token)
+        : this.#newTokens.verify(token, holder)
+    const session = new SocketSession(
+      {
+        id: randomBytes(9).toString('base64url'),
+        subprotocol: subprotocol ?? jsonSubprotocol,
+        address,
+        holder,
+        asksAuthority,
+        ...(check === undefined ? {} : { check }),
+        nowMs,
+        frames: new TokenBucket(this.#frameRate, nowMs),
+        strikes: new TokenBucket(strikeRate, nowMs),
+      },
+      this.#sessionContext,
+    )
+    return { accept: true, subprotocol: subprotocol ?? '', session }
+  }
+
+  /** The socket is open; the session begins as soon as its token is verified. */
+  open(session: SocketSession, socket: Socket): void {
+    session.attach(socket)
+    const { admission } = this.#context
+    const { check } = session
+    if (!(check instanceof Promise)) {
+      this.#admit(session, check)
+      return
+    }
+    if (session.asksAuthority && !admission.waiting.hold(session.holder)) {
+      session.close(4429)
+      return
+    }
+    this.#waiting.add(session)
+    check
+      .then((later) => {
+        if (this.#endWaiting(session)) this.#admit(session, later)
+      })
+      .catch((error: unknown) => {
+        session.close(1011)
+        this.#context.fault(error, 'open')
+      })
+  }
+
+  message(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
+    const { clock, tokens, metrics } = this.#context
+    if (!session.isOpen) return
+    if (bytes.length > frameBytesMax) {
+      this.#context.metrics.frameErrors.add(1, { code: 'frame_too_large' })
+      const message = `a frame must be at most ${frameBytesMax} bytes`
+      refuse(session, undefined, { code: 'frame_too_large', message })
+      session.close(1009)
+      return
+    }
+    if (session.early !== undefined) {
+      this.#keepEarly(session, bytes, isBinary)
+      return
+    }
+    const nowMs = clock.monotonicMs()
+    session.heardMs = nowMs
+    session.receivedAtMs = clock.nowMs()
+    session.isPinged = false
+    metrics.frames.add(1)
+    const { identity } = session
+    if (identity !== undefined && tokens.isOver(identity)) {
+      session.close(4401)
+      return
+    }
+    const isOperator = hasRole(identity, 'operator')
+    const waitMs = isOperator ? 0 : this.#take(session, bytes.length, nowMs)
+    if (waitMs > 0 && session.strikes.take(nowMs) > 0) {
+      session.close(4429)
+      return
+    }
+    const { refusalCount } = session
+    this.#answer(session, bytes, isBinary, waitMs)
+    if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
+  }
+
+  /** Handles or rejects a frame. `waitMs` is above 0 if the frame exceeds the rate limit. */
+  #answer(session: SocketSession, bytes: Uint8Array, isBinary: boolean, waitMs: number): void {
+    const { backlog, config, isEnding } = this.#context
+    const isFull = backlog.isFull || session.commandCount >= config.commandsPerSocketMax
+    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
+    const read = this.#decode(session, bytes, isBinary)
+    if (waitMs > 0) this.#holdBack(session, read, waitMs)
+    else if (read.ok) {
+      if (read.ignoredFields !== undefined) session.noteIgnoredFields(read.frame.id, read.ignoredFields)
+      this.#paced.take(session, read.frame)
+    } else this.#refuseFrame(session, read)
+  }
+
+  /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
+  #take(session: SocketSession, bytes: number, nowMs: number): number {
+    const waitMs = session.frames.take(nowMs)
+    return waitMs > 0 ? waitMs : this.#context.admission.received(session.holder, bytes, nowMs)
+  }
+
+  /** Buffers a frame until the token is verified. Closes the session if that exceeds the client's memory limits. */
+  #keepEarly(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
+    const cost = bytes.length + earlyFrameBytes
+    const { heldBytes } = this.#context.admission
+    if (session.earlyBytes + cost > earlyBytesMax || !heldBytes.hold(session.holder, cost)) {
+      session.close(4429)
+      return
+    }
+    session.earlyBytes += cost
+    session.early?.push({ bytes: bytes.slice(), isBinary })
+  }
+
+  /** Releases what a session held during token verification. Returns whether it was waiting. */
+  #endWaiting(session: SocketSession): boolean {
+    if (!this.#waiting.delete(session)) return false
+    const { waiting, heldBytes } = this.#context.admission
+    if (session.asksAuthority) waiting.release(session.holder)
+    heldBytes.release(session.holder, session.earlyBytes)
+    session.earlyBytes = 0
+    return true
+  }
+
+  /** Call when a socket's send buffer has drained. Resumes the deliveries that backpressure had paused. */
+  drained(session: SocketSession): void {
+    session.drained(this.#context.clock.monotonicMs())
+    this.#context.fanOut.drained(session)
+    this.#context.streams.drained(session)
+    this.#context.books.drained(session)
+  }
+
+  /**
+   * Handles a message that the transport dropped because the buffer was full. Only published events are
+   * replaced. The message may be a pong, whose content the client chose.
+   */
+  dropped(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
+    const event = isBinary ? readMsgpack(bytes) : readJson(text.decode(bytes))
+    const published = event.ok ? publishedOf(event.value) : undefined
+    if (published !== undefined) this.#context.fanOut.dropped(session, published)
+  }
+
+  /** A ping or a pong came. Both count against the session's rate, as every frame does. */
+  control(session: SocketSession): void {
+    if (!session.isOpen) return
+    const nowMs = this.#context.clock.monotonicMs()
+    session.heardMs = nowMs
+    session.isPinged = false
+    if (hasRole(session.identity, 'operator') || session.frames.take(nowMs) === 0) return
+    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
+    if (session.strikes.take(nowMs) > 0) session.close(4429)
+  }
+
+  closed(session: SocketSession, code: number): void {
+    session.detach()
+    this.#endWaiting(session)
+    this.#context.metrics.closes.add(1, { code: String(code) })
+    if (!this.#sessions.delete(session)) return
+    this.#leave(session)
+    this.#context.admission.socketClosed(session.identity, session.address)
+    this.#open.remove()
+  }
+
+  /** Removes all of the session's subscriptions, and cancels the orders that are tied to it. */
+  #leave(session: SocketSession): void {
+    const { books, fanOut, orders, streams } = this.#context
+    this.#paced.leave(session)
+    fanOut.leave(session)
+    streams.leave(session)
+    this.#context.topics?.leave(session)
+    books.leave(session)
+    orders.leave(session)
+  }
+
+  /**
+   * Checks every session: pings silent ones, and closes dead (4408), expired or revoked (4401) and unread ones (4413). Call it a
+   * few times per heartbeat.
+   */
+  tend(): void {
+    const { config, clock, tokens } = this.#context
+    const nowMs = clock.monotonicMs()
+    // If this process was stalled, messages that clients sent in time may still be unread.
+    const stoodStill = nowMs - this.#tendedMs > config.heartbeatMs
+    this.#tendedMs = nowMs
+    for (const session of this.#sessions) {
+      if (stoodStill) session.heardMs = nowMs
+      if (stoodStill || !session.hasUnread) session.readMs = nowMs
+      const unreadMs = nowMs - session.readMs
+      if (session.isClosing) {
+        if (unreadMs > closeGraceMs) session.terminate()
+        continue
+      }
+      const silentMs = nowMs - session.heardMs
+      if (session.identity !== undefined && tokens.isOver(session.identity)) session.close(4401)
+      // The client reconnects with the same token, and then listens as the merged person.
+      else if (session.identity !== undefined && tokens.isMerged(session.identity)) session.close(1012)
+      else if (unreadMs > config.unreadMsMax) session.close(4413)
+      else if (silentMs > 2 * config.heartbeatMs) session.close(4408)
+      else if (silentMs >= config.heartbeatMs && !session.isPinged) session.ping()
+    }
+  }
+
+  /** Sends `drain` to every client. From now on new sockets are closed with 1012. */
+  announceDrain(graceMs: number): void {
+    this.#isDraining = true
+    const frame = encodeServerFrame({ type: 'drain', graceMs })
+    for (const session of this.#sessions) session.send(frame)
+  }
+
+  /** Resolves when no session is left, or after `ms`. */
+  untilEmpty(ms: number): Promise<void> {
+    return this.#open.untilZero(ms)
+  }
+
+  /** Closes every session. */
+  closeAll(code: CloseCode): void {
+    for (const session of [...this.#sessions]) session.close(code)
+  }
+
+  /** Starts the session after the token check, or refuses it with a close code that gives the reason. */
+  #admit(session: SocketSession, check: TokenCheck | undefined): void {
+    const { config, clock, fanOut } = this.#context
+    if (!session.isOpen) return
+    if (check?.ok === true) {
+      session.identity = check.identity
+      session.holder = this.#context.admission.holder(check.identity, session.address)
+    }
+    const entry =
+      check?.ok === false ? (check.retryAfterMs === undefined ? 4401 : 1013) : this.#entry(session)
+    if (entry !== 'admitted') {
+      session.close(entry)
+      return
+    }
+    this.#sessions.add(session)
+    this.#open.add()
+    fanOut.enter(session)
+    const { identity } = session
+    session.send(
+      encodeServerFrame({
+        type: 'hello',
+        version: protocolVersion,
+        sessionId: session.id,
+        serverTime: clock.nowMs(),
+        heartbeatMs: config.heartbeatMs,
+        canResume: true,
+        ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
+      }),
+    )
+    session.flush()
+    const early = session.early ?? []
+    session.early = undefined
+    for (const { bytes, isBinary } of early) this.message(session, bytes, isBinary)
+  }
+
+  #entry(session: SocketSession): 'admitted' | CloseCode {
+    if (this.#isDraining) return 1012
+    const entry = this.#context.admission.socketOpened(session.identity, session.address)
+    if (entry === 'server_full') return 1013
+    return entry === 'address_full' ? 4429 : 'admitted'
+  }
+
+  #decode(session: SocketSession, bytes: Uint8Array, isBinary: boolean): FrameRead {
+    const takesBinary = session.subprotocol === msgpackSubprotocol
+    if (isBinary !== takesBinary) {
+      const message = `${session.subprotocol} takes ${takesBinary ? 'binary' : 'text'} frames`
+      return { ok: false, code: 'wrong_encoding', message }
+    }
+    return isBinary ? decodeClientBinary(bytes) : decodeClientText(text.decode(bytes))
+  }
+
+  #handle<Type extends ClientFrame['type']>(
+    session: SocketSession,
+    frame: Extract<ClientFrame, { type: Type }>,
+  ): void {
+    const { handlers } = this.#context
+    const handler = handlers[frame.type as Type] as (
+      session: SocketSession,
+      frame: Extract<ClientFrame, { type: Type }>,
+    ) => void | Promise<void>
+    try {
+      const outcome = handler(session, frame)
+      if (outcome instanceof Promise)
+        outcome.catch((error: unknown) => refuseByFault(this.#context, session, frame, error))
+    } catch (error) {
+      refuseByFault(this.#context, session, frame, error)
+    }
+  }
+
+  #refuseFrame(session: SocketSession, read: FrameRefused): void {
+    const { code, replyTo, message, bid } = read
+    if (code !== 'amount_invalid') {
+      this.#context.metrics.frameErrors.add(1, { code })
+      refuse(session, replyTo, { code, message })
+      return
+    }
+    if (bid === undefined || replyTo === undefined) {
+      refuse(session, replyTo, { code: 'field_invalid', message })
+      return
+    }
+    this.#context.metrics.bids.add(1, { outcome: code })
+    const frame = rejectedFrame(replyTo, bid.requestId, bid.auctionId, { ok: false, code })
+    session.send(encodeServerFrame(frame))
+  }
+
+  /** Refuses a frame beyond the rate. */
+  #holdBack(session: SocketSession, read: FrameRead, waitMs: number): void {
+    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
+    const replyTo = read.ok ? read.frame.id : read.replyTo
+    const message = 'too many frames; slow down'
+    refuse(session, replyTo, { code: 'rate_limited', message, retryAfterMs: waitMs })
+  }
+}
+
+/**
+ * Identifies the event in a published frame (for a `resync`, the first event that it replaces). Returns
+ * `undefined` for any other frame. Only public frames have a `serverTime` and an auction but no `you`.
+ */
+function publishedOf(value: unknown): Published | undefined {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined
+  const { type, serverTime, auctionId, seq, expected, you } = value as Readonly<Record<string, unknown>>
+  if (typeof type !== 'string' || typeof serverTime !== 'number' || you !== undefined) return undefined
+  const at = type === 'resync' ? expected : seq
+  if (typeof auctionId !== 'string' || !isId(auctionId) || !Number.isSafeInteger(at)) return undefined
+  return { auctionId: auctionId as AuctionId, seq: at as number }
+}

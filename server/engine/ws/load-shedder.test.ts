@@ -1,0 +1,112 @@
+import { describe, expect, test } from 'vitest'
+import { createMetrics } from '../../../lib/runtime/metrics.ts'
+import { readMsgpack, writeMsgpack } from '../../../protocol/msgpack.ts'
+import { jsonSubprotocol, msgpackSubprotocol, type Subprotocol } from '../../../protocol/subprotocols.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import type { Socket } from '../transport/socket.ts'
+import { LoadShedder } from './load-shedder.ts'
+import { tooBusy } from './refuse.ts'
+import { type SessionStart, SocketSession } from './socket-session.ts'
+
+class Client {
+  readonly answers: unknown[] = []
+  readonly session: SocketSession
+  closeCode: number | undefined
+
+  constructor(id: string, subprotocol: Subprotocol = jsonSubprotocol) {
+    const context = { bufferedBytesMax: 1_000, queuedBytesMax: 1_000, defer: () => {}, closing: () => {} }
+    this.session = new SocketSession({ id, subprotocol } as SessionStart, context)
+    const socket: Partial<Socket> = {
+      bufferedBytes: 0,
+      cork: (write) => write(),
+      end: (code) => {
+        this.closeCode = code
+      },
+      send: (message) => {
+        const read = typeof message === 'string' ? { value: JSON.parse(message) } : readMsgpack(message)
+        return this.answers.push('value' in read && read.value) > 0
+      },
+    }
+    this.session.attach(socket as Socket)
+  }
+}
+
+function newShedder(): LoadShedder {
+  const bids = createMetrics({ withProcess: false }).counter({ name: 'martillo_bids_total', help: 'Bids' })
+  return new LoadShedder({ bids } as unknown as ServerMetrics, 0)
+}
+
+/** Each client in turn sends `frames` at once, for `ms`; a refusal takes 0.01 ms, and `restMs` pass after each round. */
+function flood(
+  clients: readonly Client[],
+  { frames, ms, restMs }: Record<'frames' | 'ms' | 'restMs', number>,
+): number {
+  const shedder = newShedder()
+  for (let nowMs = 0; nowMs < ms; nowMs += restMs)
+    for (const client of clients)
+      for (let frame = 0; frame < frames && client.closeCode === undefined; frame++) {
+        shedder.charge(client.session, nowMs)
+        nowMs += 0.01
+      }
+  return clients.filter(({ closeCode }) => closeCode === 1013).length
+}
+
+const crowd = (count: number): Client[] => Array.from({ length: count }, (_, at) => new Client(`s${at}`))
+
+describe('refusals of an overloaded server', () => {
+  test.each([
+    ['{"type":"place_bid","id":120,"amount":5}', 120],
+    ['{"type":"place_bid","id":9007199254740991,"amount":5}', Number.MAX_SAFE_INTEGER],
+    ['{"type":"place_bid","id":-3,"amount":5}', -3],
+    ['{"type":"place_bid","id":1e3,"amount":5}', 1_000],
+    ['{"type":"place_bid","id":4}', 4],
+    ['{"id": "a\\"b", "type": "buy_now"}', 'a"b'],
+  ])('LOAD1: %s is answered by its id', (text, replyTo) => {
+    const client = new Client('one')
+    expect(newShedder().refuse(client.session, Buffer.from(text), false)).toBe(true)
+    expect(client.answers).toEqual([{ type: 'error', replyTo, ...tooBusy }])
+  })
+
+  test('LOAD1: so is a binary frame', () => {
+    const client = new Client('one', msgpackSubprotocol)
+    expect(newShedder().refuse(client.session, writeMsgpack({ type: 'place_bid', id: 8 }), true)).toBe(true)
+    expect(client.answers).toEqual([{ type: 'error', replyTo: 8, ...tooBusy }])
+  })
+
+  test.each([
+    '{"type":"subscribe","id":1,"auctionId":"lot"}',
+    '{"type":"place_order","id":5}',
+    '{"type":"place_bid","id":,"amount":5}',
+    '{"type":"place_bid","id":9007199254740993,"amount":5}',
+    '{"type":"place_bid","id":12',
+    '',
+  ])('LOAD1: %s is left to the ordinary checks', (text) => {
+    const client = new Client('one')
+    expect(newShedder().refuse(client.session, Buffer.from(text), false)).toBe(false)
+    expect(client.answers).toEqual([])
+  })
+
+  test('LOAD4: nobody is closed while refusing takes a small share of the time', () => {
+    expect(flood(crowd(50), { frames: 20, ms: 2_000, restMs: 30 })).toBe(0)
+  })
+
+  test('LOAD4: beyond that share, flooding sockets are closed until the rest fits', () => {
+    const closed = flood(crowd(200), { frames: 20, ms: 2_000, restMs: 10 })
+    expect(closed).toBeGreaterThan(150)
+    expect(closed).toBeLessThan(200)
+  })
+
+  test('LOAD4: a socket with a command under way stays open for its answer', () => {
+    const clients = crowd(200)
+    for (const { session } of clients) session.commandCount = 1
+    expect(flood(clients, { frames: 20, ms: 1_000, restMs: 10 })).toBe(0)
+  })
+
+  test('LOAD4: a socket that floods alone is left to its rate', () => {
+    expect(flood(crowd(1), { frames: 20_000, ms: 1_000, restMs: 1 })).toBe(0)
+  })
+
+  test('LOAD4: clients that send few bids at a time are never closed, however many they are', () => {
+    expect(flood(crowd(5_000), { frames: 3, ms: 1_000, restMs: 1 })).toBe(0)
+  })
+})

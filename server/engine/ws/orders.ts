@@ -1,0 +1,225 @@
+/**
+ * Handles order frames: proposes their commands, sends the responses, and cancels orders on disconnect.
+ *
+ * Invariant: the trader is always the token's subject, never a field of the frame. Orders of a trading
+ * session that a socket opened are cancelled when the socket closes, by this server or, if it dies, by the
+ * state machine.
+ * Source: docs/guides/exchange.md; docs/reference/spec.md ORDER5, ORDER6.
+ */
+
+import { InvariantError } from '../../../lib/runtime/assert.ts'
+import { sleep } from '../../../lib/runtime/clock.ts'
+import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
+import { encodeServerFrame } from '../../../protocol/encode.ts'
+import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import {
+  type Cluster,
+  ClusterError,
+  type ClusterErrorCode,
+  type Command,
+  type Reply,
+} from '../../../state-cluster/index.ts'
+import type { Admission } from '../auth/admission.ts'
+import {
+  batchAnswers,
+  batchCommands,
+  marketOf,
+  type OrderRequest,
+  orderCommand,
+  searchCost,
+} from '../frames/exchange-frames.ts'
+import { faultMessage, faultOf } from '../http/answers.ts'
+import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
+import { refuse } from './refuse.ts'
+import type { SocketSession } from './socket-session.ts'
+
+export interface OrderContext extends CommandContext {
+  readonly cluster: Pick<Cluster, 'add' | 'groupOf' | 'propose'>
+  readonly admission: Pick<Admission, 'worked'>
+  readonly serverId: ServerId
+  /** This server's epoch in a group, or `undefined` until it has registered there. */
+  readonly epochOf: (groupId: GroupId) => number | undefined
+}
+
+type OpenSession = ClientFrameOf<'open_session'>
+type BatchFrame = ClientFrameOf<'batch_orders'>
+
+/** The first backoff delay between attempts to end a session. It doubles with each attempt. */
+const retryMs = 100
+/** The longest backoff between attempts to end the trading session of a closed socket. */
+const retryMsMax = 5_000
+
+export class Orders {
+  readonly #context: OrderContext
+  readonly #commands: Commands
+
+  constructor(context: OrderContext, commands: Commands) {
+    this.#context = context
+    this.#commands = commands
+  }
+
+  ask(session: SocketSession, subject: SubjectId, frame: OrderRequest): void {
+    const marketId = 'marketId' in frame ? frame.marketId : marketOf(frame.bookId)
+    const epoch = session.tradingEpochs.get(keyOf(marketId, frame.session))
+    const added = this.#context.cluster.add(this.#groupOf(marketId), orderCommand(subject, frame, epoch))
+    this.#commands.wait(session, frame, added, this.#answer)
+  }
+
+  /** Proposes a batch in one log entry, so that all or none of it is logged, even if the socket closes. */
+  askTogether(session: SocketSession, subject: SubjectId, frame: BatchFrame): void {
+    const { cluster } = this.#context
+    const { bookId, requests, session: ofSession } = frame
+    const marketId = marketOf(bookId)
+    const groupId = this.#groupOf(marketId)
+    const commands = batchCommands(subject, frame, session.tradingEpochs.get(keyOf(marketId, ofSession)))
+    const outcomes = new Map<number, Reply | ClusterErrorCode>()
+    for (const [at, command] of commands.entries()) {
+      const added = cluster.add(groupId, command, commands.length - 1 - at)
+      this.#commands.wait(session, frame, added, (asked, outcome) => {
+        outcomes.set(at, outcome)
+        if (outcomes.size === requests.length)
+          this.#answerBatch(
+            asked,
+            commands.map((_, place) => outcomes.get(place) as Reply | ClusterErrorCode),
+          )
+      })
+    }
+  }
+
+  /** Opens a trading session. After the response, its orders are cancelled when the socket closes. */
+  open(session: SocketSession, subject: SubjectId, frame: OpenSession): void {
+    const { cluster, epochOf, serverId } = this.#context
+    const { marketId, session: number } = frame
+    const groupId = this.#groupOf(marketId)
+    const epoch = epochOf(groupId)
+    if (epoch === undefined) {
+      refuse(session, frame.id, {
+        code: 'unavailable',
+        message: 'this server has not registered with the state nodes yet: try again shortly',
+      })
+      return
+    }
+    const command: Command = {
+      ...{ type: 'open_session', marketId, subject, session: number },
+      gateway: { serverId, epoch },
+    }
+    this.#commands.wait(session, frame, cluster.add(groupId, command), this.#opened)
+  }
+
+  /** Ends the trading sessions of a closed socket, which cancels their orders. */
+  leave(session: SocketSession): void {
+    const { identity, tradingEpochs } = session
+    if (identity === undefined || tradingEpochs.size === 0) return
+    const all = [...tradingEpochs]
+    tradingEpochs.clear()
+    for (const [key, epoch] of all) void this.#end(identity.subject, key, epoch)
+  }
+
+  async #end(subject: SubjectId, key: string, epoch: number): Promise<void> {
+    const [marketId, number] = key.split(' ') as [string, string]
+    const { clock, cluster, fault } = this.#context
+    const command: Command = { type: 'end_session', marketId, subject, session: Number(number), epoch }
+    for (let waitMs = retryMs; ; waitMs = Math.min(retryMsMax, 2 * waitMs))
+      try {
+        await cluster.propose(this.#groupOf(marketId), command)
+        return
+      } catch (error) {
+        if (!(error instanceof ClusterError)) return fault(error, 'end_session')
+        // This server is shutting down, which ends its sessions anyway.
+        if (!error.retryable) return
+        await sleep(clock, waitMs)
+      }
+  }
+
+  #groupOf(marketId: string): GroupId {
+    return this.#context.cluster.groupOf(marketId as AuctionId)
+  }
+
+  readonly #answer: Answer<OrderRequest> = ({ frame, session, sinceMs }, outcome) => {
+    const { clock, metrics } = this.#context
+    const replyTo = frame.id
+    if (typeof outcome === 'string') {
+      const code = faultOf(outcome)
+      metrics.orders.add(1, { outcome: code })
+      refuse(session, replyTo, { code, message: faultMessage(outcome) })
+      return
+    }
+    this.#charge(session, frame, outcome)
+    metrics.orders.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
+    metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
+    if (!outcome.ok) session.send(encodeServerFrame({ type: 'order_rejected', replyTo, code: outcome.code }))
+    else if (outcome.type === 'orders_cancelled')
+      session.send(encodeServerFrame({ type: 'orders_cancelled', replyTo, count: outcome.count }))
+    else if ((outcome.type === 'order' || outcome.type === 'order_known') && 'number' in frame) {
+      const { bookId, number, session: ofSession } = frame
+      const { left, orderId } = outcome
+      const placed = {
+        type: 'order_placed',
+        replyTo,
+        bookId,
+        session: ofSession,
+        number,
+        orderId,
+        left,
+      } as const
+      const isRepeated = outcome.type === 'order_known'
+      session.send(encodeServerFrame(isRepeated ? { ...placed, repeated: true } : placed))
+    } else throw new InvariantError(`${outcome.type} is no reply to an order`)
+  }
+
+  #answerBatch(
+    { frame, session, sinceMs }: Asked<BatchFrame>,
+    outcomes: readonly (Reply | ClusterErrorCode)[],
+  ): void {
+    const { clock, metrics } = this.#context
+    const { bookId, id: replyTo, requests, session: ofSession } = frame
+    const seconds = (clock.monotonicMs() - sinceMs) / 1000
+    const replies: Reply[] = []
+    let fault: Parameters<typeof faultOf>[0] | undefined
+    for (const [at, outcome] of outcomes.entries()) {
+      if (typeof outcome === 'string') {
+        fault = outcome
+        metrics.orders.add(1, { outcome: faultOf(fault) })
+        continue
+      }
+      replies.push(outcome)
+      this.#charge(session, requests[at] as BatchFrame['requests'][number], outcome)
+      metrics.orders.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
+      metrics.orderSeconds.observe(seconds)
+    }
+    if (fault !== undefined) refuse(session, replyTo, { code: faultOf(fault), message: faultMessage(fault) })
+    else {
+      const answers = [...batchAnswers(replies)]
+      const answer = { type: 'orders_batched', replyTo, bookId, session: ofSession, answers } as const
+      session.send(encodeServerFrame(answer))
+    }
+  }
+
+  #charge(
+    { identity }: SocketSession,
+    { type }: Pick<OrderRequest | OpenSession, 'type'>,
+    reply: Reply,
+  ): void {
+    const { admission, clock } = this.#context
+    if (identity !== undefined) admission.worked(identity, searchCost(type, reply), clock.monotonicMs())
+  }
+
+  readonly #opened: Answer<OpenSession> = ({ frame, session }, outcome) => {
+    const { id: replyTo, marketId, session: number } = frame
+    if (typeof outcome !== 'string') this.#charge(session, frame, outcome)
+    if (typeof outcome === 'string') {
+      const code = faultOf(outcome)
+      refuse(session, replyTo, { code, message: faultMessage(outcome) })
+    } else if (!outcome.ok)
+      session.send(encodeServerFrame({ type: 'order_rejected', replyTo, code: outcome.code }))
+    else if (outcome.type === 'session') {
+      const { epoch, last } = outcome
+      session.tradingEpochs.set(keyOf(marketId, number), epoch)
+      session.send(encodeServerFrame({ type: 'session_opened', replyTo, marketId, session: number, last }))
+      // The socket may have closed while the command was in flight.
+      if (!session.isOpen) this.leave(session)
+    } else throw new InvariantError(`${outcome.type} is no reply to open_session`)
+  }
+}
+
+const keyOf = (marketId: string, session: number): string => `${marketId} ${session}`

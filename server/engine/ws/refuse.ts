@@ -1,0 +1,42 @@
+/**
+ * Answers a frame with an error; the socket stays open.
+ *
+ * Invariant: the answer repeats the id of the frame, where it has one. Source: docs/reference/protocol.md, "WebSocket".
+ */
+import type { ClientFrame, FrameId } from '../../../protocol/client-frames.ts'
+import { encodeServerFrame } from '../../../protocol/encode.ts'
+import { type FrameErrorCode, frameErrors } from '../../../protocol/frame-errors.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import type { SocketSession } from './socket-session.ts'
+
+export interface FrameError {
+  readonly code: FrameErrorCode
+  readonly message: string
+  readonly retryAfterMs?: number
+  readonly final?: true
+}
+
+/** The error for a bid that is refused because too many others are waiting. */
+export const tooBusy: FrameError = { code: 'overloaded', message: frameErrors.overloaded.title }
+
+export function refuse(session: SocketSession, replyTo: FrameId | undefined, error: FrameError): void {
+  session.send(encodeServerFrame({ type: 'error', ...(replyTo === undefined ? {} : { replyTo }), ...error }))
+}
+
+export interface FaultContext {
+  readonly metrics: ServerMetrics
+  /** Reports an exception in a frame's handler. The client has already been sent an error. */
+  readonly fault: (error: unknown, where: string) => void
+}
+
+/** Responds to a frame whose handler failed with an `internal` error, and reports the failure. */
+export function refuseByFault(
+  { metrics, fault }: FaultContext,
+  session: SocketSession,
+  { id, type }: Pick<ClientFrame, 'id' | 'type'>,
+  error: unknown,
+): void {
+  refuse(session, id, { code: 'internal', message: 'an internal error occurred while handling this frame' })
+  metrics.frameErrors.add(1, { code: 'internal' })
+  fault(error, type)
+}

@@ -1,0 +1,282 @@
+/**
+ * The session of one WebSocket: its identity, its subscriptions, and its unsent frames.
+ *
+ * Published events bypass this class (`fan-out.ts`).
+ *
+ * Invariant: responses and private frames are sent in order, and none is dropped. They are queued here while
+ * the client does not read; beyond `queuedBytesMax` the session is closed with 4413. The frames of one
+ * event-loop iteration are sent in one system call.
+ * Source: docs/reference/protocol.md, "WebSocket"; docs/reference/spec.md FLOW.
+ */
+
+import type { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
+import type { FrameId } from '../../../protocol/client-frames.ts'
+import { type CloseCode, closeCodes } from '../../../protocol/close-codes.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { type ServerFrame, serverFrames } from '../../../protocol/server-frames.ts'
+import { jsonSubprotocol, type Subprotocol } from '../../../protocol/subprotocols.ts'
+import type { Identity, TokenCheck } from '../auth/auth.ts'
+import type { Holder } from '../limits/budget.ts'
+import type { Socket } from '../transport/socket.ts'
+import type { Section } from './sections.ts'
+import type { SubscriptionOf } from './subscription.ts'
+
+/** Shared by all sessions. */
+export interface SessionContext {
+  readonly bufferedBytesMax: number
+  readonly queuedBytesMax: number
+  /** Calls `work` at the end of this turn of the event loop. */
+  readonly defer: (work: () => void) => void
+  /** Called when a session's close frame must wait for buffer space. The session is sent nothing else. */
+  readonly closing: (session: SocketSession) => void
+}
+
+export interface SessionStart {
+  readonly id: string
+  readonly subprotocol: Subprotocol
+  /** The client's IP address. Behind trusted proxies, it is the address that they report. */
+  readonly address: string
+  /** The client that is charged for the session until its token is verified. */
+  readonly holder: Holder
+  /** Whether verifying the token may have to wait for an identity provider's keys. Default: false. */
+  readonly asksAuthority?: boolean
+  /** The result of verifying the token, or a promise of it. Absent if there is no token. */
+  readonly check?: TokenCheck | Promise<TokenCheck>
+  readonly nowMs: number
+  readonly frames: TokenBucket
+  readonly strikes: TokenBucket
+}
+
+export class SocketSession {
+  readonly id: string
+  readonly subprotocol: Subprotocol
+  readonly address: string
+  /** The client that is charged for the session's memory and traffic. */
+  holder: Holder
+  readonly asksAuthority: boolean
+  readonly check: TokenCheck | Promise<TokenCheck> | undefined
+  /** The token's identity; absent until the token was checked. */
+  identity: Identity | undefined
+  /** Frames that came before the token was verified; `undefined` from then on. */
+  early: { readonly bytes: Uint8Array; readonly isBinary: boolean }[] | undefined
+  /** The cost of the frames in `early`. */
+  earlyBytes = 0
+  readonly frames: TokenBucket
+  /** Limits how many frames over the rate limit still get an error response. */
+  readonly strikes: TokenBucket
+  readonly subscriptions = new Map<AuctionId, SubscriptionOf<SocketSession>>()
+  /**
+   * Its shard, from the first live subscription on. Flushed before any direct send, to keep frames in order.
+   */
+  section: Section | undefined
+  /** Commands in progress. */
+  commandCount = 0
+  /** The number of errors and rejections sent to this client. */
+  refusalCount = 0
+  /** When the current frame arrived (epoch ms). */
+  receivedAtMs = 0
+  /** When the client last sent something (monotonic ms). */
+  heardMs: number
+  /** When the client last read, or had nothing to read (monotonic ms). */
+  readMs: number
+  isPinged = false
+
+  readonly #context: SessionContext
+  #socket: Socket | undefined
+  #queue: (string | Uint8Array)[] = []
+  #queuedBytes = 0
+  #isFlushDue = false
+  /** Set while there is no room for a close frame. */
+  #closing: CloseCode | undefined
+  // These collections are created lazily: an empty one takes 200 bytes, and most sockets need none.
+  #turns: Map<string, Promise<void>> | undefined
+  #books: Set<string> | undefined
+  #tradingEpochs: Map<string, number> | undefined
+  /** Unknown fields of the commands in flight, by frame id. */
+  #ignoredFields: Map<FrameId, readonly string[]> | undefined
+
+  constructor(start: SessionStart, context: SessionContext) {
+    this.id = start.id
+    this.subprotocol = start.subprotocol
+    this.address = start.address
+    this.holder = start.holder
+    this.asksAuthority = start.asksAuthority === true
+    this.check = start.check
+    this.early = []
+    this.frames = start.frames
+    this.strikes = start.strikes
+    this.heardMs = start.nowMs
+    this.readMs = start.nowMs
+    this.#context = context
+  }
+
+  /** For each auction and stream, the last `subscribe` or `unsubscribe` in progress. */
+  get turns(): Map<string, Promise<void>> {
+    this.#turns ??= new Map()
+    return this.#turns
+  }
+
+  /** The ids of the order books that this session watches. */
+  get books(): Set<string> {
+    this.#books ??= new Set()
+    return this.#books
+  }
+
+  /** The epoch of each trading session that ends with this socket, by market and session number. */
+  get tradingEpochs(): Map<string, number> {
+    this.#tradingEpochs ??= new Map()
+    return this.#tradingEpochs
+  }
+
+  attach(socket: Socket): void {
+    this.#socket = socket
+  }
+
+  /** Releases the socket and the queued frames after the connection has closed. */
+  detach(): void {
+    this.#socket = undefined
+    this.#queue = []
+    this.#queuedBytes = 0
+  }
+
+  get isOpen(): boolean {
+    return this.#socket !== undefined && this.#closing === undefined
+  }
+
+  /** Whether bytes wait that the client has not read. */
+  get hasUnread(): boolean {
+    return this.#queue.length > 0 || (this.#socket?.bufferedBytes ?? 0) > 0
+  }
+
+  /** The size of the queued frames. */
+  get queuedBytes(): number {
+    return this.#queuedBytes
+  }
+
+  /** Whether the socket takes more now: no frame waits here, and its buffer is at most half full. */
+  get hasRoom(): boolean {
+    return (
+      this.#queue.length === 0 && (this.#socket?.bufferedBytes ?? 0) <= this.#context.bufferedBytesMax / 2
+    )
+  }
+
+  /** Sends a frame by the end of this turn, or when the client reads. Never dropped while the session lives. */
+  send(frame: EncodedFrame): void {
+    if (this.isOpen) this.#enqueue(this.#messageOf(frame))
+  }
+
+  #enqueue(message: string | Uint8Array): void {
+    this.#queue.push(message)
+    this.#queuedBytes += message.length
+    if (this.#isFlushDue) return
+    this.#isFlushDue = true
+    this.#context.defer(() => {
+      this.#isFlushDue = false
+      this.flush()
+    })
+  }
+
+  /**
+   * Like `send`, but bypasses an empty queue. Use it in a message callback, where the transport batches
+   * writes.
+   */
+  answerNow(frame: EncodedFrame): void {
+    const socket = this.#socket
+    if (socket === undefined || !this.isOpen) return
+    this.section?.release()
+    const hasRoom = this.#queue.length === 0 && socket.bufferedBytes <= this.#context.bufferedBytesMax
+    const message = this.#messageOf(frame)
+    if (!(hasRoom && socket.send(message))) this.#enqueue(message)
+  }
+
+  /** Makes the reply to this frame name the fields that were ignored. */
+  noteIgnoredFields(id: FrameId, fields: readonly string[]): void {
+    this.#ignoredFields ??= new Map()
+    this.#ignoredFields.set(id, fields)
+  }
+
+  #withIgnoredFields(encoded: EncodedFrame, noted: Map<FrameId, readonly string[]>): EncodedFrame {
+    const { frame } = encoded
+    if (!('replyTo' in frame) || frame.replyTo === undefined) return encoded
+    const ignoredFields = noted.get(frame.replyTo)
+    if (ignoredFields === undefined) return encoded
+    noted.delete(frame.replyTo)
+    return 'ignoredFields' in serverFrames[frame.type].shape
+      ? encodeServerFrame({ ...frame, ignoredFields } as ServerFrame)
+      : encoded
+  }
+
+  #messageOf(given: EncodedFrame): string | Uint8Array {
+    const frame =
+      this.#ignoredFields === undefined ? given : this.#withIgnoredFields(given, this.#ignoredFields)
+    const { type } = frame.frame
+    if (type === 'error' || type === 'bid_rejected' || type === 'order_rejected') this.refusalCount += 1
+    return this.subprotocol === jsonSubprotocol ? frame.json() : frame.msgpack()
+  }
+
+  /** Sends the queued frames that fit the socket. Closes the session if the rest exceeds `queuedBytesMax`. */
+  flush(): void {
+    const socket = this.#socket
+    if (socket === undefined || this.#queue.length === 0) return
+    this.section?.release()
+    socket.cork(() => {
+      const sent = this.#sendRest(socket)
+      for (const message of this.#queue.splice(0, sent)) this.#queuedBytes -= message.length
+    })
+    if (this.#queuedBytes > this.#context.queuedBytesMax) this.close(4413)
+  }
+
+  /** Call when the send buffer has drained. Continues a pending close or flush. `nowMs` is monotonic. */
+  drained(nowMs: number): void {
+    this.readMs = nowMs
+    if (this.#closing !== undefined) this.close(this.#closing)
+    else this.flush()
+  }
+
+  subscribe(topic: string): void {
+    this.#socket?.subscribe(topic)
+  }
+
+  unsubscribe(topic: string): void {
+    this.#socket?.unsubscribe(topic)
+  }
+
+  ping(): void {
+    this.isPinged = true
+    this.#socket?.ping()
+  }
+
+  /** Ends the session with a close frame, as soon as there is room for one. */
+  close(code: CloseCode): void {
+    const socket = this.#socket
+    if (socket === undefined) return
+    // Its section is not released: this may run in a callback where the carrier defers a publish, which would
+    // reorder the events of the others. The client resumes.
+    if (this.#closing === undefined) socket.cork(() => this.#sendRest(socket))
+    this.#closing = code
+    this.#queue = []
+    this.#queuedBytes = 0
+    if (socket.bufferedBytes <= this.#context.bufferedBytesMax) socket.end(code, closeCodes[code].reason)
+    else this.#context.closing(this)
+  }
+
+  /** Drops the connection of a client that did not read the close frame in time. */
+  terminate(): void {
+    this.#socket?.terminate()
+  }
+
+  get isClosing(): boolean {
+    return this.#closing !== undefined && this.#socket !== undefined
+  }
+
+  /** Sends from the front of the queue while there is room; returns how many. */
+  #sendRest(socket: Socket): number {
+    let sent = 0
+    for (const message of this.#queue) {
+      if (socket.bufferedBytes > this.#context.bufferedBytesMax || !socket.send(message)) break
+      sent += 1
+    }
+    return sent
+  }
+}

@@ -1,0 +1,25 @@
+/** Adds the buyer's name, postal address and delivery to after-sale orders, whose services know people only by id. */
+import { describeDelivery, type SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import { readPeople } from '../directory/contacts.ts'
+import { isSettled } from '../directory/debts.ts'
+import { filterVisiblePeople } from '../directory/person-access.ts'
+
+export async function nameBuyers(call: Call, orders: readonly SaleOrderBody[]): Promise<SaleOrderBody[]> {
+  const reader = identityOf(call)
+  const ids = orders.map(({ buyerId }) => buyerId as SubjectId)
+  const visible = await filterVisiblePeople(call.cluster, reader, ids)
+  const people = new Map((await readPeople(call.cluster, ids, true)).map((one) => [one.id, one]))
+  return orders.map((order) => {
+    const found = people.get(order.buyerId as SubjectId)
+    const person = found?.isRetained && isSettled(order) ? undefined : found
+    // Details that are kept only to collect a debt are not used for a delivery.
+    const delivery = describeDelivery(person?.isRetained ? undefined : person)
+    if (person === undefined || !(person.id === reader.subject || visible.has(person.id)))
+      return { ...order, delivery: { method: delivery.method } }
+    const { name: buyerName, postalAddress: buyerAddress } = person
+    return { ...order, buyerName, ...(buyerAddress !== undefined && { buyerAddress }), delivery }
+  })
+}

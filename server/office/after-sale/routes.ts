@@ -1,0 +1,152 @@
+/**
+ * HTTP handlers for after-sale orders, in deployments that enable them.
+ *
+ * These routes show orders, and let staff mark steps that have no provider and retry parked orders. An order
+ * is visible to its buyer, its seller and operators. To anyone else it does not exist.
+ * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11.
+ */
+
+import type {
+  MarkOutcome,
+  OfferBody,
+  OrderRetriedBody,
+  OrderSagaBody,
+  OrderTotalsBody,
+  ParkedOrdersBody,
+  SaleOrderBody,
+  SaleOrdersBody,
+  StaffMark,
+} from '../../../protocol/after-sale.ts'
+import type { afterSaleOperations } from '../../../protocol/operations/after-sale.ts'
+import { may } from '../../engine/access/policy.ts'
+import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { readFamily } from '../directory/aliases.ts'
+import { refuseMoneyMark } from '../marketplace/paid-purchases.ts'
+import { nameBuyers } from './order-names.ts'
+
+/** A filter for orders. An absent field matches all. */
+export interface WantedOrders {
+  readonly limit: number
+  readonly buyer?: string
+  readonly seller?: string
+  readonly auction?: string
+}
+
+/** The queries that the after-sale services answer. */
+export interface OrderDesk {
+  order(id: string): Promise<SaleOrderBody | undefined>
+  orders(wanted: WantedOrders): Promise<readonly SaleOrderBody[]>
+  parked(limit: number): Promise<ParkedOrdersBody['parked']>
+  saga(id: string): Promise<OrderSagaBody | undefined>
+  totals(range: { readonly from?: number; readonly to?: number }): Promise<OrderTotalsBody | undefined>
+  offers(wanted: { readonly bidder: string; readonly limit: number }): Promise<readonly OfferBody[]>
+  answerOffer(answer: {
+    readonly id: string
+    readonly bidder: string
+    readonly accept: boolean
+  }): Promise<OfferBody | undefined>
+  mark(mark: StaffMark): Promise<MarkOutcome | undefined>
+  retry(id: string): Promise<OrderRetriedBody | undefined>
+}
+
+/** `desk` returns `undefined` until the services have started. Without `desk`, after-sale is disabled. */
+export function afterSaleHandlers(
+  desk: (() => OrderDesk | undefined) | undefined,
+): Pick<Handlers, keyof typeof afterSaleOperations> {
+  const asked = async (ask: (desk: OrderDesk) => Promise<HttpAnswer>): Promise<HttpAnswer> => {
+    if (desk === undefined) return noOrder('orders are not enabled: start the server with `--after-sale`')
+    const found = desk()
+    try {
+      if (found !== undefined) return await ask(found)
+    } catch (error) {
+      if ((error as { readonly retryable?: boolean }).retryable !== true) throw error
+    }
+    return problemAnswer('unavailable', {
+      detail: 'orders cannot be read right now; auctions are not affected',
+    })
+  }
+  const byId = (
+    id: string | undefined,
+    missing: string,
+    ask: (desk: OrderDesk, id: string) => Promise<object | undefined>,
+  ) =>
+    asked(async (found) =>
+      okOr(missing, id !== undefined && orderIdShape.test(id) ? await ask(found, id) : undefined),
+    )
+  return {
+    listSaleOrders: async (call) => {
+      const reader = identityOf(call)
+      // Unless the reader is an operator or the seller in question, it sees only its own purchases.
+      const isAllowed = may(reader, 'orders.manage') || call.query.seller === reader.subject
+      const wanted = isAllowed
+        ? [call.query]
+        : (await readFamily(call.cluster, reader.subject)).map((buyer) => ({ ...call.query, buyer }))
+      return asked(async (found) =>
+        jsonAnswer(200, {
+          orders: await nameBuyers(
+            call,
+            (await Promise.all(wanted.map((one) => found.orders(one)))).flat().slice(0, call.query.limit),
+          ),
+        } satisfies SaleOrdersBody),
+      )
+    },
+    showSaleOrder: (call) =>
+      byId(call.params['id'], 'there is no such order', async (found, id) => {
+        const order = await found.order(id)
+        const reader = identityOf(call)
+        const ownIds = await readFamily(call.cluster, reader.subject)
+        const isParty = ownIds.some((one) => one === order?.buyerId) || order?.sellerId === reader.subject
+        if (order === undefined || !(isParty || may(reader, 'orders.manage'))) return undefined
+        return (await nameBuyers(call, [order]))[0]
+      }),
+    markOrder: (call, mark) => asked((found) => markOrder(found, call, mark)),
+    listParkedOrders: ({ query }) =>
+      asked(async (found) =>
+        jsonAnswer(200, { parked: await found.parked(query.limit) } satisfies ParkedOrdersBody),
+      ),
+    retryOrder: ({ params }) =>
+      byId(params['id'], 'no order with this id is parked', (found, id) => found.retry(id)),
+    showOrderSaga: ({ params }) =>
+      byId(params['id'], 'reporting has no events of this order', (found, id) => found.saga(id)),
+    showOrderTotals: ({ query }) =>
+      asked(async (found) =>
+        okOr('reporting is not enabled: see docs/guides/after-sale.md', await found.totals(query)),
+      ),
+    listOffers: (call) =>
+      asked(async (found) =>
+        jsonAnswer(200, { offers: await found.offers({ ...call.query, bidder: identityOf(call).subject }) }),
+      ),
+    answerOffer: (call, { accept }) =>
+      byId(call.params['id'], 'you have no such offer', (found, id) =>
+        found.answerOffer({ id, accept, bidder: identityOf(call).subject }),
+      ),
+  }
+}
+
+async function markOrder(
+  found: OrderDesk,
+  call: Call,
+  mark: Parameters<Handlers['markOrder']>[1],
+): Promise<HttpAnswer> {
+  const { id = '' } = call.params
+  const staff = identityOf(call)
+  const order = orderIdShape.test(id) ? await found.order(id) : undefined
+  const mayMark = order !== undefined && (may(staff, 'orders.manage') || order.sellerId === staff.subject)
+  if (!mayMark && order?.buyerId === staff.subject) return problemAnswer('not_the_seller')
+  const refusal = mayMark && (await refuseMoneyMark(call, order.auctionId, mark.status))
+  if (refusal) return refusal
+  const outcome = mayMark ? await found.mark({ ...mark, id, by: staff.subject }) : undefined
+  if (outcome === undefined) return noOrder('there is no such order')
+  if ('conflict' in outcome) return problemAnswer('state_changed', { detail: outcome.conflict })
+  return okOr('there is no such order', (await nameBuyers(call, [outcome.order]))[0])
+}
+
+const orderIdShape = /^[ -~]{1,128}$/
+
+const okOr = (missing: string, body: object | undefined): HttpAnswer =>
+  body === undefined ? noOrder(missing) : jsonAnswer(200, body)
+
+const noOrder = (detail: string): HttpAnswer => problemAnswer('not_found', { detail })

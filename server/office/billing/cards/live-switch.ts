@@ -1,0 +1,38 @@
+/**
+ * Asks for cards again after a switch from a test key to a live one. A test key never removes a card, so using one by mistake
+ * loses nothing. Source: docs/reference/spec.md CARD10.
+ */
+import { reads } from '../../../../state-cluster/index.ts'
+import { areModesOn, revokeCard, saveCard } from '../provider-payments.ts'
+import { type Holder, readCard, withCardLock } from './saved-cards.ts'
+import { ignoreMissing, type StripeLink } from './stripe-link.ts'
+
+/** Resolves to false if the deployment does not record modes yet. */
+export async function revokeTestCards(link: StripeLink): Promise<boolean> {
+  const { cluster } = link
+  if (!(await link.connect()).isLive) return true
+  for (const groupId of cluster.groups) {
+    if (!(await areModesOn(cluster, groupId))) return false
+    for (let after = ''; ; ) {
+      const { holders, next } = await cluster.read(reads.cardsNotLive, { groupId, after })
+      for (const [bookId, payerId] of holders) await checkMode(link, { bookId, payerId })
+      if (next === undefined) break
+      after = next
+    }
+  }
+  return true
+}
+
+function checkMode(link: StripeLink, holder: Holder): Promise<void> {
+  return withCardLock(link, holder, async () => {
+    const { bookId, payerId } = holder
+    const card = await readCard(link, holder)
+    if (card === undefined || card.livemode === true) return
+    // Release 0.4.0 did not record the mode, so Stripe is asked whether the live account has the card.
+    const isLive =
+      card.livemode === undefined &&
+      (await (await link.connect()).readCard(card.cardId).catch(ignoreMissing))?.livemode === true
+    if (isLive) await saveCard(link.cluster, bookId, payerId, { ...card, livemode: true })
+    else await revokeCard(link.cluster, bookId, payerId)
+  })
+}

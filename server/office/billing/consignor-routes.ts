@@ -1,0 +1,237 @@
+/**
+ * HTTP handlers that enter, list and change consignors.
+ *
+ * A consignor is a person and an entry in the register, so entering one takes two commands. The person's id is derived from
+ * the request, which lets a retry finish the work.
+ *
+ * Source: docs/reference/billing.md, "Consignors".
+ */
+
+import type { ConsignorBody, ConsignorsBody } from '../../../protocol/billing/consignors.ts'
+import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
+import type { Guest } from '../../../protocol/guests.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import { checkGuest, nameKey } from '../../../protocol/same-guest.ts'
+import {
+  type Cluster,
+  type Consignor,
+  limits,
+  namesKept,
+  type PersonView,
+  type Rejected,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { may } from '../../engine/access/policy.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf, invalid } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { type Details, pickDetails, readPeople } from '../directory/contacts.ts'
+import { Directory } from '../directory/directory.ts'
+import { Enrolment } from '../directory/enrolment.ts'
+import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
+import {
+  compareNames,
+  copyRegisterToAll,
+  readConsignors,
+  readRegister,
+  saveConsignor,
+} from './consignor-register.ts'
+import { findScope, type RegisterScope } from './consignor-scope.ts'
+import { invoicesOffAnswer } from './find-book.ts'
+import { linkConsignors } from './statements.ts'
+
+type ChangePerson = Handlers['changeBuyer']
+
+/** `changePerson` decides who may change a person's details, because an e-mail address is a key to their account. */
+export function consignorHandlers(context: PeopleContext, changePerson: ChangePerson) {
+  return {
+    listConsignors: (call) => withScope(call, (scope) => listConsignors(call.cluster, scope)),
+    addConsignor: (call, body) => withScope(call, (scope) => addConsignor(context, call, scope, body)),
+    changeConsignor: (call, body) =>
+      withScope(call, (scope) => changeConsignor(changePerson, call, scope, body)),
+  } satisfies Partial<Handlers>
+}
+
+async function withScope(
+  call: Call,
+  use: (scope: RegisterScope) => Promise<HttpAnswer>,
+): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(call.cluster, 'invoices'))) return invoicesOffAnswer()
+  return use(await findScope(call.cluster, identityOf(call)))
+}
+
+/** The name is the one that staff entered, which the consignor cannot change through their own profile. */
+function describe(
+  { code, id, names: [name = ''], terms }: Consignor,
+  person: Details | undefined,
+): ConsignorBody {
+  return { id, ...pickDetails(person), name, ...(code !== undefined && { code }), commission: terms }
+}
+
+async function respondWith(cluster: Cluster, status: 200 | 201, consignor: Consignor): Promise<HttpAnswer> {
+  return jsonAnswer(status, describe(consignor, await cluster.read(reads.person, { buyerId: consignor.id })))
+}
+
+async function listConsignors(cluster: Cluster, scope: RegisterScope): Promise<HttpAnswer> {
+  const shown = (await readRegister(cluster)).filter(
+    (one) => one.names.length > 0 && one.ownerId !== platformId && scope.includes(one),
+  )
+  const people = new Map(
+    (
+      await readPeople(
+        cluster,
+        shown.map(({ id }) => id),
+      )
+    ).map((one) => [one.id, one]),
+  )
+  const consignors = shown.map((one) => describe(one, people.get(one.id))).sort(compareNames)
+  return jsonAnswer(200, { consignors } satisfies ConsignorsBody)
+}
+
+const refusalAnswer = (reply: Rejected): HttpAnswer =>
+  rejectionAnswer(reply, {
+    details: {
+      consignor_exists:
+        reply.field === 'code'
+          ? 'choose a different code'
+          : 'if this is a different person with the same name, give them a code',
+      limit_exceeded: `there can be ${limits.consignorsMax} consignors, and ${limits.consignorsPerSellerMax} for one seller`,
+      state_changed: 'somebody else changed this consignor at the same time: try again',
+    },
+  })
+
+/** A person who already has this name and e-mail address keeps one account, and sees their statements in it. */
+async function findKnownPerson(
+  cluster: Cluster,
+  { email, name }: Guest,
+  origin: SubjectId,
+): Promise<PersonView | undefined> {
+  const [person] = email === undefined ? [] : await cluster.read(reads.peopleByEmail, { email })
+  if (person === undefined || person.emailStatus === 'unverified' || nameKey(person.name) !== nameKey(name))
+    return undefined
+  const [entry] = await readConsignors(cluster, [person.id])
+  return entry === undefined || entry.origin === origin ? person : undefined
+}
+
+async function addConsignor(
+  context: PeopleContext,
+  call: Call,
+  { mayAdd, ownerId }: RegisterScope,
+  { code = '', commission: terms, ...given }: HttpBodyOf<'addConsignor'>,
+): Promise<HttpAnswer> {
+  const { cluster } = call
+  const caller = identityOf(call)
+  if (!mayAdd)
+    return problemAnswer('role_missing', { detail: 'your jobs do not include consignors: ask a manager' })
+  const limited = limitRegistration(context, call)
+  if (limited !== undefined) return limited
+  const checked = checkGuest(given)
+  if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)
+  const guest = { ...checked.guest, ...(given.language && { language: given.language }) }
+  const enrolment = new Enrolment(context, new Directory(cluster, caller, undefined))
+  const origin = enrolment.deriveId('consignor', [call.requestId, guest, code, terms])
+  // Only an operator may see every person, so only an operator's consignor can be somebody who is already known.
+  const known = may(caller, 'people.manage') ? await findKnownPerson(cluster, guest, origin) : undefined
+  const id = known?.id ?? origin
+  const [earlier] = await readConsignors(cluster, [id])
+  if (earlier?.names.length === 0)
+    return problemAnswer('duplicate_request_differs', {
+      detail: 'the consignor whom this Idempotency-Key entered was erased: use a new key',
+    })
+  if (earlier !== undefined) {
+    await copyRegisterToAll(cluster)
+    return respondWith(cluster, 201, earlier)
+  }
+  if (known === undefined) {
+    const registered = await enrolment.register(id, guest)
+    if (!registered.ok && registered.code !== 'duplicate_request_differs') return rejectionAnswer(registered)
+    if ((await cluster.read(reads.person, { buyerId: id })) === undefined)
+      return problemAnswer('duplicate_request_differs', {
+        detail: 'this Idempotency-Key belongs to a request that was refused: use a new key',
+      })
+  }
+  const consignor = {
+    id,
+    ...(ownerId && { ownerId }),
+    version: 1,
+    origin,
+    names: [guest.name],
+    ...(code !== '' && { code }),
+    terms,
+  }
+  const reply = await saveConsignor(cluster, consignor)
+  if (!reply.ok) {
+    // A refusal must leave no record behind.
+    if (known === undefined && reply.code !== 'state_changed')
+      await cluster.propose(firstGroup(cluster), { type: 'remove_buyer', buyerId: id })
+    return refusalAnswer(reply)
+  }
+  if (known !== undefined) {
+    const { phone = guest.phone, postalAddress = guest.postalAddress } = known
+    await cluster.propose(firstGroup(cluster), { type: 'keep_buyer', buyerId: id })
+    await cluster.propose(firstGroup(cluster), {
+      type: 'change_buyer',
+      buyerId: id,
+      ...(phone && { phone }),
+      ...(postalAddress && { postalAddress }),
+    })
+  }
+  return respondWith(cluster, 201, consignor)
+}
+
+async function changeConsignor(
+  changePerson: ChangePerson,
+  call: Call,
+  scope: RegisterScope,
+  { code, commission, repriceSaleId, ...details }: HttpBodyOf<'changeConsignor'>,
+): Promise<HttpAnswer> {
+  const { cluster } = call
+  const id = call.params['id'] as SubjectId
+  const [before] = isId(id) ? await readConsignors(cluster, [id]) : []
+  const person = before && (await cluster.read(reads.person, { buyerId: id }))
+  if (before === undefined || person === undefined || before.names.length === 0 || !scope.includes(before))
+    return problemAnswer('not_found', { detail: 'there is no such consignor' })
+  const book = repriceSaleId && (await cluster.read(reads.billingBook, { bookId: repriceSaleId })).book
+  if (repriceSaleId !== undefined && !(book && may(call.identity, 'statements.edit', book)))
+    return problemAnswer('sale_not_found')
+
+  // A form sends every field, and only the ones that differ need permission.
+  const shown = { ...person, name: before.names[0] }
+  const changes: typeof details = Object.fromEntries(
+    Object.entries(details).filter(
+      ([field, value]) => value !== (shown[field as keyof typeof details] ?? ''),
+    ),
+  )
+  const { code: oldCode = '', ...kept } = before
+  const newCode = code ?? oldCode
+  const consignor = {
+    ...kept,
+    version: before.version + 1,
+    names: [...new Set([...(changes.name === undefined ? [] : [changes.name]), ...before.names])].slice(
+      0,
+      namesKept,
+    ),
+    ...(newCode !== '' && { code: newCode }),
+    terms: commission ?? before.terms,
+  }
+  const reply = await saveConsignor(cluster, consignor)
+  if (!reply.ok) return refusalAnswer(reply)
+  if (Object.keys(changes).length > 0) {
+    const changed = await changePerson(
+      { ...call, query: undefined },
+      { ...changes, ...(changes.email && { vouch: true }) },
+      undefined,
+    )
+    if (changed.status !== 200) {
+      // A refused request changes nothing.
+      await saveConsignor(cluster, { ...before, version: consignor.version + 1 })
+      return changed
+    }
+  }
+  if (book) await linkConsignors(cluster, book.id, id)
+  return respondWith(cluster, 200, consignor)
+}

@@ -1,0 +1,126 @@
+/** Finds the customer whom a request names, with the part of their account that the caller may see. Source: docs/reference/spec.md CUSTOMER3. */
+import { omit } from 'es-toolkit'
+import type { CustomerEntry } from '../../../../protocol/billing/customers.ts'
+import type { RecipientBody } from '../../../../protocol/billing/invoices.ts'
+import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import { type AccountEntryView, type Cluster, reads } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import { seesAllPayers } from '../../../engine/access/policy.ts'
+import { problemAnswer } from '../../../engine/http/answers.ts'
+import { identityOf } from '../../../engine/http/call-parts.ts'
+import type { Call } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readFamily } from '../../directory/aliases.ts'
+import { maySeePerson } from '../../directory/person-access.ts'
+import { capSum } from '../capped-sums.ts'
+import { readBookIdsOf } from '../find-book.ts'
+import { disclose, readRecipients } from '../invoice-reader.ts'
+import { type Item, mayRead, readItems } from './positions.ts'
+
+type Placed = Pick<Item, 'book' | 'side' | 'personId' | 'disclosure'>
+export type Entry = AccountEntryView & Placed
+
+export interface Customer {
+  readonly personId: SubjectId
+  /** The id, and those of the records that were merged into it. */
+  readonly personIds: readonly SubjectId[]
+  readonly details: RecipientBody
+  readonly items: readonly Item[]
+  readonly isShown: (record: Placed) => boolean
+}
+
+/** Runs `respond` if the feature is on. */
+export async function withAccounts(
+  { cluster }: Call,
+  respond: () => Promise<HttpAnswer>,
+): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(cluster, 'customer_accounts')))
+    return problemAnswer('not_found', {
+      detail:
+        'this needs the feature "customer_accounts": the operator switches it on with `martillo house configure --upgrade`',
+    })
+  return respond()
+}
+
+/** As much of a person's details as any of these records shows to the caller. A statement shows at least the name. */
+export function discloseThrough(
+  call: Call,
+  records: readonly Placed[],
+  details: RecipientBody | undefined,
+): RecipientBody {
+  const shown: RecipientBody = {}
+  for (const { disclosure, personId: bidderId, side } of records)
+    Object.assign(
+      shown,
+      disclose(
+        call,
+        { bidderId, disclosure: side === 'statement' && disclosure === 'id' ? 'name' : disclosure },
+        details,
+      ),
+    )
+  return shown
+}
+
+async function findCustomer(call: Call): Promise<Customer | undefined> {
+  const { cluster, params } = call
+  const identity = identityOf(call)
+  if (!isId(params['id'])) return undefined
+  const personIds = await readFamily(cluster, params['id'] as SubjectId)
+  const personId = personIds[0] as SubjectId
+  const isOwn = personId === identity.subject
+  const isShown = (record: Placed): boolean => mayRead(identity, record) || (isOwn && !record.book.isDraft)
+  const items = (await readItems(cluster, { personIds })).filter(isShown)
+  const details = (await readRecipients(cluster, [personId], items.length > 0)).get(personId)
+  const customer = { personId, personIds, items, isShown }
+  if (isOwn || (details && (seesAllPayers(identity) || (await maySeePerson(cluster, identity, personId)))))
+    return { ...customer, details: details ?? {} }
+  const records = items.length > 0 ? items : (await readEntries(cluster, personIds)).filter(isShown)
+  return records.length === 0 ? undefined : { ...customer, details: discloseThrough(call, records, details) }
+}
+
+export const withCustomer = (
+  call: Call,
+  use: (customer: Customer) => Promise<HttpAnswer>,
+): Promise<HttpAnswer> =>
+  withAccounts(call, async () => {
+    const customer = await findCustomer(call)
+    return customer === undefined
+      ? problemAnswer('not_found', { detail: 'you have no such customer' })
+      : use(customer)
+  })
+
+/** The entries in all books, whoever may see them, oldest first. Rejects with `ClusterError`. */
+export async function readEntries(cluster: Cluster, personIds: readonly SubjectId[]): Promise<Entry[]> {
+  const found: Entry[][] = []
+  for (const personId of personIds)
+    for (const bookId of await readBookIdsOf(cluster, personId)) {
+      const history = await cluster.read(reads.accountHistory, { bookId, personId })
+      if (history === undefined) continue
+      const { book, disclosure, entries } = history
+      found.push(entries.map((entry) => ({ ...entry, book, disclosure, personId })))
+    }
+  // What is not invoiced yet can still change, so no other entry's running balance may include it.
+  const rank = ({ kind }: Entry): number => Number(kind === 'uninvoiced')
+  return found.flat().sort((one, other) => rank(one) - rank(other) || one.atMs - other.atMs)
+}
+
+export async function readHistory(
+  cluster: Cluster,
+  { isShown, personIds }: Customer,
+): Promise<CustomerEntry[]> {
+  const balances = new Map<string, bigint>()
+  return (await readEntries(cluster, personIds)).filter(isShown).map((entry) => {
+    const { currency, id: bookId, title } = entry.book
+    const balance = (balances.get(currency) ?? 0n) + BigInt(entry.amount)
+    balances.set(currency, balance)
+    return {
+      ...omit(entry, ['atMs', 'book', 'disclosure', 'leg', 'personId', 'side']),
+      at: entry.atMs,
+      bookId,
+      title,
+      currency,
+      amount: capSum(BigInt(entry.amount)),
+      balance: capSum(balance),
+    }
+  })
+}

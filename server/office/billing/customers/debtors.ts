@@ -1,0 +1,153 @@
+/** The list of debtors, and the warnings about debts on other records. Source: docs/reference/spec.md CUSTOMER7, CUSTOMER8. */
+import { chunk, TimeoutError, withTimeout } from 'es-toolkit'
+import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
+import type { OtherDebts } from '../../../../protocol/billing/other-debts.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
+import {
+  type BillingBookView,
+  type Cluster,
+  ClusterError,
+  reads,
+  type SaleView,
+} from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import { isStaff, may } from '../../../engine/access/policy.ts'
+import type { Call } from '../../../engine/http/route.ts'
+import { pickContact } from '../../directory/contacts.ts'
+import { readIssuer, readRecipients } from '../invoice-reader.ts'
+import { discloseThrough } from './account.ts'
+import {
+  createAgeCounter,
+  type Item,
+  isDebt,
+  mayRead,
+  readItems,
+  splitByCurrency,
+  sumAmounts,
+  sumBalance,
+} from './positions.ts'
+
+/** The desk of one sale must not wait for the group of another. */
+const warningTimeoutMs = 2_000
+
+/** Maps each of these ids, and every id that was merged with one, to the id of the surviving record. */
+async function readSurvivors(
+  cluster: Cluster,
+  ids: readonly SubjectId[],
+): Promise<Map<SubjectId, SubjectId>> {
+  const survivors = new Map(ids.map((id) => [id, id]))
+  for (const personIds of chunk([...survivors.keys()], 1_000))
+    for (const family of await cluster.read(reads.mergedCustomers, { personIds }))
+      for (const id of family) survivors.set(id, family[0] as SubjectId)
+  return survivors
+}
+
+function splitByCustomer(
+  items: readonly Item[],
+  survivors: ReadonlyMap<SubjectId, SubjectId>,
+): Map<SubjectId, Item[]> {
+  const split = new Map<SubjectId, Item[]>()
+  for (const item of items) {
+    const id = survivors.get(item.personId) as SubjectId
+    if (split.get(id)?.push(item) === undefined) split.set(id, [item])
+  }
+  return split
+}
+
+export async function readDebtors(call: Call, nowMs: number): Promise<DebtorsBody> {
+  const { cluster, identity } = call
+  const items = (await readItems(cluster)).filter((item) => mayRead(identity, item))
+  const customers = splitByCustomer(
+    items,
+    await readSurvivors(
+      cluster,
+      items.map(({ personId }) => personId),
+    ),
+  )
+  const people = await readRecipients(cluster, [...customers.keys()], true)
+  const countDays = createAgeCounter(nowMs, (await readIssuer(cluster)).timeZone)
+  const sumAged = (part: [string, Item[]]) => ({
+    ...sumBalance(part),
+    byAge: [0, 1, 2, 3, 4].map((band) =>
+      sumAmounts(
+        part[1].filter((one) => isDebt(one) && Math.min(4, Math.ceil(countDays(one) / 30)) === band),
+      ),
+    ),
+  })
+  const rows = [...customers].flatMap(([personId, own]) => {
+    const customer = { personId, ...pickContact(discloseThrough(call, own, people.get(personId))) }
+    return splitByCurrency(own).map((part) => ({ customer, part, owes: part[1].some(isDebt) }))
+  })
+  const owing = rows.filter(({ owes }) => owes)
+  return {
+    debtors: owing
+      .map(({ customer, part }) => ({
+        ...customer,
+        ...sumAged(part),
+        daysOverdue: part[1].reduce((most, one) => Math.max(most, countDays(one)), 0),
+      }))
+      .sort((one, other) => other.daysOverdue - one.daysOverdue || other.owed - one.owed),
+    totals: splitByCurrency(owing.flatMap(({ part }) => part[1])).map(sumAged),
+    inCredit: rows
+      .filter(({ owes }) => !owes)
+      .map(({ customer, part }) => ({ ...customer, ...sumBalance(part) })),
+  }
+}
+
+type Sale = SaleView | BillingBookView
+type Row = { readonly bidderId: SubjectId } | { readonly consignorId: SubjectId }
+
+const findPerson = (row: Row): SubjectId => ('bidderId' in row ? row.bidderId : row.consignorId)
+
+async function findOtherDebts(
+  { cluster, identity }: Call,
+  sale: Sale,
+  rows: readonly Row[],
+): Promise<(OtherDebts | undefined)[]> {
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return []
+  const survivors = await readSurvivors(cluster, rows.map(findPerson))
+  // A consignor's purchases in this very sale are not on their statement.
+  const except = rows.every((row) => 'bidderId' in row) && { except: sale.id }
+  const all = (await readItems(cluster, { personIds: [...survivors.keys()], ...except })).filter(
+    (item) => isDebt(item) && !(item.book.id === sale.id && item.side === 'statement'),
+  )
+  if (all.length === 0) return []
+  // This week's cashier had no job last week, but works for the same seller. All operators count as one seller.
+  const operators = (await cluster.read(reads.invitedStaff, {})).filter(({ role }) => role === 'operator')
+  const house = ['operator', ...operators.map(({ id }) => id)]
+  const sellers = house.includes(sale.sellerId) ? house : [sale.sellerId]
+  const debts = splitByCustomer(
+    all.filter((item) => sellers.includes(item.book.sellerId) || mayRead(identity, item)),
+    survivors,
+  )
+  return rows.map((row) => {
+    const own = debts.get(survivors.get(findPerson(row)) as SubjectId)
+    const shown = own && may(identity, 'money.read', sale) ? splitByCurrency(own) : []
+    return (
+      own && {
+        status: 'owing',
+        amounts: shown.map(([currency, items]) => ({ currency, amount: sumAmounts(items) })),
+      }
+    )
+  })
+}
+
+/** Adds `otherDebts` to a sale's paddles, buyers or statements, if the caller is one of its staff. */
+export async function addOtherDebts<One extends Row>(
+  call: Call,
+  sale: Sale,
+  rows: readonly One[],
+): Promise<(One & { otherDebts?: OtherDebts })[]> {
+  if (rows.length === 0 || isPractice(sale.id) || !isStaff(call.identity, sale)) return [...rows]
+  const found = await withTimeout(() => findOtherDebts(call, sale, rows), warningTimeoutMs).catch(
+    (error: unknown) => {
+      if (!(error instanceof ClusterError || error instanceof TimeoutError)) throw error
+      return rows.map((): OtherDebts => ({ status: 'unknown', amounts: [] }))
+    },
+  )
+  return rows.map((row, at) => {
+    const otherDebts = found[at]
+    return otherDebts === undefined ? row : { ...row, otherDebts }
+  })
+}

@@ -1,0 +1,106 @@
+/** Divides a payment or a set-off into legs, or says why it is impossible. Source: docs/reference/spec.md CUSTOMER4, CUSTOMER5. */
+
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import { formatMoney } from '../../../../protocol/local-formats.ts'
+import { may, type Principal } from '../../../engine/access/policy.ts'
+import { problemAnswer } from '../../../engine/http/answers.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { type Item, isDebt, sumAmounts } from './positions.ts'
+import type { Leg, Tender } from './transfer.ts'
+
+/** Keeps the state of a transfer within the size of an intent. */
+const legsMax = 400
+
+export type Wanted = HttpBodyOf<'setOff'> & Pick<Tender, 'method'> & { readonly keepCredit?: boolean }
+
+export interface Plan {
+  readonly amount: number
+  readonly currency: string
+  readonly legs: readonly Leg[]
+  /** The items that it pays. */
+  readonly paid: readonly Item[]
+}
+
+export const mayChange = (who: Principal, { book, side }: Pick<Item, 'book' | 'side'>): boolean =>
+  side === 'statement'
+    ? may(who, 'payouts.record', book)
+    : may(who, 'payments.record', book) && may(who, 'refunds.record', book)
+
+const nameSide = ({ book, personId, side }: Item): string => `${book.id} ${personId} ${side}`
+
+/** Takes `amount` from the items in order. Any excess goes to the last invoice. */
+function share(items: readonly Item[], amount: number): Map<Item, number> {
+  const shares = new Map<Item, number>()
+  let rest = amount
+  for (const item of items) {
+    const part = Math.min(rest, Math.abs(item.amount))
+    if (part > 0) shares.set(item, part)
+    rest -= part
+  }
+  const last = items.findLast(({ side }) => side === 'invoices')
+  if (last !== undefined && rest > 0) shares.set(last, last.amount + rest)
+  return shares
+}
+
+/** Only the first leg names the balance. Of two cashiers who act together, the second is then refused before anything is written. */
+function joinLegs(shares: readonly (readonly [Item, number])[], all: readonly Item[]): Leg[] {
+  const legs = new Map<string, Leg>()
+  for (const [item, part] of shares) {
+    const { book, personId, side } = item
+    const direction = isDebt(item) ? 'pay' : 'draw'
+    const key = `${nameSide(item)} ${direction}`
+    const guard = legs.size === 0 && {
+      balance: sumAmounts(all.filter((one) => one.kind !== 'uninvoiced' && nameSide(one) === nameSide(item))),
+    }
+    const leg = legs.get(key) ?? { bookId: book.id, personId, side, direction, amount: 0, ...guard }
+    legs.set(key, { ...leg, amount: leg.amount + part })
+  }
+  return [...legs.values()]
+}
+
+/** `visible` has the items that the caller sees, oldest first. */
+export function planTransfer(who: Principal, visible: readonly Item[], wanted: Wanted): Plan | HttpAnswer {
+  const isChosen = (item: Item): boolean =>
+    isDebt(item) && (wanted.saleIds?.some((id) => id === item.book.id) ?? true)
+  const currencies = [...new Set(visible.filter(isChosen).map(({ book }) => book.currency))]
+  if (wanted.currency === undefined && currencies.length > 1)
+    return problemAnswer('terms_invalid', {
+      detail: `name the currency: this customer owes ${currencies.join(' and ')}`,
+    })
+  const currency = wanted.currency ?? currencies[0] ?? ''
+  const items = visible.filter(({ book }) => book.currency === currency)
+  const balance = sumAmounts(items.filter(isDebt))
+  const formatAmount = (amount: number): string => formatMoney(amount, currency, 'en')
+  const refuse = (detail: string): HttpAnswer => problemAnswer('over_balance', { balance, detail })
+  if ((wanted.owed ?? balance) !== balance)
+    return problemAnswer('balance_changed', {
+      balance,
+      detail: `nothing was recorded: the customer now owes ${formatAmount(balance)}`,
+    })
+  if (!items.some(isChosen)) return refuse('this customer owes nothing in that currency and those sales')
+
+  const allowed = items.filter((item) => mayChange(who, item))
+  const debts = allowed
+    .filter(isChosen)
+    .sort((one, other) => Number(one.kind === 'uninvoiced') - Number(other.kind === 'uninvoiced'))
+  if (debts.length === 0)
+    return problemAnswer('not_the_seller', { detail: 'you may not record payments in these sales' })
+  const isSetOff = wanted.method === 'set_off'
+  const credits = isSetOff ? allowed.filter((item) => !isDebt(item)) : []
+  const most = isSetOff ? Math.min(sumAmounts(debts), 0 - sumAmounts(credits)) : sumAmounts(debts)
+  const { amount = most } = wanted
+  if (most === 0)
+    return refuse(
+      `this customer has no credit or proceeds in ${currency}, and currencies are never converted`,
+    )
+  const canKeep = !isSetOff && debts.some(({ side }) => side === 'invoices')
+  if (amount > most && !(canKeep && wanted.keepCredit))
+    return refuse(`record at most ${formatAmount(most)}${canKeep ? ', or keep the rest as credit' : ''}`)
+  const paid = share(debts, amount)
+  const legs = joinLegs([...share(credits, amount), ...paid], items)
+  if (legs.length > legsMax)
+    return problemAnswer('limit_exceeded', {
+      detail: `one transfer covers at most ${legsMax} sales: record it in parts`,
+    })
+  return { amount, currency, legs, paid: [...paid.keys()] }
+}

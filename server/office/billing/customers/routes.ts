@@ -1,0 +1,228 @@
+/** HTTP handlers of customers' accounts. Source: docs/guides/customers.md. */
+import { hash } from 'node:crypto'
+import { omit, pick, uniqBy } from 'es-toolkit'
+import type {
+  CustomerAccountBody,
+  CustomerTransferBody,
+  OpenItem,
+} from '../../../../protocol/billing/customers.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import { type Cluster, ClusterError } from '../../../../state-cluster/index.ts'
+import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
+import { identityOf } from '../../../engine/http/call-parts.ts'
+import { newRequestId } from '../../../engine/http/derived-ids.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { pickContact } from '../../directory/contacts.ts'
+import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
+import { readIssuer } from '../invoice-reader.ts'
+import { issueInvoices } from '../issue-invoices.ts'
+import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
+import { type Customer, readEntries, readHistory, withAccounts, withCustomer } from './account.ts'
+import { readDebtors } from './debtors.ts'
+import { mayChange, planTransfer, type Wanted } from './plan.ts'
+import {
+  createAgeCounter,
+  hasDueDate,
+  type Item,
+  readItems,
+  splitByCurrency,
+  sumAmounts,
+  sumBalance,
+} from './positions.ts'
+import { stepTransfer, type Tender, type Transfer } from './transfer.ts'
+
+interface CustomerContext extends PaymentContext {
+  readonly cluster: Cluster
+  readonly intents: Intents
+}
+
+/** One request about one customer. */
+interface Visit {
+  readonly context: CustomerContext
+  readonly job: IntentJob<Transfer>
+  readonly call: Call
+  readonly customer: Customer
+}
+
+type Prepared = Omit<Transfer, 'personId' | 'by' | 'digest'> | HttpAnswer
+
+export function customerHandlers(context: CustomerContext) {
+  const job = context.intents.define<Transfer>('transfer', (state) => stepTransfer(context.cluster, state))
+  const transfer =
+    <Body extends object>(status: 200 | 201, prepare: (visit: Visit, body: Body) => Promise<Prepared>) =>
+    (call: Call, body: Body) =>
+      withCustomer(call, (customer) => {
+        const visit = { context, job, call, customer }
+        return runTransfer(visit, body, status, () => prepare(visit, body))
+      })
+  return {
+    listDebtors: (call) =>
+      withAccounts(call, async () => jsonAnswer(200, await readDebtors(call, context.clock.nowMs()))),
+    showCustomerAccount: (call) =>
+      withCustomer(call, async (customer) =>
+        jsonAnswer(200, await describeAccount({ context, job, call, customer }, customer.items)),
+      ),
+    showCustomerHistory: (call) =>
+      withCustomer(call, async (customer) =>
+        jsonAnswer(200, { entries: await readHistory(call.cluster, customer) }),
+      ),
+    payCustomerAccount: transfer(201, preparePayment),
+    setOff: transfer(201, (visit, body: HttpBodyOf<'setOff'>) =>
+      prepareLegs(visit, { ...body, method: 'set_off' }, { method: 'set_off' }),
+    ),
+    undoCustomerTransfer: transfer(200, prepareUndo),
+  } satisfies Partial<Handlers>
+}
+
+const listPending = async ({ customer, job }: Visit): Promise<string[]> =>
+  (await job.list()).filter(({ state }) => customer.personIds.includes(state.personId)).map(({ id }) => id)
+
+const rereadItems = async ({ call, customer: { isShown, personIds } }: Visit): Promise<Item[]> =>
+  (await readItems(call.cluster, { personIds })).filter(isShown)
+
+async function describeAccount(visit: Visit, items: readonly Item[]): Promise<CustomerAccountBody> {
+  const { call, context, customer } = visit
+  const { timeZone } = await readIssuer(call.cluster)
+  const countDays = createAgeCounter(context.clock.nowMs(), timeZone)
+  const describe = (item: Item): OpenItem => ({
+    ...pick(item, ['kind', 'amount', 'invoiceId', 'number']),
+    ...pick(item.book, ['title', 'currency']),
+    bookId: item.book.id,
+    ...(hasDueDate(item) && { dueAt: item.atMs }),
+    daysOverdue: countDays(item),
+  })
+  return {
+    personId: customer.personId,
+    ...pickContact(customer.details),
+    timeZone,
+    balances: splitByCurrency(items).map(sumBalance),
+    items: items.map(describe),
+    ...((await listPending(visit)).length > 0 && { pending: true as const }),
+  }
+}
+
+const refusalDetails = {
+  balance_changed:
+    'nothing counts: somebody else changed this account, or an invoice can take no more payments',
+  limit_exceeded: 'it could not be undone in every sale, because a balance would exceed the largest amount',
+}
+
+async function runTransfer(
+  visit: Visit,
+  body: object,
+  status: 200 | 201,
+  prepare: () => Promise<Prepared>,
+): Promise<HttpAnswer> {
+  const { call, customer, job } = visit
+  const by = identityOf(call).subject
+  const id = deriveIntentId('transfer', by, call.requestId)
+  const digest = hash('sha256', JSON.stringify([call.request.path, body]))
+  const known = (await job.read(id))?.state
+  if (known === undefined && (await listPending(visit)).some((other) => other !== id))
+    return problemAnswer('state_changed', {
+      detail: 'another payment or set-off of this customer is being entered: try again shortly',
+    })
+  const prepared = known ?? (await prepare())
+  if ('status' in prepared) return prepared
+  try {
+    const done = await job.run(id, { ...prepared, personId: customer.personId, by, digest })
+    const { amount, refusal, transferId } = done
+    if (done.digest !== digest) return problemAnswer('duplicate_request_differs')
+    if (refusal !== undefined) return problemAnswer(refusal, { detail: refusalDetails[refusal] })
+    const repeated = known !== undefined || prepared.waiting.length + prepared.posted.length === 0
+    const account = await describeAccount(visit, await rereadItems(visit))
+    return jsonAnswer(status, {
+      ...account,
+      transferId,
+      amount,
+      ...(repeated && { repeated }),
+    } satisfies CustomerTransferBody)
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    // `unavailable` would promise that nothing was done.
+    return problemAnswer('outcome_unknown', {
+      detail:
+        'this may be partly entered, and then finishes by itself: send it again with the same Idempotency-Key',
+    })
+  }
+}
+
+/** Like the checkout desk, it invoices the purchases that the money reaches. */
+async function prepareLegs(visit: Visit, wanted: Wanted, tender: Tender): Promise<Prepared> {
+  const { call, context, customer } = visit
+  const identity = identityOf(call)
+  const draft = planTransfer(identity, customer.items, wanted)
+  if ('status' in draft) return draft
+  const uninvoiced = draft.paid.filter(({ kind }) => kind === 'uninvoiced')
+  for (const { book, personId: payerId } of uninvoiced)
+    await issueInvoices({ cluster: call.cluster, config: context.config }, book.id, {
+      by: identity.subject,
+      payerId,
+    })
+  const items = uninvoiced.length === 0 ? customer.items : await rereadItems(visit)
+  // An invoice can use up credit in its own sale, which changes what is owed but not the balance.
+  if (wanted.owed !== undefined && sumAmounts(items) !== sumAmounts(customer.items))
+    return problemAnswer('balance_changed', { detail: refusalDetails.balance_changed })
+  const invoiced = items.filter(({ kind }) => kind !== 'uninvoiced')
+  const plan = planTransfer(identity, invoiced, { ...omit(wanted, ['owed']), currency: draft.currency })
+  return 'status' in plan
+    ? plan
+    : { transferId: newRequestId(), amount: plan.amount, tender, waiting: plan.legs, posted: [] }
+}
+
+async function preparePayment(visit: Visit, body: HttpBodyOf<'payCustomerAccount'>): Promise<Prepared> {
+  const { amount, currency, method, owed, reference } = body
+  const read = await readTender(visit.context, visit.call, body)
+  if (read === undefined) return badDay()
+  const tender = {
+    method,
+    ...(reference && { reference }),
+    ...('received' in read && { received: read.received }),
+  }
+  const history = reference && owed === undefined ? await readHistory(visit.call.cluster, visit.customer) : []
+  const alike = history.filter(
+    (one) =>
+      one.reference === reference &&
+      one.method === method &&
+      !one.isUndone &&
+      (currency ?? one.currency) === one.currency,
+  )
+  for (const { transferId } of alike)
+    if (
+      transferId !== undefined &&
+      sumAmounts(alike.filter((one) => one.transferId === transferId)) === -amount
+    )
+      return { transferId, amount, tender, waiting: [], posted: [] }
+  return prepareLegs(visit, body, tender)
+}
+
+async function prepareUndo(
+  { call, customer }: Visit,
+  { bounced, reason }: HttpBodyOf<'undoCustomerTransfer'>,
+): Promise<Prepared> {
+  const transferId = call.params['transferId'] ?? ''
+  const parts = (await readEntries(call.cluster, customer.personIds)).filter(
+    (one) => one.transferId === transferId,
+  )
+  if (!parts.some(customer.isShown))
+    return problemAnswer('not_found', { detail: 'this account has no such payment or set-off' })
+  if (!parts.every((part) => mayChange(call.identity, part)))
+    return problemAnswer('not_the_seller', {
+      detail: 'it reaches a sale in which you may not correct payments: ask an operator',
+    })
+  if (parts.every(({ isUndone }) => isUndone))
+    return problemAnswer('state_changed', { detail: 'it has already been undone' })
+  const method = parts[0]?.method as Tender['method']
+  if (bounced && (method === 'cash' || method === 'set_off'))
+    return problemAnswer('terms_invalid', { detail: 'cash and set-offs cannot bounce' })
+  const legs = parts.map(({ book, leg = 0 }) => ({ bookId: book.id, leg }))
+  return {
+    transferId,
+    amount: 0 - sumAmounts(parts.filter(({ amount }) => amount < 0)),
+    tender: { method },
+    waiting: [],
+    posted: uniqBy(legs, ({ leg }) => leg).sort((one, other) => one.leg - other.leg),
+    undoing: { cause: bounced ? 'bounced' : 'mistake', reason },
+  }
+}

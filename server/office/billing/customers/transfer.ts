@@ -1,0 +1,72 @@
+/**
+ * Carries out a transfer, one leg in each step of an intent.
+ *
+ *   post leg 0 ──► post leg 1 ──► … ──► done
+ *                     │ refused
+ *                     ▼
+ *                  undo the posted legs, last first ──► done
+ *
+ * A set-off draws all its credit before it pays anything, so money that is not there never pays a debt.
+ * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
+ */
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { type Cluster, ClusterError, type Command } from '../../../../state-cluster/index.ts'
+
+type PostLeg = Extract<Command, { readonly type: 'post_leg' }>
+type UndoLeg = Extract<Command, { readonly type: 'undo_leg' }>
+
+export type Leg = Pick<PostLeg, 'bookId' | 'personId' | 'side' | 'direction' | 'amount' | 'balance'>
+export type Tender = Pick<PostLeg, 'method' | 'reference' | 'received'>
+
+export interface Transfer {
+  readonly transferId: string
+  readonly personId: SubjectId
+  readonly by: SubjectId
+  readonly amount: number
+  /** Recognises another request with the same idempotency key. */
+  readonly digest: string
+  readonly tender: Tender
+  /** The legs that are still to be posted. */
+  readonly waiting: readonly Leg[]
+  readonly posted: readonly Pick<UndoLeg, 'bookId' | 'leg'>[]
+  /** Present once the posted legs are to be undone. */
+  readonly undoing?: Pick<UndoLeg, 'cause' | 'reason'>
+  readonly refusal?: 'balance_changed' | 'limit_exceeded'
+}
+
+async function send(cluster: Cluster, command: PostLeg | UndoLeg): Promise<boolean> {
+  const reply = await cluster.propose(cluster.groupOf(command.bookId as AuctionId), command)
+  if (reply.ok || ['balance_changed', 'limit_exceeded', 'sale_not_found'].includes(reply.code))
+    return reply.ok
+  // The book has not decided, as during an incident, so the step is retried.
+  throw new ClusterError('unknown', `${command.type} must wait: ${reply.code}`)
+}
+
+async function advance(cluster: Cluster, transfer: Transfer): Promise<Transfer> {
+  const { by, posted, tender, transferId, undoing, waiting } = transfer
+  const [next, last] = [waiting[0], posted.at(-1)]
+  if (undoing !== undefined && last !== undefined) {
+    const isUndone = await send(cluster, { type: 'undo_leg', transferId, by, ...last, ...undoing })
+    return isUndone
+      ? { ...transfer, posted: posted.slice(0, -1) }
+      : { ...transfer, posted: [], refusal: 'limit_exceeded' }
+  }
+  if (next === undefined) return transfer
+  const leg = posted.length
+  if (await send(cluster, { type: 'post_leg', transferId, leg, by, ...next, ...tender }))
+    return { ...transfer, waiting: waiting.slice(1), posted: [...posted, { bookId: next.bookId, leg }] }
+  return {
+    ...transfer,
+    waiting: [],
+    undoing: { cause: 'mistake', reason: 'The balance changed' },
+    refusal: 'balance_changed',
+  }
+}
+
+export async function stepTransfer(
+  cluster: Cluster,
+  transfer: Transfer,
+): Promise<{ state: Transfer; isDone: boolean }> {
+  const state = await advance(cluster, transfer)
+  return { state, isDone: (state.undoing ? state.posted : state.waiting).length === 0 }
+}

@@ -1,0 +1,222 @@
+/** Writes the e-mail for an invoice, an offer or a statement. The notifier calls it at delivery, so the amounts are current. */
+
+import { isolate, type MailBlock, type MailDraft } from '../../../../lib/mail/layout.ts'
+import type { Mail, MailAttachment } from '../../../../lib/mail/mailer.ts'
+import type { Clock } from '../../../../lib/runtime/clock.ts'
+import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
+import { createAmountFormat, formatTime } from '../../../../protocol/local-formats.ts'
+import type { MailNotice } from '../../../../protocol/mail.ts'
+import { bookIdOfRecord, type Cluster, reads } from '../../../../state-cluster/index.ts'
+import { theServer } from '../../../engine/access/policy.ts'
+import { Prover } from '../../../engine/ledger/prover.ts'
+import { findInvoice, readIssuer } from '../invoice-reader.ts'
+import { buildStatementProof } from '../statement-proof.ts'
+import { readStatement } from '../statements.ts'
+import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
+import { readMailedBalance } from './mailed-balance.ts'
+import { type Printer, printSheet } from './print.ts'
+import { composeStatement } from './statement-sheet.ts'
+import { Stationery } from './stationery.ts'
+import { type Language, type Words, wordsByLanguage } from './words.ts'
+
+export interface MailParts extends Printer {
+  readonly clock: Clock
+  readonly language: Language
+}
+
+/** `name` and `to` replace those of the recipient's record. */
+export type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> &
+  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
+
+const linesListed = 50
+
+/** Returns `undefined` if there is nothing to send any more, as for a withdrawn offer. Rejects with `ClusterError`. */
+export function writeDocumentMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
+  if (notice.kind === 'INVOICE') return writeInvoice(parts, notice)
+  return notice.kind === 'OFFER' ? writeOffer(parts, notice) : writeStatement(parts, notice)
+}
+
+/** The sale's time zone, or else the organisation's. */
+async function readTimeZone(cluster: Cluster, bookId: string | undefined): Promise<string> {
+  const sale = bookId === undefined ? undefined : await cluster.read(reads.sale, { saleId: bookId as SaleId })
+  return sale?.terms.timeZone ?? (await readIssuer(cluster)).timeZone
+}
+
+/** The latest correction is the news, with any that the same command made. */
+function listCorrections(words: Words, invoice: InvoiceBody, money: (amount: number) => string) {
+  const all = [
+    ...invoice.creditNotes.slice(-5).map(({ at, number, reason }) => ({
+      at,
+      isCredit: true,
+      text: `${words.creditNote} ${number}: ${isolate(reason)}`,
+    })),
+    ...(invoice.undonePayments ?? []).slice(-5).map((one) => ({
+      at: one.undone?.at ?? 0,
+      isCredit: false,
+      text: describeUndone(words, { ...invoice, undonePayments: [one] }, money).join(' '),
+    })),
+  ].sort((one, other) => one.at - other.at)
+  const latestAt = all.at(-1)?.at
+  return { latest: all.filter(({ at }) => at === latestAt), earlier: all.filter(({ at }) => at !== latestAt) }
+}
+
+async function writeInvoice(
+  { cluster, language }: MailParts,
+  { about = '', baseUrl, payUrl, recipient }: MailNotice,
+): Promise<Letter | undefined> {
+  const invoice = (await findInvoice({ cluster, identity: theServer }, about))?.invoice
+  if (invoice?.bidderId !== recipient) return undefined
+  const { balance, credited, issuer, lines, number, replaces } = invoice
+  const words = wordsByLanguage[language]
+  const money = createAmountFormat(invoice.currency, language, 'currency')
+  const row = (label: string, amount: number) => ({ label, amount: money(amount) })
+  const rowIf = (label: string, amount: number) => (amount === 0 ? [] : [row(label, amount)])
+  const listed = sortLines(lines)
+    .slice(0, linesListed)
+    .map((line) => {
+      const title = isolate(describeLine(words, line))
+      return row(line.lot === undefined ? title : `${words.lot} ${line.lot}: ${title}`, line.total)
+    })
+  const rest = sortLines(lines).slice(linesListed)
+  const instructions = [...(issuer?.paymentInstructions?.split('\n') ?? []), words.quote(number)]
+  const card = balance > 0 ? invoice.card : undefined
+  const isWaiting = card?.status === 'pending'
+  const { isContinued, rows } = await readMailedBalance(cluster, invoice, words, money)
+  const { earlier, latest } = listCorrections(words, invoice, money)
+  const blocks: MailBlock[] = [
+    ...(replaces === undefined ? [] : [`${words.replaces} ${replaces.number}.`]),
+    ...latest.map(({ text }) => text),
+    ...(isContinued && latest.some(({ isCredit }) => isCredit) ? [words.mail.continued] : []),
+    ...(card === undefined ? [] : [words.mail.card[card.status]]),
+    ...(card?.payBy === undefined || isWaiting
+      ? []
+      : [
+          words.mail.payBy(
+            formatTime(card.payBy, await readTimeZone(cluster, bookIdOfRecord(invoice.id)), language),
+          ),
+        ]),
+    lines.some(({ price, total }) => price !== total)
+      ? `${words.mail.invoiceLead} ${words.mail.withCharges}`
+      : words.mail.invoiceLead,
+    {
+      amounts: [
+        ...listed,
+        ...rowIf(
+          words.mail.moreLines(rest.length),
+          rest.reduce((sum, { total }) => sum + total, 0),
+        ),
+        { ...row(words.total, invoice.total), isStrong: true },
+        ...rowIf(words.credited, -credited),
+        ...listMoney(words, invoice).map(([label, amount]) => row(label, amount)),
+        ...rows,
+      ],
+    },
+    ...(earlier.length === 0
+      ? []
+      : [{ heading: words.mail.earlier, lines: earlier.map(({ text }) => text) }]),
+    ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
+    ...(balance > 0 && !isWaiting && payUrl !== undefined ? [{ button: words.payByCard, url: payUrl }] : []),
+    ...(balance > 0 && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
+    ...(balance === 0 && !isContinued ? [words.nothingDue] : []),
+    { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
+    ...(issuer?.email === undefined ? [] : [words.mail.questions(issuer.email)]),
+  ]
+  const name = latest.length > 0 ? words.mail.corrected(number) : `${words.invoice} ${number}`
+  const lead = card === undefined || isWaiting ? name : words.mail.paymentNeeded(number)
+  return { subject: `${lead}: ${isolate(invoice.title)}`, blocks }
+}
+
+async function writeOffer(
+  { clock, cluster, language }: MailParts,
+  { about: offerId = '', baseUrl, recipient }: MailNotice,
+): Promise<Letter | undefined> {
+  const bookId = bookIdOfRecord(offerId)
+  if (bookId === undefined) return undefined
+  const wanted = { bookId, offerId, bidderId: recipient, nowMs: Math.floor(clock.nowMs()) }
+  const [offer] = await cluster.read(reads.bookOffers, wanted)
+  if (offer?.status !== 'open') return undefined
+  const { fee, premium, price, tax } = offer
+  const words = wordsByLanguage[language]
+  const money = createAmountFormat(offer.currency, language, 'currency')
+  const timeZone = await readTimeZone(cluster, bookId)
+  const title =
+    offer.lot === undefined ? isolate(offer.title) : `${words.lot} ${offer.lot}: ${isolate(offer.title)}`
+  const charges = (['price', 'premium', 'fee', 'tax'] as const).filter((name) => offer[name] > 0)
+  const blocks: MailBlock[] = [
+    offer.isSecond
+      ? words.mail.secondOne
+      : offer.replaces === undefined
+        ? words.mail.afterSale
+        : words.mail.secondChance,
+    {
+      title,
+      url: `${baseUrl}/#/auction/${encodeURIComponent(offer.auctionId)}`,
+      details: offer.quantity > 1 ? [words.units(offer.quantity)] : [],
+    },
+    {
+      amounts: [
+        ...charges.map((name) => ({ label: words[name], amount: money(offer[name]) })),
+        { label: words.total, amount: money(price + premium + fee + tax), isStrong: true },
+      ],
+    },
+    words.mail.expires(formatTime(offer.expiresAtMs, timeZone, language)),
+    { button: words.mail.openOffer, url: `${baseUrl}/#/account` },
+  ]
+  return { subject: words.mail.offer(isolate(offer.title)), blocks }
+}
+
+async function writeStatement(
+  parts: MailParts,
+  { about: bookId = '', recipient }: MailNotice,
+): Promise<Letter | undefined> {
+  const { clock, cluster, language } = parts
+  const { book } = await cluster.read(reads.billingBook, { bookId })
+  const statement = book && (await readStatement(cluster, book, recipient, theServer))
+  if (book === undefined || statement === undefined) return undefined
+  const paper = new Stationery(await readIssuer(cluster), book.currency, language, clock.nowMs())
+  const { bytes, name } = await printSheet(composeStatement(paper, statement), paper, parts, bookId)
+  const attachments: MailAttachment[] = [
+    { filename: `${name}.pdf`, contentType: 'application/pdf', content: bytes },
+  ]
+  const isSettled = statement.settledAt !== undefined && statement.isChanged !== true
+  const hasLedger =
+    isSettled &&
+    (await cluster.read(reads.ledger, { groupId: cluster.groupOf(bookId as AuctionId) })) !== undefined
+  const proof = hasLedger
+    ? await buildStatementProof(new Prover(cluster, clock), cluster, book, recipient)
+    : undefined
+  const proofName = `${name}-proof.json`
+  if (proof?.ok)
+    attachments.push({ filename: proofName, contentType: 'application/json', content: proof.text })
+  const { words } = paper
+  const money = createAmountFormat(book.currency, language, 'currency')
+  const { balance, revision } = statement
+  const changes = revision?.changes
+    .slice(0, linesListed)
+    .map(
+      ({ after, before, description, lot }) =>
+        `${lot === undefined ? '' : `${words.lot} ${lot}, `}${isolate(description)}: ${money(before)} → ${money(after)}`,
+    )
+  const blocks: MailBlock[] = [
+    words.mail.statementLead,
+    ...(revision && changes
+      ? [{ heading: words.changesSince(paper.formatDate(revision.previousAt)), lines: changes }]
+      : []),
+    {
+      amounts: [
+        { label: words.netProceeds, amount: money(statement.due) },
+        { label: words.paidOut, amount: money(statement.paidOut) },
+        {
+          label: balance < 0 ? words.dueFromYou : words.dueToYou,
+          amount: money(Math.abs(balance)),
+          isStrong: true,
+        },
+      ],
+    },
+    ...(isSettled ? [] : [statement.isChanged ? words.changed : words.provisional]),
+    ...(proof?.ok ? [words.mail.proof(proofName)] : []),
+    ...(paper.issuer.email === undefined ? [] : [words.mail.questions(paper.issuer.email)]),
+  ]
+  return { subject: `${words.statement}: ${isolate(book.title)}`, blocks, attachments }
+}

@@ -1,0 +1,89 @@
+/** The content of a pick-up list: the lots of each buyer, whether they are paid for, and a box to tick. */
+import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
+import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { PurchaseRecord } from '../../../../protocol/billing/purchases.ts'
+import { isSimulated } from './invoice-sheets.ts'
+import type { Stationery } from './stationery.ts'
+
+const { compare } = new Intl.Collator('en', { numeric: true })
+
+/** A purchase, or an order of a fixed-price item. */
+export type Collectable = Pick<
+  PurchaseRecord,
+  | 'bidderId'
+  | 'collectedAt'
+  | 'invoiceId'
+  | 'lot'
+  | 'name'
+  | 'paddle'
+  | 'phone'
+  | 'prepaid'
+  | 'quantity'
+  | 'testPayment'
+  | 'title'
+>
+
+/** `purchases` are the live ones. Buyers are listed by paddle number. */
+export function composePickUpList(
+  paper: Stationery,
+  title: string,
+  purchases: readonly Collectable[],
+  invoices: readonly Pick<InvoiceBody, 'id' | 'balance' | 'status' | 'payments'>[],
+): Sheet {
+  const { words } = paper
+  const invoicesById = new Map(invoices.map((invoice) => [invoice.id, invoice]))
+  const simulated = new Set(invoices.filter(isSimulated).map(({ id }) => id))
+  const describePayment = ({ invoiceId = '', prepaid }: Collectable): string => {
+    if (prepaid) return words.paid
+    const invoice = invoicesById.get(invoiceId)
+    if (invoice === undefined) return `${words.unpaid} (${words.notInvoiced})`
+    if (invoice.balance <= 0) return words.paid
+    return invoice.status === 'part_paid' ? words.partPaid : words.unpaid
+  }
+  const sorted = purchases.toSorted(
+    (a, b) =>
+      (a.paddle ?? 0) - (b.paddle ?? 0) ||
+      compare(a.bidderId, b.bidderId) ||
+      compare(a.lot ?? '', b.lot ?? ''),
+  )
+  const rows = sorted.flatMap((purchase, at): Row[] => {
+    const { bidderId, collectedAt, lot = '', name, paddle, phone = '', quantity } = purchase
+    const row = {
+      cells: [
+        lot,
+        purchase.title,
+        describePayment(purchase),
+        collectedAt === undefined ? '☐' : `☑ ${paper.formatDate(collectedAt)}`,
+      ],
+      detail: [
+        quantity > 1 && words.units(quantity),
+        (purchase.testPayment || simulated.has(purchase.invoiceId ?? '')) && words.simulated,
+      ]
+        .filter(Boolean)
+        .join(' · '),
+    }
+    if (sorted[at - 1]?.bidderId === bidderId) return [row]
+    const buyer = [paddle !== undefined && `${words.paddle} ${paddle}`, name ?? words.account(bidderId)]
+    return [{ kind: 'group', cells: ['', buyer.filter(Boolean).join(' · ')], detail: phone }, row]
+  })
+  const lots = sorted.filter(({ lot }) => lot !== '')
+  const columns = [
+    { heading: words.lot, kind: 'label' },
+    { heading: words.description, kind: 'text' },
+    { heading: words.payment, kind: 'label' },
+    { heading: words.collected, kind: 'label' },
+  ] as const
+  return {
+    title: words.pickUpList,
+    reference: `${words.pickUpList} · ${title}`,
+    issuer: paper.letterhead,
+    recipient: { label: words.sale, name: title, details: [] },
+    facts: [
+      [words.printed, paper.formatMoment(paper.nowMs)],
+      [words.buyers, String(rows.length - sorted.length)],
+      [words.lots, String(lots.length)],
+      [words.toCollect, String(lots.filter(({ collectedAt }) => collectedAt === undefined).length)],
+    ],
+    blocks: [rows.length === 0 ? { text: words.nothingSold } : { columns, rows }],
+  }
+}

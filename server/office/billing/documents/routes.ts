@@ -1,0 +1,221 @@
+/** Handlers that return documents as PDF, and that queue them for e-mail. Whoever may read a record may print it. */
+
+import { countWaitingPdfs } from '../../../../lib/pdf/index.ts'
+import type { Clock } from '../../../../lib/runtime/clock.ts'
+import type { Logger } from '../../../../lib/runtime/logger.ts'
+import { missingGlyphsHeader, writeMissingGlyphs } from '../../../../protocol/billing/documents.ts'
+import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import type { ServerConfig } from '../../../engine/config.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
+import { identityOf, propose } from '../../../engine/http/call-parts.ts'
+import type { Call, Handlers, Resources } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import type { DebtSources } from '../../directory/debts.ts'
+import type { MailLinks } from '../../mail/mail-links.ts'
+import { mailNotSetUp } from '../../mail/routes.ts'
+import { readHistory, withCustomer } from '../customers/account.ts'
+import { readPurchases } from '../find-book.ts'
+import { composePaper, locateSale } from '../giving/papers.ts'
+import { describePledges, readPledges } from '../giving/pledges.ts'
+import { readInvoices, readIssuer } from '../invoice-reader.ts'
+import { composeLetters } from '../letters/routes.ts'
+import { noteSent } from '../note-sent.ts'
+import { describeAll } from '../purchase-routes.ts'
+import { withStatement } from '../statement-routes.ts'
+import { composeAccount } from './account-sheet.ts'
+import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-sheets.ts'
+import { readCarried } from './mailed-balance.ts'
+import { composePickUpList } from './pick-up-sheet.ts'
+import { type Printable, printSheet } from './print.ts'
+import { composeStatement } from './statement-sheet.ts'
+import { Stationery } from './stationery.ts'
+
+interface DocumentContext extends Pick<DebtSources, 'orderDesk'> {
+  readonly config: ServerConfig
+  readonly clock: Clock
+  readonly webDir?: string | undefined
+  readonly logger: Logger
+  readonly mailLinks: Pick<MailLinks, 'baseUrl'>
+  /** Undefined if no mail server is configured. */
+  readonly mailer: unknown
+}
+
+type PrintCall = Call<HttpQueryOf<'document'>>
+
+/** Requests for a PDF that may wait on one server. Further ones get 503. */
+const waitingPdfsMax = 32
+/** Requests for a PDF that one caller may have in progress on one server. Further ones get 503. */
+const pdfsPerCallerMax = 4
+
+const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
+
+export function documentHandlers(context: DocumentContext) {
+  const inProgress = new Map<SubjectId, number>()
+  const limited =
+    <C extends PrintCall, Resource>(
+      handle: (call: C, resource: Resource) => HttpAnswer | Promise<HttpAnswer>,
+    ) =>
+    async (call: C, _body: undefined, resource: Resource) => {
+      const { subject } = identityOf(call)
+      const count = inProgress.get(subject) ?? 0
+      if (count >= pdfsPerCallerMax || countWaitingPdfs() >= waitingPdfsMax)
+        return problemAnswer('overloaded', {
+          detail: 'too many documents are being prepared: try again shortly',
+        })
+      inProgress.set(subject, count + 1)
+      try {
+        return await handle(call, resource)
+      } finally {
+        const left = (inProgress.get(subject) ?? 1) - 1
+        if (left === 0) inProgress.delete(subject)
+        else inProgress.set(subject, left)
+      }
+    }
+  const ofInvoice = (use: (call: PrintCall, invoice: InvoiceBody) => HttpAnswer | Promise<HttpAnswer>) =>
+    limited((call: PrintCall, { invoice }: Resources['invoice']) => use(call, invoice))
+
+  return {
+    getInvoicePdf: limited(async (call: PrintCall, { book, invoice }: Resources['invoice']) => {
+      const { carried } = await readCarried(call.cluster, invoice)
+      return respond(context, call, invoice, (paper) =>
+        composeInvoice(paper, invoice, book.charges?.premium, carried),
+      )
+    }),
+    getReceiptPdf: ofInvoice(async (call, invoice) => {
+      if (invoice.payments.length === 0)
+        return refuse('nothing has been paid on this invoice, so there is no receipt')
+      const { carried } = await readCarried(call.cluster, invoice)
+      return respond(context, call, invoice, (paper) => composeReceipt(paper, invoice, carried))
+    }),
+    getCreditNotePdf: ofInvoice((call, invoice) => {
+      const note = invoice.creditNotes.find(({ id }) => id === call.params['noteId'])
+      if (note === undefined)
+        return problemAnswer('not_found', { detail: 'this invoice has no such credit note' })
+      return respond(context, call, invoice, (paper) => composeCreditNote(paper, invoice, note))
+    }),
+    getPickUpList: limited((call: PrintCall, book: BillingBookView) => printPickUpList(context, call, book)),
+    showPapers: (call, _, book) => jsonAnswer(200, locateSale(context, call, book)),
+    getPaper: limited(async (call: Call<HttpQueryOf<'paper'>>, book: BillingBookView) => {
+      const compose = await composePaper(context, call, book)
+      return typeof compose === 'function' ? respond(context, call, book, compose) : compose
+    }),
+    printLetters: limited(async (call: Call<HttpQueryOf<'letter'>>, book: BillingBookView) => {
+      const compose = await composeLetters(context, call, book)
+      return typeof compose === 'function' ? respond(context, call, book, compose) : compose
+    }),
+    getStatementPdf: limited((call: PrintCall, book: BillingBookView) =>
+      withStatement(call, book, (statement) =>
+        respond(context, call, { currency: book.currency, bidderId: statement.consignorId }, (paper) =>
+          composeStatement(paper, statement),
+        ),
+      ),
+    ),
+    getCustomerStatement: limited((call: PrintCall) =>
+      withCustomer(call, async (customer) => {
+        const entries = await readHistory(call.cluster, customer)
+        const about = { currency: context.config.defaultCurrency, bidderId: customer.personId }
+        return respond(context, call, about, (paper) => composeAccount(paper, customer, entries))
+      }),
+    ),
+    sendInvoice: (call, _, { invoice }) => queueMail(context, call, 'INVOICE', invoice.bidderId, invoice.id),
+    sendStatement: (call, _, book) =>
+      withStatement(call, book, ({ consignorId }) =>
+        queueMail(context, call, 'STATEMENT', consignorId, book.id),
+      ),
+  } satisfies Partial<Handlers>
+}
+
+async function printPickUpList(
+  context: DocumentContext,
+  call: PrintCall,
+  book: BillingBookView,
+): Promise<HttpAnswer> {
+  const { cluster } = call
+  const live = (await readPurchases(cluster, { bookId: book.id })).filter(
+    ({ voided }) => voided === undefined,
+  )
+  const purchases = await describeAll({ cluster, orderDesk: context.orderDesk }, call, book, live)
+  const ordered = (await readPledges(cluster, { bookId: book.id, kind: 'item' })).filter(
+    ({ status }) => status !== 'cancelled',
+  )
+  const orders = (await describePledges(context, call, book, ordered)).map(
+    ({ description: title, quantity = 1, ...order }) => ({ ...order, title, quantity, lot: '' }),
+  )
+  const { invoices } = await readInvoices(call, book)
+  return respond(context, call, book, (paper) =>
+    composePickUpList(paper, book.title, [...purchases, ...orders], invoices),
+  )
+}
+
+/** Unless the request names a language, the document is in that of its addressee, `bidderId`. */
+async function respond(
+  { clock, config, logger, webDir }: DocumentContext,
+  { cluster, params, query }: PrintCall,
+  {
+    bidderId,
+    currency,
+    issuer,
+  }: Pick<InvoiceBody, 'currency' | 'issuer'> & { readonly bidderId?: SubjectId },
+  compose: (paper: Stationery) => Printable,
+): Promise<HttpAnswer> {
+  const language =
+    query.language ??
+    (bidderId && (await cluster.read(reads.person, { buyerId: bidderId }))?.language) ??
+    'en'
+  const paper = new Stationery(issuer ?? (await readIssuer(cluster)), currency, language, clock.nowMs())
+  const { bytes, missingGlyphs, name } = await printSheet(
+    compose(paper),
+    paper,
+    {
+      fonts: config.pdfFonts,
+      logger,
+      cluster,
+      places: { config, webDir },
+    },
+    params['id'],
+  )
+  const headers = {
+    'Content-Type': 'application/pdf',
+    'Content-Disposition': `attachment; filename="${name}.pdf"`,
+    'Cache-Control': 'no-store',
+    'X-Content-Type-Options': 'nosniff',
+    ...(missingGlyphs.length > 0 && { [missingGlyphsHeader]: writeMissingGlyphs(missingGlyphs) }),
+  }
+  return { status: 200, headers, body: bytes }
+}
+
+/** Refuses a message that would be dropped at delivery, so that staff do not believe that it was sent. */
+async function queueMail(
+  { config, mailer }: DocumentContext,
+  { cluster }: Call,
+  kind: 'INVOICE' | 'STATEMENT',
+  buyerId: SubjectId,
+  about: string,
+): Promise<HttpAnswer> {
+  if (mailer === undefined) return refuse(mailNotSetUp)
+  const person = await cluster.read(reads.person, { buyerId })
+  if (person?.email === undefined) return refuse('this person has no e-mail address')
+  if (person.isRetained) return refuse('this person was removed, and gets no e-mail')
+  if (person.emailStatus === 'unverified')
+    return refuse(
+      "this person's e-mail address is not verified: they must enter a code, or staff must vouch for it",
+    )
+  await noteSent(
+    cluster,
+    bookIdOfRecord(about) ?? about,
+    kind === 'INVOICE' ? { invoiceIds: [about] } : { consignorId: buyerId },
+  )
+  const serverId = config.serverId as ServerId
+  const reply = await propose(cluster, firstGroup(cluster), {
+    type: 'queue_mail',
+    kind,
+    serverId,
+    buyerId,
+    about,
+  })
+  return reply.ok ? jsonAnswer(200, { queued: true }) : rejectionAnswer(reply)
+}

@@ -1,0 +1,92 @@
+/**
+ * Finds the book that a request names, and proposes commands to its group.
+ *
+ * `/sales/:id/…` and `/auctions/:id/…` reach a book alike, also after the sale was removed or the auction has expired. A lot's
+ * id, and the id of a purchase, invoice or offer, lead to the book that has it.
+ */
+
+import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
+import {
+  type BillingBookView,
+  bookIdOfAuction,
+  bookIdOfRecord,
+  type Cluster,
+  type Command,
+  type PurchaseView,
+  type Reply,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { isStaff } from '../../engine/access/policy.ts'
+import { problemAnswer } from '../../engine/http/answers.ts'
+import { actorOf, propose } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import type { Readiness } from '../billing-readiness.ts'
+
+export const invoicesOffAnswer = (): HttpAnswer =>
+  problemAnswer('not_found', {
+    detail:
+      'this needs the feature "invoices": the operator switches it on with `martillo house configure --upgrade`',
+  })
+
+/** `undefined` if the books are ready. */
+export function unreadyAnswer({ isOn, isReady }: Readiness): HttpAnswer | undefined {
+  if (!isOn) return invoicesOffAnswer()
+  const detail = 'earlier sales are still being entered in the books: try again shortly'
+  return isReady ? undefined : problemAnswer('unavailable', { detail })
+}
+
+/** The 404 for a book that does not exist, or that the caller may not see. */
+export function missingBookAnswer({ params, request }: Call): HttpAnswer {
+  if (bookIdOfRecord(params['id'] ?? '') !== undefined) return problemAnswer('not_found')
+  if (request.path.startsWith('/sales/')) return problemAnswer('sale_not_found')
+  return problemAnswer(request.path.startsWith('/auctions/') ? 'auction_not_found' : 'not_found')
+}
+
+/** The book that the path's `id` leads to, or the refusal if there is none or it is another seller's draft. */
+export async function findBook(call: Call): Promise<BillingBookView | HttpAnswer> {
+  const id = call.params['id'] ?? ''
+  const bookId = bookIdOfRecord(id) ?? (isId(id) ? bookIdOfAuction(id as AuctionId) : undefined)
+  if (bookId === undefined) return missingBookAnswer(call)
+  const { book, ...readiness } = await call.cluster.read(reads.billingBook, { bookId })
+  const refusal = unreadyAnswer(readiness)
+  if (refusal !== undefined) return refusal
+  const isHidden = book === undefined || (book.isDraft && !isStaff(call.identity, book))
+  return isHidden ? missingBookAnswer(call) : book
+}
+
+/** The fields that every command on a book begins with. */
+export function onBook(call: Call, { id: bookId }: Pick<BillingBookView, 'id'>) {
+  return { ...actorOf(call), bookId }
+}
+
+export function proposeToBook(call: Call, command: Command & { readonly bookId: string }): Promise<Reply> {
+  return propose(call.cluster, call.cluster.groupOf(command.bookId as AuctionId), command, call.span)
+}
+
+/** The ids of the books that name a person as a bidder, payer or consignor, in all groups. */
+export async function readBookIdsOf(cluster: Cluster, personId: SubjectId): Promise<string[]> {
+  const bookIds: string[] = []
+  for (const groupId of cluster.groups)
+    for (let after: number | undefined = 0; after !== undefined; ) {
+      const page = await cluster.read(reads.booksOfPerson, { groupId, personId, after, limit: pageLimitMax })
+      bookIds.push(...page.bookIds)
+      after = page.next as number | undefined
+    }
+  return bookIds
+}
+
+/** All purchases of a book, live and void, in order of recording: or those of one lot, or of one person. */
+export async function readPurchases(
+  cluster: Pick<Cluster, 'read'>,
+  wanted: { readonly bookId: string; readonly auctionId?: AuctionId; readonly personId?: SubjectId },
+): Promise<PurchaseView[]> {
+  const purchases: PurchaseView[] = []
+  for (let after = 0; ; ) {
+    const page = await cluster.read(reads.bookPurchases, { ...wanted, after, limit: pageLimitMax })
+    purchases.push(...page.purchases)
+    if (page.next === undefined) return purchases
+    after = page.next
+  }
+}

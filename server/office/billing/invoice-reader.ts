@@ -1,0 +1,223 @@
+/**
+ * Reads invoices as one caller may see them, with the names of people and the organisation's details.
+ *
+ * The state knows people only by id. Routes, documents, mail and exports all get their invoices from here.
+ */
+
+import { omit } from 'es-toolkit'
+import type { InvoiceStatus } from '../../../protocol/billing/invoice-terms.ts'
+import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/billing/invoices.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
+import { isPractice } from '../../../protocol/practice.ts'
+import {
+  type BillingBookView,
+  bookIdOfRecord,
+  type Cluster,
+  type InvoiceView,
+  type PayerView,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { listPermissions, may, type Principal, seesAllPayers, subjectOf } from '../../engine/access/policy.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import { readStaffNames } from '../../engine/access/staff-names.ts'
+import type { Call } from '../../engine/http/route.ts'
+import { pickDetails, readPeople } from '../directory/contacts.ts'
+
+/** `theServer` sees every invoice, and an anonymous client sees none. A route's `Call` is a `Reader`. */
+export interface Reader {
+  readonly cluster: Cluster
+  readonly identity: Principal
+  readonly buildPayUrl?: Call['buildPayUrl']
+}
+
+export interface FoundInvoice {
+  readonly book: BillingBookView
+  readonly invoice: InvoiceBody
+}
+
+export interface InvoiceFilter {
+  readonly bidderId?: SubjectId | undefined
+  readonly status?: InvoiceStatus | undefined
+  /** The `next` of the previous page. */
+  readonly after?: number | undefined
+  /** Default: all. */
+  readonly limit?: number | undefined
+}
+
+const peoplePerRead = 1_000
+
+const seesAll = ({ identity }: Reader, book: BillingBookView): boolean => may(identity, 'money.read', book)
+
+/**
+ * Returns `undefined` if there is no such invoice or the reader may not see it. `upTo` is the id of a payment or a
+ * credit note, and gives the invoice as it was just after that. Rejects with `ClusterError`.
+ */
+export async function findInvoice(
+  reader: Reader,
+  id: string,
+  upTo?: string,
+): Promise<FoundInvoice | undefined> {
+  const bookId = bookIdOfRecord(id)
+  const book =
+    bookId === undefined ? undefined : (await reader.cluster.read(reads.billingBook, { bookId })).book
+  if (book === undefined) return undefined
+  const view = await reader.cluster.read(reads.invoice, {
+    bookId: book.id,
+    invoiceId: id,
+    ...(upTo && { upTo }),
+  })
+  const isStaff = seesAll(reader, book)
+  const subject = subjectOf(reader.identity)
+  const isParty =
+    subject !== undefined && [view?.bidderId, view?.payeeId, ...(view?.sharedWith ?? [])].includes(subject)
+  if (view === undefined || !(isStaff || isParty)) return undefined
+  const [invoice] = await describeInvoices(reader, book, [view])
+  const isLimited = isStaff && book.isMarketplace && !may(reader.identity, 'payments.record', book)
+  const limits = isLimited && { permissions: listPermissions(reader.identity, book) }
+  return invoice && { book, invoice: { ...invoice, ...limits } }
+}
+
+/** Lists a book's invoices in order of issue. Anyone but staff gets only their own. Rejects with `ClusterError`. */
+export async function readInvoices(
+  reader: Reader,
+  book: BillingBookView,
+  { after = 0, bidderId, limit = Number.POSITIVE_INFINITY, status }: InvoiceFilter = {},
+): Promise<{ readonly invoices: InvoiceBody[]; readonly next?: number }> {
+  const isStaff = seesAll(reader, book)
+  const party = isStaff ? undefined : subjectOf(reader.identity)
+  if (!isStaff && party === undefined) return { invoices: [] }
+  const filter = {
+    ...(party && { party }),
+    ...(bidderId && { payerId: bidderId }),
+    ...(status && { status }),
+  }
+  const views: InvoiceView[] = []
+  for (let from = after; ; ) {
+    const wanted = {
+      bookId: book.id,
+      ...filter,
+      after: from,
+      limit: Math.min(limit - views.length, pageLimitMax),
+    }
+    const { invoices, next } = await reader.cluster.read(reads.invoices, wanted)
+    views.push(...invoices)
+    if (next === undefined || views.length >= limit)
+      return { invoices: await describeInvoices(reader, book, views), ...(next !== undefined && { next }) }
+    from = next
+  }
+}
+
+export async function describeInvoices(
+  reader: Reader,
+  book: BillingBookView,
+  views: readonly InvoiceView[],
+): Promise<InvoiceBody[]> {
+  if (views.length === 0) return []
+  const { cluster } = reader
+  const isStaff = seesAll(reader, book)
+  const [issuer, staffNames, takesCards] = await Promise.all([
+    readIssuer(cluster),
+    isStaff ? readStaffNames(cluster) : undefined,
+    reader.buildPayUrl !== undefined && !isPractice(book.id) && isFeatureOn(cluster, 'cards'),
+  ])
+  const howToPay = omit(issuer, ['name', 'address', 'taxId'])
+  // The recipient's details are gone after the legal period, or were never known. The person may still have a record.
+  const nameless = views.filter(({ recipient }) => recipient === undefined)
+  const current = await readRecipients(
+    cluster,
+    nameless.map(({ bidderId }) => bidderId),
+  )
+  const sign = <Act extends { readonly by?: SubjectId }>({ by, ...act }: Act) => {
+    const byName = by && staffNames?.get(by)
+    return { ...act, ...(isStaff && by && { by }), ...(byName && { byName }) }
+  }
+  const hideReason = <Item extends { readonly reason?: string }>({ reason, ...item }: Item) => ({
+    ...item,
+    ...(isStaff && reason !== undefined && { reason }),
+  })
+  return views.map(
+    ({
+      card,
+      disputes,
+      creditNotes,
+      disclosure,
+      issuedBy,
+      payments,
+      recipient,
+      supplier,
+      undonePayments,
+      ...view
+    }) => {
+      const payer = { bidderId: view.bidderId, disclosure }
+      const shown = disclose(reader, payer, recipient)
+      const { email, name } = shown ?? disclose(reader, payer, current.get(view.bidderId)) ?? {}
+      const payUrl =
+        takesCards && view.balance > 0 && view.payeeId === undefined && reader.buildPayUrl?.(view.id)
+      const payee = supplier && disclose(reader, supplier, supplier.details)
+      return {
+        ...view,
+        ...(payUrl && { payUrl }),
+        bookId: book.id,
+        ...(book.kind === 'sale' ? { saleId: book.id as SaleId } : { auctionId: book.id as AuctionId }),
+        title: book.title,
+        ...(name !== undefined && { name }),
+        ...(email !== undefined && { email }),
+        ...(shown && { recipient: shown }),
+        ...(payee && { payee }),
+        issuer: view.issuer === undefined ? issuer : { ...howToPay, ...view.issuer },
+        ...(isStaff && issuedBy && { issuedBy }),
+        payments: payments.map(sign),
+        creditNotes: creditNotes.map(sign),
+        ...(undonePayments && {
+          undonePayments: undonePayments.map((one) => ({
+            ...sign(one),
+            ...(one.undone && { undone: sign(one.undone) }),
+          })),
+        }),
+        ...(card && { card: hideReason(card) }),
+        ...(disputes && { disputes: disputes.map(hideReason) }),
+      }
+    },
+  )
+}
+
+/** A seller can place a floor bid for any id, so a purchase alone does not entitle them to the buyer's details. */
+export function disclose(
+  { identity }: Reader,
+  { bidderId, disclosure }: PayerView,
+  details: RecipientBody | undefined,
+): RecipientBody | undefined {
+  const seesEveryone = seesAllPayers(identity)
+  if (seesEveryone || disclosure === 'contact' || subjectOf(identity) === bidderId) return details
+  return disclosure === 'name' && details?.name !== undefined ? { name: details.name } : undefined
+}
+
+/** The current details of these people. `withRetained` adds erased people who still owe money. */
+export async function readRecipients(
+  cluster: Cluster,
+  ids: readonly SubjectId[],
+  withRetained = false,
+): Promise<Map<SubjectId, RecipientBody>> {
+  const found = new Map<SubjectId, RecipientBody>()
+  for (let from = 0; from < ids.length; from += peoplePerRead)
+    for (const person of await readPeople(cluster, ids.slice(from, from + peoplePerRead), withRetained))
+      found.set(person.id, pickDetails(person))
+  return found
+}
+
+export async function readIssuer(cluster: Cluster): Promise<IssuerBody & { readonly timeZone: string }> {
+  const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  const { address, contactEmail, organisationName, paymentInstructions, taxId, timeZone = 'UTC' } = settings
+  return {
+    ...(organisationName && { name: organisationName }),
+    ...(address && { address }),
+    ...(taxId && { taxId }),
+    ...(contactEmail && { email: contactEmail }),
+    ...(paymentInstructions && { paymentInstructions }),
+    ...(settings.receiptWording && { receiptWording: settings.receiptWording }),
+    ...(settings.organisationKind && { kind: settings.organisationKind }),
+    timeZone,
+  }
+}

@@ -1,0 +1,240 @@
+/** Handlers that show, save, preview and send a sale's reminders and thank-you letters. Source: docs/guides/letters.md. */
+
+import { chunk } from 'es-toolkit'
+import { layOutMail } from '../../../../lib/mail/layout.ts'
+import type { Clock } from '../../../../lib/runtime/clock.ts'
+import {
+  isLetterDue,
+  type LetterKind,
+  recipientsPerMailing,
+} from '../../../../protocol/billing/letter-terms.ts'
+import type { LetterBody } from '../../../../protocol/billing/letters.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import {
+  type AuctionId,
+  isId,
+  type RequestId,
+  type ServerId,
+  type SubjectId,
+} from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
+import { sha256 } from '../../../../protocol/sha256.ts'
+import { type BillingBookView, payersPerIssue, reads } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import { may } from '../../../engine/access/policy.ts'
+import type { ServerConfig } from '../../../engine/config.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import type { MailLinks } from '../../mail/mail-links.ts'
+import { mailNotSetUp } from '../../mail/routes.ts'
+import type { Printable } from '../documents/print.ts'
+import { Stationery } from '../documents/stationery.ts'
+import { onBook, proposeToBook } from '../find-book.ts'
+import { readIssuer } from '../invoice-reader.ts'
+import { issueInvoices } from '../issue-invoices.ts'
+import { noteSent } from '../note-sent.ts'
+import { readAddressees } from './addressees.ts'
+import { composeLetter, composePrintedLetter, type Mailing } from './compose.ts'
+import { readDonorCredit } from './donor-credit.ts'
+import { letterWords } from './words.ts'
+
+interface Context {
+  readonly config: ServerConfig
+  readonly clock: Clock
+  readonly mailLinks: Pick<MailLinks, 'baseUrl'>
+  /** Undefined if no mail server is configured. */
+  readonly mailer: unknown
+}
+
+type LetterCall = Call<HttpQueryOf<'letter'>>
+
+/** Letters in one PDF. A request for more is refused. */
+const printedLettersMax = 1_000
+
+const readKind = ({ params }: Call): LetterKind => params['kind'] as LetterKind
+const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
+const noRecipient = (): HttpAnswer =>
+  problemAnswer('not_found', { detail: 'this letter has no such recipient' })
+
+/** The donors' details are private fields of lots, which a cashier does not see. */
+async function findRefusal(call: Call, book: BillingBookView): Promise<HttpAnswer | undefined> {
+  if (readKind(call) === 'donors' && !may(call.identity, 'results.export', book))
+    return problemAnswer('not_the_seller', { detail: 'letters to donors need the permission results.export' })
+  if (await isFeatureOn(call.cluster, 'whole_gala')) return undefined
+  return refuse('letters need a feature that is not enabled yet: run `martillo house configure --upgrade`')
+}
+
+export function letterHandlers(context: Context) {
+  return {
+    showLetter: async (call, _, book) => (await findRefusal(call, book)) ?? show(context, call, book),
+    setLetter: async (call, body, book) => (await findRefusal(call, book)) ?? save(call, book, body),
+    resetLetter: async (call, _, book) => (await findRefusal(call, book)) ?? save(call, book),
+    previewLetter: async (call, _, book) => (await findRefusal(call, book)) ?? preview(context, call, book),
+    sendLetters: async (call, body, book) =>
+      (await findRefusal(call, book)) ?? send(context, call, book, body),
+    async showLotDonor({ cluster, params }) {
+      const id = params['id'] as AuctionId
+      // This read finds no drafts.
+      if (!isId(id) || (await cluster.read(reads.auction, { auctionId: id })) === undefined)
+        return problemAnswer('auction_not_found')
+      const saleId = lotOfId(id)?.saleId
+      const sale = saleId && (await cluster.read(reads.sale, { saleId }))
+      return jsonAnswer(200, { name: await readDonorCredit(cluster, sale, id) })
+    },
+  } satisfies Partial<Handlers>
+}
+
+interface Choice {
+  readonly recipientId?: string | undefined
+  readonly again?: boolean
+  readonly only?: 'without-email' | undefined
+}
+
+async function readMailing(
+  { mailLinks }: Context,
+  call: Call,
+  book: BillingBookView,
+  { again, only, recipientId }: Choice,
+) {
+  const kind = readKind(call)
+  const all = await readAddressees(call, book, kind, recipientId as SubjectId | undefined)
+  const { nowMs, queuedAtMs, wording } = await call.cluster.read(reads.letter, { bookId: book.id, kind })
+  const times = new Map(queuedAtMs)
+  const chosen = all.filter(({ obstacle }) => only === undefined || obstacle !== undefined)
+  const addressees = chosen.map((one) => {
+    const queuedAt = Math.max(...(one.lotIds ?? [one.id]).map((id) => times.get(id) ?? 0)) || undefined
+    const isDue = isLetterDue(kind, queuedAt && nowMs - queuedAt, again)
+    const obstacle = one.obstacle ?? (kind === 'donors' && isPractice(book.id) ? 'practice' : undefined)
+    return { ...one, queuedAt, status: isDue ? (obstacle ?? 'due') : 'queued' } as const
+  })
+  const mailing: Mailing = { kind, wording, saleTitle: book.title, baseUrl: mailLinks.baseUrl }
+  return { mailing, addressees }
+}
+
+async function show(context: Context, call: LetterCall, book: BillingBookView): Promise<HttpAnswer> {
+  const { addressees, mailing } = await readMailing(context, call, book, call.query)
+  return jsonAnswer(200, {
+    ...(mailing.wording ?? letterWords[call.query.language ?? 'en'].standard[mailing.kind]),
+    standard: mailing.wording === undefined,
+    currency: book.currency,
+    recipients: addressees.map(({ amount, email, id, name, owed, queuedAt, status }) => ({
+      ...{ id, amount, status },
+      ...(mailing.kind === 'buyers' && owed ? { owed } : {}),
+      ...(name && { name }),
+      ...(email && { email }),
+      ...(queuedAt && { queuedAt }),
+    })),
+  } satisfies LetterBody)
+}
+
+async function save(
+  call: Call,
+  book: BillingBookView,
+  wording?: HttpBodyOf<'setLetter'>,
+): Promise<HttpAnswer> {
+  const reply = await proposeToBook(call, {
+    type: 'set_letter',
+    ...onBook(call, book),
+    kind: readKind(call),
+    ...(wording && { wording }),
+  })
+  return reply.ok ? { status: 204, headers: {}, body: '' } : rejectionAnswer(reply)
+}
+
+/** Before the sale there may be no recipient, so the preview is for an invented one. */
+async function preview(context: Context, call: LetterCall, book: BillingBookView): Promise<HttpAnswer> {
+  const { addressees, mailing } = await readMailing(context, call, book, call.query)
+  const [first] = addressees
+  if (first === undefined && call.query.recipientId !== undefined) return noRecipient()
+  const language = (first ?? call.query).language ?? 'en'
+  const to = first ?? {
+    id: 'sample' as SubjectId,
+    name: letterWords[language].sampleName,
+    amount: 10_000,
+    gifts: [],
+  }
+  const paper = new Stationery(await readIssuer(call.cluster), book.currency, language, context.clock.nowMs())
+  const { subject, text } = layOutMail({
+    ...composeLetter(paper, mailing, to),
+    language,
+    organisation: paper.issuer.name,
+  })
+  return jsonAnswer(200, { subject, text })
+}
+
+/** Resolves with a function that composes the letters for the post, or with the response that refuses them. */
+export async function composeLetters(
+  context: Context,
+  call: LetterCall,
+  book: BillingBookView,
+): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
+  const refusal = await findRefusal(call, book)
+  if (refusal !== undefined) return refusal
+  const { addressees, mailing } = await readMailing(context, call, book, call.query)
+  if (addressees.length === 0) return refuse('there is nobody to print this letter for')
+  if (addressees.length > printedLettersMax)
+    return problemAnswer('limit_exceeded', {
+      detail: `one file has at most ${printedLettersMax} letters: print only those without e-mail`,
+    })
+  return ({ currency, issuer, language, nowMs }) => {
+    const papers = {
+      en: new Stationery(issuer, currency, 'en', nowMs),
+      es: new Stationery(issuer, currency, 'es', nowMs),
+    }
+    return {
+      reference: `${letterWords[language].names[mailing.kind]} · ${book.title}`,
+      parts: addressees.map((to) => composePrintedLetter(papers[to.language ?? language], mailing, to)),
+    }
+  }
+}
+
+/** The state machine checks again whose letter is due, so concurrent requests queue each letter once. */
+async function send(
+  context: Context,
+  call: Call,
+  book: BillingBookView,
+  choice: HttpBodyOf<'sendLetters'>,
+): Promise<HttpAnswer> {
+  const { config, mailer } = context
+  const { again = false, recipientId } = choice
+  const { cluster } = call
+  const [kind, sender] = [readKind(call), onBook(call, book)]
+  if (mailer === undefined) return refuse(mailNotSetUp)
+  if (kind === 'reminder') {
+    const issued = await issueInvoices({ cluster, config }, book.id, {
+      by: sender.subject,
+      payerId: recipientId,
+    })
+    if (!issued.ok) return rejectionAnswer(issued)
+  }
+  const { addressees } = await readMailing(context, call, book, choice)
+  if (addressees.length === 0 && recipientId !== undefined) return noRecipient()
+  const due = addressees.filter(({ status }) => status === 'due')
+  for (const some of chunk(
+    due.flatMap(({ unpaid = [] }) => unpaid),
+    payersPerIssue,
+  ))
+    await noteSent(cluster, book.id, { invoiceIds: some.map(({ id }) => id) })
+  let queued = 0
+  for (const recipients of chunk(
+    due.map(({ id }) => id),
+    recipientsPerMailing,
+  )) {
+    const requestId = sha256(Buffer.from(`${sender.requestId} ${recipients[0]}`)).slice(0, 32) as RequestId
+    const reply = await proposeToBook(call, {
+      type: 'send_letters',
+      ...sender,
+      requestId,
+      kind,
+      again,
+      recipients,
+      serverId: config.serverId as ServerId,
+    })
+    if (!reply.ok) return rejectionAnswer(reply)
+    if (reply.type === 'letters_counted') queued += reply.queued
+  }
+  return jsonAnswer(200, { queued })
+}

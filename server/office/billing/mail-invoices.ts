@@ -1,0 +1,43 @@
+/** Sends new invoices by e-mail. Source: docs/reference/spec.md INVOICE17. */
+import type { ServerId, SubjectId } from '../../../protocol/ids.ts'
+import { payersPerIssue, reads } from '../../../state-cluster/index.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { propose } from '../../engine/http/call-parts.ts'
+import { type Issued, type Issuer, issueInvoices } from './issue-invoices.ts'
+import { noteSent } from './note-sent.ts'
+
+export interface InvoiceSender extends Issuer {
+  readonly config: Issuer['config'] & Pick<ServerConfig, 'serverId'>
+}
+
+/** Queues an e-mail for each invoice. If a payer has no buyer record, only that invoice stays unsent. */
+export async function mailInvoices(
+  { cluster, config }: InvoiceSender,
+  bookId: string,
+  { invoices }: Issued,
+): Promise<void> {
+  const mail = { type: 'queue_mail', kind: 'INVOICE', serverId: config.serverId as ServerId } as const
+  for (let from = 0; from < invoices.length; from += payersPerIssue) {
+    const some = invoices.slice(from, from + payersPerIssue)
+    await noteSent(cluster, bookId, { invoiceIds: some.map(({ id }) => id) })
+    await Promise.all(
+      some.map(({ id, payerId }) =>
+        propose(cluster, firstGroup(cluster), { ...mail, buyerId: payerId, about: id }),
+      ),
+    )
+  }
+}
+
+/** Invoices a payer after a correction. The invoice is mailed if one of the former payers was told of a credit note. */
+export async function issueReplacements(
+  sender: InvoiceSender,
+  bookId: string,
+  wanted: { readonly payerId: SubjectId; readonly by: SubjectId },
+  formerIds: readonly SubjectId[] = [wanted.payerId],
+): Promise<void> {
+  const former = await sender.cluster.read(reads.payerAccounts, { bookId, payerIds: formerIds })
+  const issued = await issueInvoices(sender, bookId, wanted)
+  if (issued.ok && former.some(({ corrected }) => corrected !== undefined))
+    await mailInvoices(sender, bookId, issued)
+}

@@ -1,0 +1,142 @@
+/** Links people in a sale, undoes that, and joins the paddles of one person. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
+import type { LinkBody } from '../../../protocol/billing/links.ts'
+import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import {
+  type BillingBookView,
+  type Cluster,
+  type Command,
+  type Rejected,
+  type Reply,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { explainLinkRefusal, mayLink } from '../directory/link-rules.ts'
+import { maySeePerson } from '../directory/person-access.ts'
+import { onBook } from './find-book.ts'
+import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
+import { proposeInSteps } from './resale.ts'
+
+type Context = Pick<InvoiceSender, 'config'>
+type Link = Omit<Extract<Command, { readonly type: 'link_paddles' }>, 'type'>
+
+/** Calling it again finishes a link or a merge that was interrupted. */
+export const linkPaddles = (cluster: Cluster, link: Link): Promise<Reply> =>
+  proposeInSteps(cluster, { type: 'link_paddles', ...link })
+
+const refuse = (reply: Rejected): HttpAnswer =>
+  rejectionAnswer(reply, { details: { [reply.code]: explainLinkRefusal(reply) } })
+
+const featureOff = (): HttpAnswer =>
+  problemAnswer('not_found', {
+    detail:
+      'this needs the feature "one_account": the operator switches it on with `martillo house configure --upgrade`',
+  })
+
+/** Runs `change`, and invoices these people again if it has credited an invoice of theirs. */
+async function withNewInvoices(
+  { config }: Context,
+  call: Call,
+  bookId: string,
+  payerIds: readonly SubjectId[],
+  change: () => Promise<Reply>,
+): Promise<Reply> {
+  const { cluster } = call
+  async function countCreditNotes(): Promise<number> {
+    const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds })
+    return accounts.flatMap(({ invoices }) => invoices.flatMap(({ creditNotes }) => creditNotes)).length
+  }
+  const before = await countCreditNotes()
+  const reply = await change()
+  if (reply.ok && (await countCreditNotes()) > before)
+    for (const payerId of payerIds)
+      await issueReplacements(
+        { cluster, config },
+        bookId,
+        { payerId, by: identityOf(call).subject },
+        payerIds,
+      )
+  return reply
+}
+
+export function linkHandlers(context: Context) {
+  return {
+    async linkPeople(call, { bidderId, dryRun, withId: intoId }, book) {
+      const { cluster } = call
+      const caller = identityOf(call)
+      if (!(await isFeatureOn(cluster, 'one_account'))) return featureOff()
+      if (!(await mayLink(cluster, caller, { bookId: book.id, bidderId, intoId })))
+        return refuse({ ok: false, code: 'not_the_seller' })
+      if (bidderId === intoId) return refuse({ ok: false, code: 'terms_invalid', field: 'into' })
+      const { intoPaddle, paddle, ...moved } = await cluster.read(reads.linkPreview, {
+        bookId: book.id,
+        bidderId,
+        intoId,
+      })
+      if (intoPaddle === undefined) return refuse({ ok: false, code: 'not_admitted' })
+      // A paddle discloses its holder to the staff of the sale.
+      if (paddle === undefined && !(await maySeePerson(cluster, caller, bidderId)))
+        return refuse({ ok: false, code: 'not_admitted', field: 'bidderId' })
+      if (!dryRun) {
+        const link = () => linkPaddles(cluster, { ...onBook(call, book), bidderId, intoId })
+        const reply = await withNewInvoices(context, call, book.id, [bidderId, intoId], link)
+        if (!reply.ok) return refuse(reply)
+      }
+      return jsonAnswer(200, { paddle: intoPaddle, ...moved } satisfies LinkBody)
+    },
+    async unlinkPerson(call, _, book) {
+      const { cluster, params } = call
+      if (!(await isFeatureOn(cluster, 'one_account'))) return featureOff()
+      const named = params['subject'] as SubjectId
+      const paddle = isId(named)
+        ? await cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId: named })
+        : undefined
+      if (paddle === undefined) return refuse({ ok: false, code: 'not_admitted', field: 'bidderId' })
+      const { linkedTo, linkedWith = [] } = paddle
+      // Either name splits a couple.
+      const bidderId = (linkedTo === undefined && linkedWith.length === 1 && linkedWith[0]) || named
+      const unlink = () => proposeInSteps(cluster, { type: 'unlink_paddle', ...onBook(call, book), bidderId })
+      const reply = await withNewInvoices(context, call, book.id, [named, ...linkedWith], unlink)
+      if (!reply.ok) return refuse(reply)
+      const { created, voided } = reply as Extract<Reply, { readonly type: 'purchases_changed' }>
+      return jsonAnswer(200, { voided, created })
+    },
+  } satisfies Partial<Handlers>
+}
+
+/**
+ * Joins two paddles with their bids. Resolves with `undefined` if only purchases can move, which `merge_paddles` then does:
+ * the caller may not link these people, or that command has a refusal to give.
+ */
+export async function joinWithBids(
+  context: Context,
+  call: Call,
+  book: BillingBookView,
+  request: { readonly from: number; readonly into: number; readonly reason: string },
+): Promise<Reply | undefined> {
+  const { cluster } = call
+  const [from, into] = await Promise.all(
+    [request.from, request.into].map((number) =>
+      cluster.read(reads.paddleHolder, { bookId: book.id, number }),
+    ),
+  )
+  if (from === undefined || into?.status !== 'approved' || request.from === request.into) return undefined
+  // A merge would pass the block on to the paddle that is kept.
+  if (from.status === 'blocked') return undefined
+  const ids = [from.bidderId, into.bidderId] as const
+  const merge = {
+    ...onBook(call, book),
+    bidderId: ids[0],
+    intoId: ids[1],
+    isMerge: true,
+    reason: request.reason,
+  } as const
+  if (!(await mayLink(cluster, identityOf(call), merge))) {
+    const isLeading = (from.publicExposure ?? 0) > from.won
+    return isLeading ? { ok: false, code: 'state_changed', field: 'leading' } : undefined
+  }
+  return withNewInvoices(context, call, book.id, ids, () => linkPaddles(cluster, merge))
+}

@@ -1,0 +1,81 @@
+/** HTTP handlers that list payment problems and settle them by hand. Source: docs/reference/billing.md. */
+import { paymentProblemsMax } from '../../../protocol/billing/card-terms.ts'
+import type { PaymentProblemBody, PaymentProblemsBody } from '../../../protocol/billing/payment-problems.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { paymentProblemOperations } from '../../../protocol/operations/payment-problems.ts'
+import {
+  type BillingBookView,
+  bookIdOfRecord,
+  compact,
+  type PaymentProblemView,
+  reads,
+} from '../../../state-cluster/index.ts'
+import { may } from '../../engine/access/policy.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { onBook, proposeToBook } from './find-book.ts'
+import { disclose, readRecipients } from './invoice-reader.ts'
+import { areCardsOn } from './provider-payments.ts'
+
+export const paymentProblemHandlers: Pick<Handlers, keyof typeof paymentProblemOperations> = {
+  listPaymentProblems: (call) => listProblems(call),
+  listSalePaymentProblems: (call, _, book) => listProblems(call, book.id),
+  resolvePaymentProblem: resolveProblem,
+}
+
+/** Only operators see the problems of a sale that the state does not know, because nothing says who ran it. */
+async function listProblems(call: Call, bookId?: string): Promise<HttpAnswer> {
+  const { cluster } = call
+  const identity = identityOf(call)
+  const books = new Map<string, BillingBookView | undefined>()
+  const found: PaymentProblemView[] = []
+  const groups = bookId === undefined ? cluster.groups : [cluster.groupOf(bookId as AuctionId)]
+  for (const groupId of (await areCardsOn(cluster)) ? groups : [])
+    for (let after = ''; found.length <= paymentProblemsMax; ) {
+      const page = await cluster.read(reads.paymentProblems, { groupId, after, ...compact({ bookId }) })
+      for (const problem of page.problems) {
+        if (!books.has(problem.bookId))
+          books.set(problem.bookId, (await cluster.read(reads.billingBook, { bookId: problem.bookId })).book)
+        const book = books.get(problem.bookId)
+        if (may(identity, 'money.read', book)) found.push(problem)
+      }
+      if (page.next === undefined) break
+      after = page.next
+    }
+  const shown = found.sort((one, other) => one.atMs - other.atMs).slice(0, paymentProblemsMax)
+  const people = await readRecipients(cluster, [...new Set(shown.map(({ payerId }) => payerId))])
+  const problems = shown.map(({ atMs: at, disclosure, payByMs: payBy, payerId: bidderId, ...problem }) => {
+    const { name } = disclose(call, { bidderId, disclosure }, people.get(bidderId)) ?? {}
+    const simulated = problem.provider === 'simulated' || problem.livemode === false ? true : undefined
+    const title = books.get(problem.bookId)?.title
+    return {
+      ...problem,
+      ...compact({ bidderId, name, title, simulated, payBy, at }),
+    } satisfies PaymentProblemBody
+  })
+  return jsonAnswer(200, { problems, hasMore: found.length > shown.length } satisfies PaymentProblemsBody)
+}
+
+async function resolveProblem(call: Call, body: HttpBodyOf<'resolvePaymentProblem'>): Promise<HttpAnswer> {
+  const problemId = call.params['id'] ?? ''
+  const id = bookIdOfRecord(problemId)
+  if (id === undefined || !(await areCardsOn(call.cluster))) return problemAnswer('not_found')
+  const reply = await proposeToBook(call, {
+    type: 'resolve_problem',
+    ...onBook(call, { id }),
+    problemId,
+    ...body,
+  })
+  if (reply.ok) return listProblems(call, id)
+  if (reply.code === 'sale_not_found') return problemAnswer('not_found')
+  const details = {
+    state_changed: 'there is no such problem: it may have been settled in the meantime',
+    terms_invalid: `the action "${body.action}" does not fit this problem: choose one of its \`actions\``,
+    invoice_not_found: 'give the `invoiceId` of an invoice in the same sale and currency as the payment',
+  }
+  const detail = details[reply.code as keyof typeof details]
+  return detail === undefined ? rejectionAnswer(reply) : problemAnswer(reply.code, { detail })
+}

@@ -1,0 +1,273 @@
+/**
+ * HTTP handlers that record, undo and move the payments and refunds of buyers.
+ *
+ * Source: docs/reference/billing.md.
+ */
+
+import { randomUUID } from 'node:crypto'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type {
+  AccountPaidBody,
+  InvoiceBody,
+  PaymentBody,
+  PaymentRecordedBody,
+} from '../../../protocol/billing/invoices.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
+import { formatMoney } from '../../../protocol/local-formats.ts'
+import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
+import {
+  type BillingBookView,
+  bookIdOfRecord,
+  type Command,
+  type Rejected,
+  type Reply,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
+import { identityOf, invalid } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers, Resources } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import type { Cards } from './cards/cards.ts'
+import { refundThroughStripe } from './cards/refunds.ts'
+import { onBook, proposeToBook } from './find-book.ts'
+import { onInvoice, readChanged, readRecordId, recordsFull, refusalAnswer } from './invoice-commands.ts'
+import { readInvoices, readIssuer } from './invoice-reader.ts'
+import { issueInvoices } from './issue-invoices.ts'
+
+export interface PaymentContext {
+  readonly config: ServerConfig
+  readonly clock: Clock
+  readonly cards: Cards | undefined
+}
+
+type Found = Resources['invoice']
+type PayAccount = Extract<Command, { readonly type: 'pay_account' }>
+type Undoing = Pick<
+  Extract<Command, { readonly type: 'undo_payment' }>,
+  'cause' | 'reason' | 'uncollects' | 'toPayerId' | 'toInvoiceId' | 'keepsCredit'
+>
+
+export function paymentHandlers(context: PaymentContext) {
+  return {
+    recordPayment: (call, body, found) => recordMoney(context, call, 'payment', body, found),
+    async recordRefund(call, body, found) {
+      const { paymentId: _, ...money } = body
+      return (
+        (await refundThroughStripe(context.cards?.link, call, body)) ??
+        recordMoney(context, call, 'refund', money, found)
+      )
+    },
+    payAccount: (call, body, book) => payAccount(context, call, body, book),
+    undoPayment: (call, { bounced, reason, uncollect: uncollects = false }, found) =>
+      undoPayment(call, found, { cause: bounced ? 'bounced' : 'mistake', reason, uncollects }),
+    movePayment: (call, body, found) => movePayment(context, call, body, found),
+  } satisfies Partial<Handlers>
+}
+
+const listAll = ({ payments, undonePayments = [] }: InvoiceBody): PaymentBody[] => [
+  ...payments,
+  ...undonePayments,
+]
+const sumBalances = (invoices: readonly InvoiceBody[]): number =>
+  invoices.reduce((sum, { balance }) => sum + balance, 0)
+
+/** A retry with the same request id gets the first reply, so it shows only in that the payment was there before. */
+const isRepeat = (reply: Reply, before: readonly InvoiceBody[]): boolean =>
+  'isRepeat' in reply || before.flatMap(listAll).some(({ id }) => id === readRecordId(reply))
+
+export const badDay = (): HttpAnswer =>
+  invalid('receivedOn must be a date such as 2027-03-06, and not in the future')
+
+/** Converts a request to the fields of a command. `undefined` if its date is impossible. */
+export async function readTender(
+  { clock }: PaymentContext,
+  { cluster }: Call,
+  body: HttpBodyOf<'recordPayment'>,
+) {
+  const { again, keepCredit, receivedOn: day, ...money } = body
+  const tender = { ...money, ...(again && { again }), ...(keepCredit && { keepsCredit: keepCredit }) }
+  if (day === undefined) return tender
+  const { timeZone } = await readIssuer(cluster)
+  const atMs = parseLocalTime(`${day} 12:00`, timeZone)?.atMs ?? -1
+  return atMs < 0 || day > formatLocalTime(clock.nowMs(), timeZone).slice(0, 10)
+    ? undefined
+    : { ...tender, received: { atMs, day } }
+}
+
+async function recordMoney(
+  context: PaymentContext,
+  call: Call,
+  kind: PaymentBody['kind'],
+  body: HttpBodyOf<'recordPayment'>,
+  found: Found,
+): Promise<HttpAnswer> {
+  const tender = await readTender(context, call, body)
+  if (tender === undefined) return badDay()
+  const reply = await proposeToBook(call, {
+    type: 'record_payment',
+    ...onInvoice(call, found),
+    kind,
+    ...tender,
+  })
+  if (!reply.ok) return explainMoney(reply, kind, [await readChanged(call, found.invoice.id)])
+  const id = readRecordId(reply)
+  const repeated = isRepeat(reply, [found.invoice])
+  // An overpayment may move on to other invoices within the same command.
+  const invoice = await readChanged(call, found.invoice.id, repeated || body.keepCredit ? undefined : id)
+  const payment = listAll(invoice).find((one) => one.id === id) as PaymentBody
+  return jsonAnswer(201, { ...invoice, payment, ...(repeated && { repeated }) } satisfies PaymentRecordedBody)
+}
+
+function explainMoney(
+  reply: Rejected,
+  kind: PaymentBody['kind'],
+  invoices: readonly InvoiceBody[],
+): HttpAnswer {
+  const { code } = reply
+  const [first] = invoices
+  if (first === undefined || (code !== 'over_balance' && code !== 'balance_changed'))
+    return refusalAnswer(reply, {
+      invoice_not_found: 'this person has no invoice in this sale: issue it first',
+      reference_used:
+        'a deposit or another payment in this sale has this reference: if this is other money, send `again`',
+      limit_exceeded: `${recordsFull}, or its payments would exceed the largest amount`,
+    })
+  const balance = sumBalances(invoices)
+  const formatAmount = (amount: number): string => formatMoney(amount, first.currency, 'en')
+  const refuse = (detail: string): HttpAnswer => problemAnswer(code, { balance, detail })
+  if (code === 'balance_changed')
+    return refuse(`nothing was recorded: the balance is now ${formatAmount(balance)}`)
+  if (kind === 'refund')
+    return refuse(
+      `at most ${formatAmount(Math.max(0, first.paid - first.refunded))} can be refunded, which is what was paid`,
+    )
+  return refuse(
+    balance > 0
+      ? `the balance is ${formatAmount(balance)}: record at most that, or keep the rest as credit`
+      : 'nothing is owed on this invoice',
+  )
+}
+
+async function readPayable(call: Call, book: BillingBookView, bidderId: SubjectId): Promise<InvoiceBody[]> {
+  return (await readInvoices(call, book, { bidderId })).invoices.filter(
+    ({ payeeId }) => payeeId === undefined,
+  )
+}
+
+async function payAccount(
+  context: PaymentContext,
+  call: Call,
+  { bidderId: payerId, collect: collects = false, ...money }: HttpBodyOf<'payAccount'>,
+  book: BillingBookView,
+): Promise<HttpAnswer> {
+  const tender = await readTender(context, call, money)
+  if (tender === undefined) return badDay()
+  const before = await readPayable(call, book, payerId)
+  const command = { type: 'pay_account', ...onBook(call, book), payerId, collects, ...tender } as const
+  const reply = await ((await isFeatureOn(call.cluster, 'corrections'))
+    ? proposeToBook(call, command)
+    : payOneByOne(call, command, before))
+  const invoices = await readPayable(call, book, payerId)
+  if (!reply.ok) return explainMoney(reply, 'payment', invoices)
+  const repeated = isRepeat(reply, before)
+  const paid = { paymentId: readRecordId(reply), invoices, balance: sumBalances(invoices) }
+  return jsonAnswer(201, { ...paid, ...(repeated && { repeated }) } satisfies AccountPaidBody)
+}
+
+/**
+ * Keeps the checkout desk working until the operator switches `corrections` on. Only the first part has the request's id and
+ * its plain reference, so a retry stops there.
+ */
+async function payOneByOne(
+  call: Call,
+  command: PayAccount,
+  invoices: readonly InvoiceBody[],
+): Promise<Reply> {
+  const { amount, balance, bookId, operator, reference, subject } = command
+  const owed = sumBalances(invoices)
+  if ((balance ?? owed) !== owed) return { ok: false, code: 'balance_changed' }
+  const further = () => ({ bookId, operator, subject, requestId: randomUUID() as RequestId })
+  let first: Reply | undefined
+  let rest = amount > owed ? 0 : amount
+  for (const { balance, id: invoiceId, number } of invoices) {
+    const part = { invoiceId, balance, amount: Math.min(rest, balance), kind: 'payment' } as const
+    if (part.amount <= 0) continue
+    const own = first && {
+      ...further(),
+      ...(reference && { reference: `${reference.slice(0, 90)} (${number})` }),
+    }
+    const reply = await proposeToBook(call, { ...command, ...own, ...part, type: 'record_payment' })
+    if (!reply.ok || isRepeat(reply, invoices)) return reply
+    first ??= reply
+    rest -= part.amount
+  }
+  if (command.collects && amount === owed)
+    for (const { id: invoiceId } of invoices)
+      await proposeToBook(call, { type: 'record_collection', ...further(), invoiceId, isCollected: true })
+  return first ?? { ok: false, code: 'over_balance' }
+}
+
+const undoFaults = {
+  paymentId:
+    'this is a deposit or credit from another invoice: undo the payment that it came from, or record a refund',
+  provider: 'a payment provider moved this money, so it can only be refunded',
+  transfer: "this was entered on the customer's account, and may cover other sales: undo it there",
+  kind: 'cash cannot bounce, and a refund can only be undone as a mistake',
+  to: 'choose another buyer or invoice of this sale: for another sale, undo the payment and record it there',
+}
+
+async function undoPayment(call: Call, found: Found, undoing: Undoing): Promise<HttpAnswer> {
+  const paymentId = call.params['paymentId'] ?? ''
+  if (!listAll(found.invoice).some(({ id }) => id === paymentId))
+    return problemAnswer('not_found', { detail: 'this invoice has no such payment' })
+  const reply = await proposeToBook(call, {
+    type: 'undo_payment',
+    ...onInvoice(call, found),
+    paymentId,
+    ...undoing,
+  })
+  if (reply.ok) return jsonAnswer(200, await readChanged(call, found.invoice.id))
+  return refusalAnswer(reply, {
+    terms_invalid: undoFaults[reply.field as keyof typeof undoFaults],
+    state_changed: 'this payment has already been undone or moved',
+    over_balance: 'the payment is more than is owed there: check the buyer, or keep the rest as credit',
+    limit_exceeded: `${recordsFull}, or a balance would exceed the largest amount`,
+  })
+}
+
+async function movePayment(
+  { config }: PaymentContext,
+  call: Call,
+  body: HttpBodyOf<'movePayment'>,
+  found: Found,
+): Promise<HttpAnswer> {
+  const {
+    bidderId: toPayerId,
+    invoiceId: toInvoiceId,
+    keepCredit: keepsCredit,
+    reason,
+    uncollect = false,
+  } = body
+  const { book, invoice } = found
+  if ((toPayerId === undefined) === (toInvoiceId === undefined))
+    return invalid('give either bidderId or invoiceId')
+  if (
+    toPayerId === invoice.bidderId ||
+    (toInvoiceId !== undefined && bookIdOfRecord(toInvoiceId) !== book.id)
+  )
+    return problemAnswer('terms_invalid', { detail: undoFaults.to })
+  // The desk issues an invoice when it takes a payment, so the right buyer may have none yet.
+  if (toPayerId !== undefined && invoice.payments.some(({ id }) => id === call.params['paymentId']))
+    await issueInvoices({ cluster: call.cluster, config }, book.id, {
+      by: identityOf(call).subject,
+      payerId: toPayerId,
+    })
+  return await undoPayment(call, found, {
+    ...{ cause: 'moved' as const, reason, uncollects: uncollect },
+    ...(toPayerId && { toPayerId }),
+    ...(toInvoiceId && { toInvoiceId }),
+    ...(keepsCredit && { keepsCredit }),
+  })
+}

@@ -1,0 +1,165 @@
+/**
+ * HTTP handlers that list the purchases of a sale, an auction or a person.
+ *
+ * Until the books are ready, a sale's purchases are worked out from its lots, as earlier releases did.
+ * Source: docs/reference/billing.md; docs/reference/spec.md PURCHASE7.
+ */
+
+import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import type { PurchasesBody } from '../../../protocol/sale-answers.ts'
+import { type BillingBookView, type Cluster, type PurchaseView, reads } from '../../../state-cluster/index.ts'
+import { may } from '../../engine/access/policy.ts'
+import { findSale } from '../../engine/access/sale-access.ts'
+import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { readReadiness } from '../billing-readiness.ts'
+import { type Details, readPaddleHolders } from '../directory/contacts.ts'
+import type { DebtSources } from '../directory/debts.ts'
+import { missingBookAnswer, readPurchases, unreadyAnswer } from './find-book.ts'
+import { purchaseBody } from './purchase-body.ts'
+import { purchaseRecord, readPurchasesOf } from './purchase-records.ts'
+import { linkConsignors } from './statements.ts'
+
+const purchasesPerPage = 100
+
+export function purchaseHandlers({ orderDesk }: Pick<DebtSources, 'orderDesk'>) {
+  return {
+    listPurchases: (call) => listOfSale({ cluster: call.cluster, orderDesk }, call),
+    listAuctionPurchases: (call, _, book) => listOfAuction({ cluster: call.cluster, orderDesk }, call, book),
+    listBuyerPurchases: listOfBuyer,
+  } satisfies Partial<Handlers>
+}
+
+/** Staff get all purchases of the sale, and a bidder gets only their own. */
+async function listOfSale(sources: DebtSources, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {
+  const { cluster, identity, params, query } = call
+  const bookId = params['id'] as SaleId
+  if (!isId(bookId)) return problemAnswer('sale_not_found')
+  if (!(await readReadiness(cluster, [cluster.groupOf(bookId as string as AuctionId)])).isReady)
+    return listFromLots(sources, call)
+  const { book } = await cluster.read(reads.billingBook, { bookId })
+  if (book?.kind !== 'sale') return problemAnswer('sale_not_found')
+  const isForStaff = may(identity, 'money.read', book)
+  const { subject } = identityOf(call)
+  if (!isForStaff) {
+    const own = book.isDraft ? undefined : await findOwnPaddle(cluster, book, subject)
+    if (own === undefined && (book.isDraft || book.isRemoved)) return problemAnswer('sale_not_found')
+    if (own === undefined || (query.paddle ?? own) !== own) return problemAnswer('not_the_seller')
+  } else if (query.after === undefined) await linkConsignors(cluster, bookId)
+  const page = await cluster.read(reads.salePurchases, {
+    bookId,
+    withVoid: query.include === 'void',
+    limit: Math.min(query.limit, purchasesPerPage),
+    ...(isForStaff ? query.paddle !== undefined && { paddle: query.paddle } : { bidderId: subject }),
+    ...(query.after !== undefined && { after: query.after }),
+  })
+  const purchases = (await describeAll(sources, call, book, page.purchases)).map((one) => ({
+    ...one,
+    lot: one.lot ?? '',
+    paddle: one.paddle ?? 0,
+    hammerPrice: one.price,
+  }))
+  const answer: PurchasesBody = { purchases, ...(page.next !== undefined && { next: page.next }) }
+  return jsonAnswer(200, answer)
+}
+
+/** Once the sale is removed, only a purchase shows that somebody had a paddle. */
+async function findOwnPaddle(
+  cluster: Cluster,
+  { id: bookId, isRemoved }: BillingBookView,
+  bidderId: SubjectId,
+): Promise<number | undefined> {
+  if (!isRemoved) return (await cluster.read(reads.paddle, { saleId: bookId as SaleId, bidderId }))?.paddle
+  const first = { bookId, personId: bidderId, after: 0, limit: 1 }
+  const [purchase] = (await cluster.read(reads.bookPurchases, first)).purchases
+  return purchase && (purchase.paddle ?? 0)
+}
+
+async function listOfAuction(
+  sources: DebtSources,
+  call: Call<HttpQueryOf<'purchaseRecords'>>,
+  book: BillingBookView,
+): Promise<HttpAnswer> {
+  const { cluster, identity, params, query } = call
+
+  const auctionId = params['id'] as AuctionId
+  if (!isId(auctionId) || (book.kind === 'sale') === (auctionId === book.id)) return missingBookAnswer(call)
+  const all = await readPurchases(cluster, { bookId: book.id, auctionId })
+  const isForStaff = may(identity, 'money.read', book)
+  const seen = isForStaff
+    ? all
+    : all.filter(({ bidderId, sharedWith = [] }) =>
+        [bidderId, ...sharedWith].includes(identity?.subject as SubjectId),
+      )
+  const exists = seen.length > 0 || (isForStaff && (await cluster.read(reads.auction, { auctionId })))
+  if (!exists) return missingBookAnswer(call)
+  // Purchases are only ever appended, so an index stays valid.
+  const from = Number(query.after?.split('.')[0] ?? 0)
+  const until = from + Math.min(query.limit, purchasesPerPage)
+  const page = seen.slice(from, until).filter(({ voided }) => query.include === 'void' || !voided)
+  const purchases = await describeAll(sources, call, book, page)
+  const answer: PurchaseRecordsBody = { purchases, ...(until < seen.length && { next: String(until) }) }
+  return jsonAnswer(200, answer)
+}
+
+async function listOfBuyer(call: Call<HttpQueryOf<'purchaseRecords'>>): Promise<HttpAnswer> {
+  const { cluster, params, query } = call
+
+  const id = params['id'] as SubjectId
+  if (!isId(id)) return problemAnswer('not_found', { detail: 'there is no such buyer' })
+  const refusal = unreadyAnswer(await readReadiness(cluster))
+  if (refusal !== undefined) return refusal
+  const { next, purchases } = await readPurchasesOf(cluster, id, query.after, query.limit)
+  const shown = purchases.filter(({ voided }) => query.include === 'void' || !voided)
+  const answer: PurchaseRecordsBody = {
+    purchases: shown.map((one) => purchaseRecord(one, may(call.identity, 'money.read'))),
+    ...(next !== undefined && { next }),
+  }
+  return jsonAnswer(200, answer)
+}
+
+/** Staff also get the winners' names. */
+export async function describeAll(
+  sources: DebtSources,
+  call: Call,
+  book: BillingBookView,
+  purchases: readonly PurchaseView[],
+): Promise<PurchaseRecord[]> {
+  const isForStaff = may(call.identity, 'money.read', book)
+  const holders = isForStaff
+    ? await readPaddleHolders(sources, identityOf(call), book.id as SaleId, purchases)
+    : new Map<SubjectId, Details>()
+  return purchases.map((one) => ({ ...purchaseRecord(one, isForStaff), ...holders.get(one.bidderId) }))
+}
+
+async function listFromLots(sources: DebtSources, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {
+  const { cluster } = sources
+  const sale = await findSale(call, call.params['id'] as SaleId)
+  if (sale === undefined) return problemAnswer('sale_not_found')
+  const { after, limit, paddle: asked } = call.query
+  const isHolder = may(call.identity, 'money.read', sale)
+  const own = isHolder
+    ? undefined
+    : await cluster.read(reads.paddle, { saleId: sale.id, bidderId: identityOf(call).subject })
+  const paddle = isHolder ? asked : own?.paddle
+  if (!isHolder && (paddle === undefined || (asked ?? paddle) !== paddle))
+    return problemAnswer('not_the_seller')
+  const page = await cluster.read(reads.purchases, {
+    saleId: sale.id,
+    limit: Math.min(limit, purchasesPerPage),
+    ...(paddle !== undefined && { paddle }),
+    ...(after !== undefined && { after }),
+  })
+  if (page === undefined) return problemAnswer('sale_not_found')
+  const holders = await readPaddleHolders(sources, identityOf(call), sale.id, isHolder ? page.purchases : [])
+  const purchases = page.purchases.map((one) => ({
+    ...purchaseBody(sale, one),
+    ...holders.get(one.bidderId),
+  }))
+  const answer: PurchasesBody = { purchases, ...(page.next !== undefined && { next: page.next }) }
+  return jsonAnswer(200, answer)
+}

@@ -1,0 +1,131 @@
+/** HTTP handlers with which guests read their own total and have it invoiced. Source: docs/reference/spec.md GUEST6, GUEST7. */
+
+import { maxBy } from 'es-toolkit'
+import { findChargeFault } from '../../../lib/stripe/amounts.ts'
+import { StripeCallError } from '../../../lib/stripe/errors.ts'
+import type { BillBody, BillsBody, CheckedOutBody } from '../../../protocol/door.ts'
+import { computeFeeCover, findCardFee } from '../../../protocol/guest-terms.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import { isPractice } from '../../../protocol/practice.ts'
+import { type BillingBookView, type PayerAccountView, reads } from '../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { capSum } from './capped-sums.ts'
+import type { Cards } from './cards/cards.ts'
+import { sumAccount } from './checkout-routes.ts'
+import { onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
+import { readIssuer } from './invoice-reader.ts'
+import { type Issuer, issueInvoices } from './issue-invoices.ts'
+
+interface Context extends Pick<Issuer, 'config'> {
+  readonly cards: Cards | undefined
+}
+
+const settledShown = 20
+
+export function selfCheckoutHandlers(context: Context) {
+  return {
+    listBills: (call) => listBills(context, call),
+    checkOut: (call, body, book) => checkOut(context, call, book, body),
+  } satisfies Partial<Handlers>
+}
+
+async function readBill(
+  { cards }: Context,
+  call: Call,
+  { currency, id, title }: BillingBookView,
+): Promise<{ readonly bill: BillBody; readonly account: PayerAccountView } | undefined> {
+  const { cluster } = call
+  const [own, sale, { paymentInstructions }] = await Promise.all([
+    cluster.read(reads.ownBill, { bookId: id, guestId: identityOf(call).subject }),
+    cluster.read(reads.sale, { saleId: id as SaleId }),
+    readIssuer(cluster),
+  ])
+  if (own === undefined) return undefined
+  const { account, asksForGifts, mayWinMore, unpaidCover } = own
+  const waiting = [...account.purchases, ...account.lines]
+  const lines = [
+    ...account.invoices.flatMap((one) => one.lines).filter(({ credited }) => !credited),
+    ...waiting,
+  ]
+  const sums = sumAccount(account)
+  const balance = sums.balance - unpaidCover
+  const takesCard =
+    cards !== undefined && !isPractice(id) && balance > 0 && !findChargeFault(balance, currency)
+  const isPending = account.invoices.some((one) => one.balance > 0 && one.card?.status === 'pending')
+  const { cardFee, collection } = sale?.terms ?? {}
+  const feeCover =
+    takesCard && sale && (cardFee || asksForGifts) ? computeFeeCover(balance, findCardFee(sale.terms)) : 0
+  const bill: BillBody = {
+    ...{ id: id as SaleId, title, currency, lines, balance, unpaidCover, mayWinMore },
+    settled: capSum(lines.reduce((sum, { total }) => sum + BigInt(total), BigInt(-sums.balance))),
+    hasUninvoiced: sums.total > 0,
+    card: isPending ? 'pending' : takesCard ? 'offered' : 'off',
+    ...(feeCover > 0 && { feeCover }),
+    ...(collection !== undefined && { collection }),
+    ...(paymentInstructions !== undefined && { paymentInstructions }),
+  }
+  return { account, bill }
+}
+
+async function listBills(context: Context, call: Call): Promise<HttpAnswer> {
+  const { cluster, params } = call
+  const { subject } = identityOf(call)
+  if (params['id'] !== subject) return problemAnswer('not_found')
+  if (!(await isFeatureOn(cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
+  const all: BillBody[] = []
+  for (const bookId of await readBookIdsOf(cluster, subject)) {
+    const { book } = await cluster.read(reads.billingBook, { bookId })
+    const found = book?.kind === 'sale' && !book.isDraft && (await readBill(context, call, book))
+    if (found) all.unshift(found.bill)
+  }
+  const settled = all.filter(({ balance, lines }) => balance === 0 && lines.length > 0)
+  const bills = [...all.filter(({ balance }) => balance !== 0), ...settled.slice(0, settledShown)]
+  return jsonAnswer(200, { bills } satisfies BillsBody)
+}
+
+const balanceChanged = (): HttpAnswer =>
+  problemAnswer('balance_changed', { detail: 'the bill has changed: read it again' })
+
+/** Each step finds its earlier result, so the request can be repeated after any failure. */
+async function checkOut(
+  context: Context,
+  call: Call,
+  book: BillingBookView,
+  { balance, coverFee = false }: HttpBodyOf<'checkOut'>,
+): Promise<HttpAnswer> {
+  const { cluster } = call
+  if (!(await isFeatureOn(cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
+  const first = await readBill(context, call, book)
+  if (first === undefined) return problemAnswer('not_admitted', { detail: 'you have no bill in this sale' })
+  const payerId = first.account.bidderId
+  // The guest or their partner may have just paid on a page whose result has not arrived.
+  const { cards } = context
+  await cards?.link
+    .forRequest(() => cards.collector.check({ bidderId: payerId, bookId: book.id }))
+    .catch((error: unknown) => {
+      if (!(error instanceof StripeCallError)) throw error
+    })
+  const { bill: before } = (await readBill(context, call, book)) ?? first
+  if ((balance ?? before.balance) !== before.balance) return balanceChanged()
+  if (before.card === 'pending')
+    return problemAnswer('card_refused', {
+      detail: 'a card payment is waiting for the bank: do not pay again',
+    })
+  const amount = coverFee ? (before.feeCover ?? 0) : 0
+  if (amount !== before.unpaidCover) {
+    const covered = await proposeToBook(call, { type: 'cover_card_fee', ...onBook(call, book), amount })
+    if (!covered.ok) return rejectionAnswer(covered)
+  }
+  const issued = await issueInvoices({ cluster, config: context.config }, book.id, { payerId })
+  if (!issued.ok) return rejectionAnswer(issued)
+  const { account, bill } = (await readBill(context, call, book)) ?? first
+  if (bill.balance > (balance ?? bill.balance)) return balanceChanged()
+  const open = account.invoices.filter((one) => one.balance > 0 && one.payeeId === undefined)
+  const invoiceId = maxBy(open, (one) => one.balance)?.id
+  return jsonAnswer(200, { ...bill, ...(invoiceId && { invoiceId }) } satisfies CheckedOutBody)
+}

@@ -1,0 +1,198 @@
+/**
+ * HTTP handlers of consignors' statements: expenses, payouts, settlement and proofs.
+ *
+ * Source: docs/reference/billing.md, "Consignors"; docs/reference/spec.md CONSIGN4 to CONSIGN7.
+ */
+
+import { randomBytes } from 'node:crypto'
+import pLimit from 'p-limit'
+import type { PayoutRecordedBody, StatementBody } from '../../../protocol/billing/consignors.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { formatMoney } from '../../../protocol/local-formats.ts'
+import { type BillingBookView, bookIdOfRecord, limits, type Reply } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { theServer } from '../../engine/access/policy.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { Prover } from '../../engine/ledger/prover.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { addOtherDebts } from './customers/debtors.ts'
+import { onBook, proposeToBook } from './find-book.ts'
+import { buildStatementProof } from './statement-proof.ts'
+import { readStatement, readStatements } from './statements.ts'
+
+/** Concurrent settlement commands. There are few because each hashes a statement in the state machine. */
+const settlementsAtOnce = 4
+
+type UseStatement = (statement: StatementBody) => HttpAnswer | Promise<HttpAnswer>
+
+export function statementHandlers(prover: Prover) {
+  return {
+    listStatements: async (call, _, book) => {
+      const found = await readStatements(call.cluster, book, identityOf(call))
+      return jsonAnswer(200, { ...found, statements: await addOtherDebts(call, book, found.statements) })
+    },
+    showStatement: (call, _, book) =>
+      withStatement(call, book, async (statement) =>
+        jsonAnswer(200, (await addOtherDebts(call, book, [statement]))[0] as StatementBody),
+      ),
+    addExpense: (call, expense, book) =>
+      withStatement(call, book, async ({ consignorId }) => {
+        const reply = await proposeToBook(call, {
+          type: 'add_expense',
+          ...onBook(call, book),
+          consignorId,
+          ...expense,
+        })
+        return respondWithChanged(call, book, reply, 201)
+      }),
+    removeExpense: (call, _, book) =>
+      withStatement(call, book, async ({ consignorId }) => {
+        const expenseId = call.params['expenseId'] ?? ''
+        if (bookIdOfRecord(expenseId) !== book.id)
+          return problemAnswer('not_found', { detail: 'there is no such expense' })
+        const reply = await proposeToBook(call, {
+          type: 'remove_expense',
+          ...onBook(call, book),
+          consignorId,
+          expenseId,
+        })
+        return respondWithChanged(call, book, reply, 200)
+      }),
+    recordPayout: (call, body, book) =>
+      withStatement(call, book, (statement) => recordPayout(call, book, statement, body)),
+    undoPayout: (call, { reason }, book) =>
+      withStatement(call, book, (statement) => undoPayout(call, book, statement, reason)),
+    settleSale: (call, _, book) => settle(call, book),
+    showStatementProof: (call, _, book) =>
+      prover.admitted(() => withStatement(call, book, (statement) => prove(prover, call, book, statement)))(
+        call,
+      ),
+  } satisfies Partial<Handlers>
+}
+
+export const noStatement = (): HttpAnswer =>
+  problemAnswer('not_found', { detail: 'this sale has no statement for this consignor' })
+
+/** Calls `use` with the statement that the path names. */
+export async function withStatement(
+  call: Call,
+  book: BillingBookView,
+  use: UseStatement,
+): Promise<HttpAnswer> {
+  const statement = await readStatement(
+    call.cluster,
+    book,
+    call.params['consignorId'] ?? '',
+    identityOf(call),
+  )
+  return statement === undefined ? noStatement() : use(statement)
+}
+
+const details = {
+  limit_exceeded: `a statement has at most ${limits.statementEntriesMax} expenses and as many payouts`,
+  terms_invalid: 'the expenses would exceed the largest supported amount',
+  reference_used: 'this consignor already has a payout with this reference, and another amount or method',
+}
+
+function respondWithChanged(
+  call: Call,
+  book: BillingBookView,
+  reply: Reply,
+  status: 200 | 201,
+): HttpAnswer | Promise<HttpAnswer> {
+  return reply.ok
+    ? withStatement(call, book, (statement) => jsonAnswer(status, statement))
+    : rejectionAnswer(reply, { details })
+}
+
+async function recordPayout(
+  call: Call,
+  book: BillingBookView,
+  { consignorId, payouts: before }: StatementBody,
+  { again, amount, kind = 'payout', method, reference = '' }: HttpBodyOf<'recordPayout'>,
+): Promise<HttpAnswer> {
+  const payment = { consignorId, kind, amount, method, reference, ...(again && { again }) }
+  const reply = await proposeToBook(call, { type: 'record_payout', ...onBook(call, book), ...payment })
+  return withStatement(call, book, (statement) => {
+    const { balance, currency, payouts } = statement
+    if (!reply.ok) {
+      if (reply.code !== 'over_balance') return rejectionAnswer(reply, { details })
+      const most = formatMoney(Math.max(0, kind === 'payout' ? balance : -balance), currency, 'en')
+      const detail = kind === 'payout' ? `${most} is left to pay out` : `the consignor owes ${most}`
+      return problemAnswer(reply.code, { detail, balance })
+    }
+    const payout = payouts.find(({ id }) => reply.type === 'payout' && id === reply.payoutId)
+    if (payout === undefined)
+      return problemAnswer('state_changed', { detail: 'this payout was recorded, and has since been undone' })
+    const repeated = before.some(({ id }) => id === payout.id)
+    return jsonAnswer(201, {
+      ...statement,
+      payout,
+      ...(repeated && { repeated }),
+    } satisfies PayoutRecordedBody)
+  })
+}
+
+async function undoPayout(
+  call: Call,
+  book: BillingBookView,
+  { consignorId }: StatementBody,
+  reason: string,
+): Promise<HttpAnswer> {
+  const payoutId = call.params['payoutId'] ?? ''
+  if (bookIdOfRecord(payoutId) !== book.id)
+    return problemAnswer('not_found', { detail: 'there is no such payout' })
+  const reply = await proposeToBook(call, {
+    type: 'undo_payout',
+    ...onBook(call, book),
+    consignorId,
+    payoutId,
+    reason,
+  })
+  if (reply.ok) return respondWithChanged(call, book, reply, 200)
+  return rejectionAnswer(reply, {
+    details: {
+      state_changed: 'this payout is no longer on the statement',
+      terms_invalid: "this was entered on the customer's account, and may cover other sales: undo it there",
+    },
+  })
+}
+
+async function settle(call: Call, book: BillingBookView): Promise<HttpAnswer> {
+  const { openLots, statements } = await readStatements(call.cluster, book, theServer)
+  if (openLots > 0)
+    return problemAnswer('sale_not_over', {
+      detail: `settle the sale when all its lots have ended (${openLots} to go)`,
+    })
+  const by = identityOf(call).subject
+  const due = statements.filter(({ isChanged, settledAt }) => settledAt === undefined || isChanged)
+  const series = (await isFeatureOn(call.cluster, 'customer_accounts')) && {
+    groupId: call.cluster.groupOf(book.id as AuctionId),
+  }
+  const replies = await pLimit(settlementsAtOnce).map(due, ({ consignorId }) =>
+    proposeToBook(call, {
+      type: 'settle_statement',
+      ...series,
+      bookId: book.id,
+      consignorId,
+      salt: randomBytes(16).toString('hex'),
+      by,
+    }),
+  )
+  for (const reply of replies) if (!reply.ok) return rejectionAnswer(reply)
+  return jsonAnswer(200, await readStatements(call.cluster, book, identityOf(call)))
+}
+
+async function prove(
+  prover: Prover,
+  { cluster }: Call,
+  book: BillingBookView,
+  { consignorId }: StatementBody,
+): Promise<HttpAnswer> {
+  const proof = await buildStatementProof(prover, cluster, book, consignorId)
+  if (proof.ok) return { ...jsonAnswer(200, {}), body: proof.text }
+  return problemAnswer('state_changed', { detail: `${proof.why}: staff must settle the sale first` })
+}

@@ -1,0 +1,158 @@
+/**
+ * Decides whether a person owes anything, which is what delays an erasure.
+ *
+ * The books decide: a purchase is owed until its invoice is settled, or its after-sale order is paid or cancelled. Until the books
+ * are ready, a lot of a sale counts unless such an order settles it, and an auction outside a sale counts only through its order.
+ */
+
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import {
+  type Cluster,
+  type Debt,
+  type PaddleView,
+  reads,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
+import { readReadiness } from '../billing-readiness.ts'
+import { readFamily } from './aliases.ts'
+
+interface OrderSource {
+  orders(wanted: { readonly buyer: string; readonly limit: number }): Promise<readonly SaleOrderBody[]>
+}
+
+export interface DebtSources {
+  readonly cluster: Cluster
+  /** Absent: there are no after-sale services. It gives `undefined` while they start. */
+  readonly orderDesk?: (() => OrderSource | undefined) | undefined
+}
+
+export interface Debts {
+  readonly unpaid: {
+    readonly sales: readonly SaleId[]
+    readonly auctions?: readonly AuctionId[]
+    readonly orders: readonly string[]
+  }
+  /** Also true while a bid could still win, or the orders cannot be read. It depends on hidden bids, so never show it. */
+  readonly mayOwe: boolean
+}
+
+export const hasUnpaid = ({ unpaid: { auctions = [], orders, sales } }: Pick<Debts, 'unpaid'>): boolean =>
+  sales.length + auctions.length + orders.length > 0
+
+/** `bookId` is that of a sale, or of an auction outside a sale. */
+export const owesIn = ({ unpaid: { auctions = [], sales } }: Debts, bookId: string): boolean =>
+  [...sales, ...auctions].some((id) => id === bookId)
+
+/** Covers the records that were merged with this one. Rejects with `ClusterError`. */
+export async function findDebts(sources: DebtSources, personId: SubjectId): Promise<Debts> {
+  const all: Debts[] = []
+  // Aliases come first, so that a debt which a merge is moving is seen at least once.
+  for (const id of (await readFamily(sources.cluster, personId)).toReversed())
+    all.push(await findDebtsOfRecord(sources, id))
+  const gather = <Id>(pick: (unpaid: Debts['unpaid']) => readonly Id[]): Id[] => [
+    ...new Set(all.flatMap(({ unpaid }) => pick(unpaid))),
+  ]
+  const auctions = gather((one) => one.auctions ?? [])
+  return {
+    unpaid: {
+      sales: gather((one) => one.sales),
+      ...(auctions.length > 0 && { auctions }),
+      orders: gather((one) => one.orders),
+    },
+    mayOwe: all.some(({ mayOwe }) => mayOwe),
+  }
+}
+
+async function findDebtsOfRecord(sources: DebtSources, buyerId: SubjectId): Promise<Debts> {
+  const { cluster } = sources
+  // Paddles come first, so that a lot that closes meanwhile is seen as a bid, as a purchase, or as both.
+  const [paddles, read, { isReady }] = await Promise.all([
+    readPaddles(cluster, buyerId),
+    readOrders(sources, buyerId),
+    readReadiness(cluster),
+  ])
+  // A lot that was reopened has several orders. The list begins with the latest, which is the one that counts.
+  const orders = [...new Map((read ?? []).toReversed().map((order) => [order.auctionId, order])).values()]
+  const owed = isReady
+    ? await findInBooks(cluster, buyerId, orders)
+    : { sales: findInPaddles(paddles, orders) }
+  const unpaid = { ...owed, orders: orders.filter((order) => !isSettled(order)).map(({ id }) => id) }
+  const mayWin = paddles.some(({ paddle }) => paddle.exposure > paddle.won)
+  return { unpaid, mayOwe: hasUnpaid({ unpaid }) || mayWin || read === undefined }
+}
+
+async function findInBooks(
+  cluster: Cluster,
+  personId: SubjectId,
+  orders: readonly SaleOrderBody[],
+): Promise<Omit<Debts['unpaid'], 'orders'>> {
+  const settled = new Set<string>(orders.filter(isSettled).map(({ auctionId }) => auctionId))
+  const debts: Debt[] = []
+  for (const groupId of cluster.groups)
+    for (let after = 0; ; ) {
+      const page = await cluster.read(reads.debtsOfPerson, { groupId, personId, after })
+      debts.push(
+        ...page.debts.filter(({ lots }) => lots.length === 0 || !lots.every((id) => settled.has(id))),
+      )
+      if (page.next === undefined) break
+      after = page.next
+    }
+  const idsOf = (kind: Debt['kind']): string[] =>
+    debts.flatMap((one) => (one.kind === kind ? one.bookId : []))
+  const auctions = idsOf('auction') as AuctionId[]
+  return { sales: idsOf('sale') as SaleId[], ...(auctions.length > 0 && { auctions }) }
+}
+
+function findInPaddles(
+  paddles: Awaited<ReturnType<typeof readPaddles>>,
+  orders: readonly SaleOrderBody[],
+): SaleId[] {
+  return paddles
+    .filter(({ paddle, sale }) => {
+      const own = orders.filter(({ auctionId }) => lotOfId(auctionId)?.saleId === sale.id)
+      return !own.every(isSettled) || own.reduce((sum, order) => sum + order.hammerPrice, 0) < paddle.won
+    })
+    .map(({ sale }) => sale.id)
+}
+
+export function isSettled({ path, state }: SaleOrderBody): boolean {
+  return state === 'cancelled' || path.some(({ event }) => event === 'PaymentTaken')
+}
+
+/** The person's paddles in the published sales of all groups. */
+export async function readPaddles(
+  cluster: Cluster,
+  bidderId: SubjectId,
+): Promise<{ readonly sale: SaleView; readonly paddle: PaddleView }[]> {
+  const paddles = []
+  for (const groupId of cluster.groups)
+    for (let from = {}; ; ) {
+      const page = await cluster.read(reads.paddlesOfBidder, {
+        groupId,
+        bidderId,
+        limit: pageLimitMax,
+        ...from,
+      })
+      paddles.push(...page.filter(({ sale }) => sale.stage !== 'draft'))
+      if (page.length < pageLimitMax) break
+      from = { after: page.at(-1)?.place }
+    }
+  return paddles
+}
+
+/** The person's latest `pageLimitMax` orders, the latest first. `undefined` if they cannot be read right now. */
+export async function readOrders(
+  { orderDesk }: DebtSources,
+  buyer: SubjectId,
+): Promise<readonly SaleOrderBody[] | undefined> {
+  if (orderDesk === undefined) return []
+  try {
+    return await orderDesk()?.orders({ buyer, limit: pageLimitMax })
+  } catch (error) {
+    if ((error as { readonly retryable?: boolean }).retryable === true) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Decides which people a member of staff may see.
+ *
+ * An operator sees everybody. A seller or auctioneer sees the people they added, and those who joined one of their sales, in any Raft group. A paddle
+ * that a seller gave to a bare id does not count (state-cluster/machine/engine/auctions/sales/joining.ts).
+ */
+
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import { may } from '../../engine/access/policy.ts'
+import type { Identity } from '../../engine/auth/auth.ts'
+import { readPeople, readUnlessUnsupported } from './contacts.ts'
+
+const idsPerRead = 1_000
+
+/** The ids among `personIds` that the caller may see as staff. Rejects with `ClusterError`. */
+export async function filterVisiblePeople(
+  cluster: Cluster,
+  caller: Identity,
+  personIds: readonly SubjectId[],
+): Promise<Set<SubjectId>> {
+  if (may(caller, 'people.manage')) return new Set(personIds)
+  const visible = new Set<SubjectId>()
+  if (!may(caller, 'people.read')) return visible
+  for (let from = 0; from < personIds.length; from += idsPerRead) {
+    const query = { staffId: caller.subject, bidderIds: personIds.slice(from, from + idsPerRead) }
+    const found = await Promise.all(
+      cluster.groups.map((groupId) =>
+        readUnlessUnsupported(cluster.read(reads.joinedBidders, { groupId, ...query })),
+      ),
+    )
+    for (const id of found.flat()) visible.add(id)
+    const others = query.bidderIds.filter((id) => !visible.has(id))
+    for (const { addedBy, id } of await readPeople(cluster, others))
+      if (addedBy === caller.subject) visible.add(id)
+  }
+  return visible
+}
+
+/** Whether the caller may see this person as staff. It says nothing about whether the person exists. */
+export async function maySeePerson(
+  cluster: Cluster,
+  caller: Identity,
+  personId: SubjectId,
+): Promise<boolean> {
+  return (await filterVisiblePeople(cluster, caller, [personId])).has(personId)
+}

@@ -1,0 +1,147 @@
+/**
+ * HTTP handlers with which staff search people, add a walk-in and import a guest list.
+ *
+ * Source: docs/reference/protocol.md, "People".
+ */
+
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { PeopleBody, PeopleImportedBody } from '../../../protocol/guests.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { isId } from '../../../protocol/ids.ts'
+import { checkGuest } from '../../../protocol/same-guest.ts'
+import { reads, type SaleView } from '../../../state-cluster/index.ts'
+import { isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import type { Admission } from '../../engine/auth/admission.ts'
+import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf, invalid, propose } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { ServerMetrics } from '../../engine/metrics.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { Directory } from './directory.ts'
+import { Enrolment, type EnrolmentContext } from './enrolment.ts'
+import type { RefuseEdit } from './guest-updates.ts'
+import { findDuplicates, searchPeople } from './search.ts'
+
+export interface PeopleContext extends EnrolmentContext {
+  readonly emailSignIn: { tellOldAddress(call: Call, before: { readonly email: string }): void }
+  readonly admission: Pick<Admission, 'registration'>
+  readonly clock: Clock
+  readonly metrics: Pick<ServerMetrics, 'rateLimited'>
+}
+
+type UseDirectory = (directory: Directory) => HttpAnswer | Promise<HttpAnswer>
+
+export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
+  return {
+    listPeople: (call, _, sale) =>
+      withDirectory(call, sale, async (directory) => {
+        const { after, limit, q = '' } = call.query
+        const isCursor =
+          after === undefined || (directory.sale === undefined ? isId(after) : /^\d{1,15}$/.test(after))
+        if (!isCursor) return invalid('after must be the `next` of a page')
+        const { entries, next } = await searchPeople(directory, q, after, limit)
+        const people = await directory.describe(entries)
+        return jsonAnswer(200, { people, ...(next !== undefined && { next }) } satisfies PeopleBody)
+      }),
+    addPerson: (call, body, sale) =>
+      withRightToAdd(context, call, sale, (directory) => addPerson(context, call, directory, body)),
+    importPeople: (call, { dryRun = false, people, update = false }, sale) =>
+      withRightToAdd(context, call, sale, async (directory) => {
+        const results = await new Enrolment(context, directory).importGuests(people, {
+          dryRun,
+          update,
+          refuseEdit,
+        })
+        const saved = update && !dryRun ? results.filter(({ outcome }) => outcome !== 'refused') : []
+        for (const { before, field } of saved.flatMap(({ changes = [] }) => changes))
+          if (field === 'email' && before !== undefined)
+            context.emailSignIn.tellOldAddress(call, { email: before })
+        return jsonAnswer(200, { dryRun, results } satisfies PeopleImportedBody)
+      }),
+  } satisfies Partial<Handlers>
+}
+
+async function withDirectory(call: Call, sale: SaleView | undefined, use: UseDirectory): Promise<HttpAnswer> {
+  const { cluster } = call
+  if (!(await isPeopleOn(cluster))) return peopleOffAnswer()
+  return use(new Directory(cluster, identityOf(call), sale))
+}
+
+/** A request counts as one registration, however many guests it has. */
+function withRightToAdd(
+  context: PeopleContext,
+  call: Call,
+  sale: SaleView | undefined,
+  use: UseDirectory,
+): Promise<HttpAnswer> {
+  return withDirectory(call, sale, (directory) => {
+    if (sale === undefined && !directory.isOperator)
+      return problemAnswer('not_the_seller', {
+        detail: 'a seller adds people to one of their sales: choose the sale (saleId)',
+      })
+    return limitRegistration(context, call) ?? use(directory)
+  })
+}
+
+/** Counts one registration towards the caller's rate limit. Returns the refusal if the limit is exceeded. */
+export function limitRegistration(
+  { admission, clock, metrics }: PeopleContext,
+  call: Call,
+): HttpAnswer | undefined {
+  const waitMs = admission.registration(call.identity, call.address, clock.monotonicMs())
+  if (waitMs === 0) return undefined
+  metrics.rateLimited.add(1, { what: 'registration' })
+  return rateAnswer(waitMs)
+}
+
+async function addPerson(
+  context: PeopleContext,
+  call: Call,
+  directory: Directory,
+  { allowDuplicate = false, saleId, ...given }: HttpBodyOf<'addPerson'>,
+): Promise<HttpAnswer> {
+  const checked = checkGuest(given)
+  if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)
+  const { guest } = checked
+  if (guest.paddle !== undefined && saleId === undefined)
+    return problemAnswer('terms_invalid', { detail: 'a paddle belongs to a sale: choose the sale (saleId)' })
+  const { cluster } = call
+  const enrolment = new Enrolment(context, directory)
+  const buyerId = enrolment.deriveId('walk-in', [call.requestId, guest, saleId])
+  const [earlier, roster] = await Promise.all([
+    cluster.read(reads.person, { buyerId }),
+    directory.readRoster(),
+  ])
+  // A retry finds its own record, which is no duplicate.
+  if (earlier === undefined) {
+    const duplicates = allowDuplicate ? [] : await findDuplicates(directory, roster, guest)
+    if (duplicates.length > 0)
+      return problemAnswer('likely_duplicate', {
+        detail: 'use one of `duplicates`, or send the request again with allowDuplicate',
+        duplicates,
+      })
+    if ([...roster.paddles.values()].some(({ paddle }) => paddle === guest.paddle))
+      return problemAnswer('paddle_taken', {
+        detail: `paddle ${guest.paddle} is taken: choose a free number, or leave it out to get the next one`,
+      })
+    const reply = await enrolment.register(buyerId, guest)
+    if (!reply.ok && reply.code !== 'duplicate_request_differs') return rejectionAnswer(reply)
+  }
+  const person = await cluster.read(reads.person, { buyerId })
+  if (person === undefined)
+    return problemAnswer('duplicate_request_differs', {
+      detail: 'the person whom this Idempotency-Key added was removed: use a new key',
+    })
+  if (!roster.paddles.has(buyerId)) {
+    const reply = await enrolment.admit(buyerId, guest.paddle, 'approved')
+    if (!reply.ok) {
+      // Someone took the number or the last paddle in the meantime. A refusal must leave no record behind.
+      await propose(context.cluster, firstGroup(cluster), { type: 'remove_buyer', buyerId })
+      return rejectionAnswer(reply)
+    }
+  }
+  const paddle = saleId && (await cluster.read(reads.paddle, { saleId, bidderId: buyerId }))
+  const [body] = await directory.describe([{ person, paddle }])
+  return jsonAnswer(201, body)
+}

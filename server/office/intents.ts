@@ -1,0 +1,164 @@
+/**
+ * Carries out work that spans several sales or Raft groups, which no single command can do.
+ *
+ * The intent is recorded first, and its state after each step. The server that took the request runs the steps. Any server
+ * takes over an intent that has stopped moving, so the work also finishes after a crash.
+ * Source: docs/reference/spec.md INTENT1, INTENT2.
+ */
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
+import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
+import { derive } from '../engine/http/derived-ids.ts'
+
+const checkEveryMs = 3_000
+/** A step that failed because of a bug is tried less often, so that it does not fill the log. */
+const faultDelayMs = 60_000
+
+interface Progress<State> {
+  /** Must survive `JSON.stringify`, and hold no personal data. */
+  readonly state: State
+  readonly isDone: boolean
+}
+
+/**
+ * Does a limited amount of work. It must be idempotent, because it can run again, also on two servers concurrently. A step
+ * that throws is retried later. To give up, record why in the state and return `isDone`.
+ */
+type Step<State> = (state: State, id: string) => Promise<Progress<State>>
+
+/** Every method rejects with `ClusterError`. A known `id` joins the existing intent, and `state` is then ignored. */
+export interface IntentJob<State> {
+  /** Resolves with the last state. If it rejects after the intent was recorded, the work continues in the background. */
+  run(id: string, state: State): Promise<State>
+  /** Resolves once the intent is recorded. */
+  start(id: string, state: State): Promise<void>
+  /** `undefined` if the intent is unknown, or finished long ago. */
+  read(id: string): Promise<Progress<State> | undefined>
+  /** The unfinished intents of this kind. */
+  list(): Promise<{ readonly id: string; readonly state: State }[]>
+}
+
+/** The same for every retry of a request. */
+export const deriveIntentId = (kind: string, subject: SubjectId, requestId: RequestId): string =>
+  derive('intent', kind, subject, requestId)
+
+/** A request id that is the same whenever a step runs. */
+export const deriveStepRequest = (intentId: string, label: string): RequestId =>
+  derive('step', intentId, label) as RequestId
+
+interface IntentContext {
+  readonly cluster: Cluster
+  readonly clock: Clock
+  readonly fault: (error: unknown, where: string) => void
+}
+
+type Saved = Progress<string> & { readonly id: string; readonly kind: string; readonly step: number }
+
+export class Intents {
+  readonly #context: IntentContext
+  readonly #steps = new Map<string, Step<unknown>>()
+  readonly #running = new Map<string, Promise<string>>()
+  /** By id: the monotonic time before which an intent is left alone. */
+  readonly #delayed = new Map<string, number>()
+  readonly #stop = new AbortController()
+
+  constructor(context: IntentContext) {
+    this.#context = context
+  }
+
+  /** Call before `start`. A released `kind` must keep reading the states that it has saved. */
+  define<State>(kind: string, step: Step<State>): IntentJob<State> {
+    const { cluster } = this.#context
+    this.#steps.set(kind, step as Step<unknown>)
+    const begin = (id: string, state: State): Promise<Saved> =>
+      this.#save({ id, kind, step: 0, state: JSON.stringify(state), isDone: false })
+    const read: IntentJob<State>['read'] = async (id) => {
+      const saved = await cluster.read(reads.intent, { id })
+      return saved?.kind === kind ? { state: JSON.parse(saved.state), isDone: saved.isDone } : undefined
+    }
+    return {
+      read,
+      run: async (id, state) => JSON.parse(await this.#finish(await begin(id, state))),
+      start: async (id, state) => this.#finishInBackground(await begin(id, state)),
+      async list() {
+        const found = []
+        for (const open of await cluster.read(reads.openIntents, {})) {
+          const progress = open.kind === kind ? await read(open.id) : undefined
+          if (progress?.isDone === false) found.push({ id: open.id, state: progress.state })
+        }
+        return found
+      },
+    }
+  }
+
+  start(): void {
+    void this.#watch()
+  }
+
+  stop(): void {
+    this.#stop.abort()
+  }
+
+  async #watch(): Promise<void> {
+    const { clock, cluster, fault } = this.#context
+    const { signal } = this.#stop
+    // The first pass takes over everything, because this server may have left it unfinished.
+    let seen: ReadonlySet<number> | undefined
+    while (!signal.aborted) {
+      try {
+        const open = await cluster.read(reads.openIntents, {})
+        for (const [id, untilMs] of this.#delayed)
+          if (untilMs <= clock.monotonicMs()) this.#delayed.delete(id)
+        for (const { id, kind, order } of open) {
+          const isBusy = seen?.has(order) === false || this.#running.has(id) || this.#delayed.has(id)
+          const saved =
+            isBusy || !this.#steps.has(kind) ? undefined : await cluster.read(reads.intent, { id })
+          if (saved !== undefined) this.#finishInBackground(saved)
+        }
+        seen = new Set(open.map(({ order }) => order))
+      } catch (error) {
+        if (!(error instanceof ClusterError)) fault(error, 'intent')
+      }
+      await sleep(clock, checkEveryMs, signal)
+    }
+  }
+
+  #finishInBackground(saved: Saved): void {
+    this.#finish(saved).catch((error: unknown) => {
+      if (error instanceof ClusterError) return
+      this.#delayed.set(saved.id, this.#context.clock.monotonicMs() + faultDelayMs)
+      this.#context.fault(error, 'intent')
+    })
+  }
+
+  #finish(saved: Saved): Promise<string> {
+    const { id } = saved
+    const running = this.#running.get(id) ?? this.#runSteps(saved).finally(() => this.#running.delete(id))
+    this.#running.set(id, running)
+    return running
+  }
+
+  async #runSteps(from: Saved): Promise<string> {
+    const { id, kind } = from
+    const step = this.#steps.get(kind) as Step<unknown>
+    let saved = from
+    while (!saved.isDone) {
+      if (this.#stop.signal.aborted) throw new ClusterError('stopped', 'the server is closing')
+      const { isDone, state } = await step(JSON.parse(saved.state), id)
+      saved = await this.#save({ id, kind, step: saved.step + 1, state: JSON.stringify(state), isDone })
+    }
+    return saved.state
+  }
+
+  /** Returns what is recorded, which differs from `wanted` if another server was faster. */
+  async #save(wanted: Saved): Promise<Saved> {
+    const { cluster } = this.#context
+    const reply = await cluster.propose(cluster.groups[0] as GroupId, { type: 'save_intent', ...wanted })
+    if (reply.ok) return wanted
+    const saved =
+      reply.code === 'state_changed' ? await cluster.read(reads.intent, { id: wanted.id }) : undefined
+    if (saved === undefined)
+      throw new ClusterError('overloaded', `the intent was not recorded: ${reply.code}`)
+    return saved
+  }
+}

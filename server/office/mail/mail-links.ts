@@ -1,0 +1,85 @@
+/** The links that e-mail notices and invoices contain. They never come from a request's Host header, which a client could forge. */
+
+import { createHash, timingSafeEqual } from 'node:crypto'
+import { listLanAddresses } from '../../../lib/runtime/lan-addresses.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { MailNotice } from '../../../protocol/mail.ts'
+import { type Invitation, writeInvitationKey } from '../../engine/auth/invitation-key.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+
+export class MailLinks {
+  readonly #config: Pick<ServerConfig, 'publicUrl' | 'host' | 'stripeKey'>
+  readonly #listeningUrl: () => string
+  readonly #sign: (text: string) => string
+  readonly #hashWithKey: (text: string) => string
+  #baseUrl: string | undefined
+
+  /** `sign` is a keyed hash that is the same on all servers. Sign-in links use `hashWithKey`, which has the token key. */
+  constructor(
+    config: Pick<ServerConfig, 'publicUrl' | 'host' | 'stripeKey'>,
+    listeningUrl: () => string,
+    sign: (text: string) => string,
+    hashWithKey = sign,
+  ) {
+    this.#hashWithKey = hashWithKey
+    this.#config = config
+    this.#listeningUrl = listeningUrl
+    this.#sign = sign
+  }
+
+  /** The public URL. Default: where this server listens, with the machine's network address if it listens on all. */
+  get baseUrl(): string {
+    this.#baseUrl ??= this.#config.publicUrl ?? this.#findOwnUrl()
+    return this.#baseUrl
+  }
+
+  buildFor(buyerId: SubjectId): Pick<MailNotice, 'baseUrl' | 'unsubscribeUrl'> {
+    const { baseUrl } = this
+    const path = `/mail/unsubscribe/${encodeURIComponent(buyerId)}/${this.computeKey(`/unsubscribe/${buyerId}`)}`
+    return { baseUrl, unsubscribeUrl: baseUrl + path }
+  }
+
+  signInvitation(invitation: Invitation): string {
+    return writeInvitationKey({ hashWithKey: this.#hashWithKey }, invitation)
+  }
+
+  isUnsubscribeKey(buyerId: SubjectId, key: string): boolean {
+    return this.#isKey(`/unsubscribe/${buyerId}`, key)
+  }
+
+  /** Returns `undefined` without a Stripe key. */
+  readonly buildPayUrl = (invoiceId: string): string | undefined =>
+    this.#config.stripeKey === undefined ? undefined : this.baseUrl + this.buildPayPath(invoiceId)
+
+  buildPayPath(invoiceId: string): string {
+    return `/pay/${encodeURIComponent(invoiceId)}.${this.computeKey(`/pay/${invoiceId}`)}`
+  }
+
+  /** Returns the id of the invoice, or `undefined` if the token is not valid. */
+  readPayToken(token: string): string | undefined {
+    const dot = token.lastIndexOf('.')
+    const invoiceId = token.slice(0, dot)
+    return this.#isKey(`/pay/${invoiceId}`, token.slice(dot + 1)) ? invoiceId : undefined
+  }
+
+  /** Tells this deployment from others, and reveals nothing about it. */
+  get deploymentMark(): string {
+    return this.computeKey('/deployment')
+  }
+
+  /** A key serves only its `purpose`, which starts with a slash, so that it is never the signer of a webhook. */
+  computeKey(purpose: `/${string}`): string {
+    return createHash('sha256').update(this.#sign(purpose)).digest('hex').slice(0, 32)
+  }
+
+  #isKey(purpose: `/${string}`, key: string): boolean {
+    const [given, expected] = [Buffer.from(key), Buffer.from(this.computeKey(purpose))]
+    return given.length === expected.length && timingSafeEqual(given, expected)
+  }
+
+  #findOwnUrl(): string {
+    const url = new URL(this.#listeningUrl())
+    if (['0.0.0.0', '::'].includes(this.#config.host)) url.hostname = listLanAddresses()[0] ?? url.hostname
+    return url.origin
+  }
+}

@@ -1,0 +1,210 @@
+/** Handlers for invitations, the test message, the list of mail failures, and unsubscribing. */
+
+import { layOutMail } from '../../../lib/mail/layout.ts'
+import { MailError } from '../../../lib/mail/mail-error.ts'
+import type { Mailer } from '../../../lib/mail/mailer.ts'
+import { judgeReach } from '../../../lib/runtime/reach.ts'
+import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
+import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol/mail.ts'
+import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf, propose } from '../../engine/http/call-parts.ts'
+import { showPlainPage } from '../../engine/http/plain-page.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { Notifications } from '../../engine/jobs/notification-routes.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { readPeople } from '../directory/contacts.ts'
+import { maySeePerson } from '../directory/person-access.ts'
+import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
+import type { MailLinks } from './mail-links.ts'
+import type { RetryAllMail } from './retry-all.ts'
+
+const failuresListed = 100
+export const mailNotSetUp =
+  'E-mail is not set up. Open Setup in the office, or set MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM.'
+
+interface MailContext {
+  readonly config: ServerConfig
+  readonly cluster: Cluster
+  readonly emailSignIn: EmailSignIn
+  readonly mailer: Mailer | undefined
+  readonly mailLinks: MailLinks
+  readonly notifications: Notifications | undefined
+}
+
+const words = {
+  en: {
+    test: 'Test message',
+    works: 'E-mail works. Links in messages lead to this address, so check that your bidders can open it:',
+    open: 'Open the site',
+    unsubscribe: 'Unsubscribe',
+    question:
+      'Stop e-mail about your bids, including outbid and won notices? Sign-in codes, invoices, receipts and payment requests will still arrive.',
+    unsubscribed: 'You are unsubscribed',
+    undo: 'You can turn e-mail on again on your account page.',
+  },
+  es: {
+    test: 'Mensaje de prueba',
+    works:
+      'El correo funciona. Los enlaces de los mensajes llevan a esta dirección; comprueba que tus postores pueden abrirla:',
+    open: 'Abrir el sitio',
+    unsubscribe: 'Darse de baja',
+    question:
+      '¿Quieres dejar de recibir correos sobre tus pujas, incluidos los avisos de puja superada y de lote ganado? Seguirás recibiendo los códigos de acceso, las facturas, los recibos y las solicitudes de pago.',
+    unsubscribed: 'Te has dado de baja',
+    undo: 'Puedes volver a activar el correo en la página de tu cuenta.',
+  },
+}
+
+const firstGroup = (cluster: Cluster): GroupId => cluster.groups[0] as GroupId
+const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
+
+export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
+  const { cluster, config, mailLinks } = context
+  let status: Promise<MailStatus['failures']> | undefined
+  return {
+    async inviteBuyer(call, { saleId }, sale) {
+      const buyerId = call.params['id'] as SubjectId
+      if (!isId(buyerId)) return problemAnswer('not_found')
+      const identity = identityOf(call)
+      const [person] = await readPeople(call.cluster, [buyerId])
+      if (person === undefined || !(await maySeePerson(call.cluster, identity, buyerId)))
+        return problemAnswer('not_found', { detail: 'there is no such person among those you may see' })
+      if (sale?.stage === 'draft')
+        return refuse('This sale is a draft. Publish it before you send invitations.')
+      if (context.mailer === undefined) return refuse(mailNotSetUp)
+      if (person.email === undefined) return refuse('This person has no e-mail address.')
+      if (person.mailOptOut) return refuse('This person has unsubscribed from e-mail.')
+      const reply = await propose(cluster, firstGroup(cluster), {
+        type: 'queue_mail',
+        kind: 'INVITATION',
+        serverId: config.serverId as ServerId,
+        buyerId,
+        ...(saleId !== undefined && { about: saleId }),
+      })
+      if (!reply.ok) return rejectionAnswer(reply)
+      // An invited guest must still exist on the day of the sale.
+      await propose(cluster, firstGroup(cluster), { type: 'keep_buyer', buyerId })
+      return jsonAnswer(200, { queued: true })
+    },
+
+    async showMail() {
+      const { mailer } = context
+      if (mailer === undefined) return jsonAnswer(200, { configured: false, failures: [] })
+      // Concurrent requests share a visit, because a visit hides the dead letters of a queue from others.
+      status ??= listFailures(context, retryAll.latest?.running !== true).finally(() => {
+        status = undefined
+      })
+      // Read first, so that a run which ends meanwhile is not reported with a list that leaves out its failures.
+      const retry = retryAll.latest && { ...retryAll.latest }
+      try {
+        const failures = await status
+        const { pause, quota } = mailer.queue
+        return jsonAnswer(200, {
+          configured: true,
+          from: mailer.from,
+          waiting: mailer.queue.countWaiting() + (context.notifications?.countPutBackMail?.() ?? 0),
+          ...(pause && { paused: { cause: pause.problem, reason: pause.reason, since: pause.sinceMs } }),
+          ...(quota && { quota }),
+          ...(retry && { retry }),
+          failures,
+        } satisfies MailStatus)
+      } catch (error) {
+        if (!(error instanceof Error && 'code' in error)) throw error
+        return problemAnswer('unavailable', { detail: error.message })
+      }
+    },
+
+    showMailSending: () => showSending(context),
+
+    async retryMail() {
+      if (context.mailer === undefined) return refuse(mailNotSetUp)
+      await status?.catch(() => undefined)
+      const run = retryAll.start()
+      return run === undefined
+        ? problemAnswer('overloaded', { detail: 'the dead letters are in use: try again' })
+        : jsonAnswer(200, run)
+    },
+
+    async sendTestMail(call, { to, language }) {
+      const { mailer } = context
+      if (mailer === undefined) return jsonAnswer(200, { sent: false, reason: mailNotSetUp })
+      const { settings } = await call.cluster.read(reads.house, { groupId: firstGroup(cluster) })
+      const { organisationName: organisation } = settings
+      const { test: subject, works, open } = words[language]
+      const blocks = [works, mailLinks.baseUrl, { button: open, url: `${mailLinks.baseUrl}/` }]
+      try {
+        await mailer.sendInTurn('test', async () => ({
+          ...layOutMail({ language, organisation, subject, blocks }),
+          to,
+          fromName: organisation,
+        }))
+        return jsonAnswer(200, { sent: true })
+      } catch (error) {
+        if (!(error instanceof MailError)) throw error
+        return jsonAnswer(200, { sent: false, reason: error.message })
+      }
+    },
+
+    showUnsubscribe: (call) => unsubscribe(context, call, false),
+    unsubscribe: (call) => unsubscribe(context, call, true),
+  } satisfies Partial<Handlers>
+}
+
+function showSending({ mailer, mailLinks: { baseUrl } }: MailContext): HttpAnswer {
+  const localUrl = mailer && judgeReach(baseUrl) !== 'internet' ? baseUrl : undefined
+  return jsonAnswer(200, { localUrl, pausedBy: mailer?.queue.pause?.problem, quota: mailer?.queue.quota })
+}
+
+async function listFailures(
+  { cluster, emailSignIn, notifications }: MailContext,
+  withDeadLetters: boolean,
+): Promise<MailStatus['failures']> {
+  const found = (notifications?.listRetriedMail?.() ?? []).map((mail) => ({ ...mail, retrying: true }))
+  const visit = withDeadLetters ? notifications?.visitDeadLetters(() => 'keep') : undefined
+  for await (const { letter } of visit ?? [])
+    if (letter.endpoint === mailEndpoint)
+      found.push({ ...letter, recipient: letter.signers?.at(-1) ?? letter.recipient, retrying: false })
+  const codes = emailSignIn
+    .listFailures()
+    .map((failure) => ({ ...failure, id: `code:${failure.recipient}`, kind: signInCodeKind }))
+  const latest = [...found, ...codes].sort((a, b) => b.atMs - a.atMs).slice(0, failuresListed)
+  const ids = latest.map(({ recipient }) => recipient as SubjectId).filter(isId)
+  const staff = codes.length === 0 ? [] : await cluster.read(reads.invitedStaff, {})
+  const names = new Map([...staff, ...(await readPeople(cluster, ids))].map(({ id, name }) => [id, name]))
+  for (const { kind, recipient } of latest) {
+    const lot =
+      kind === 'DONOR_THANKS'
+        ? await cluster.read(reads.staffTerms, { auctionId: recipient as AuctionId })
+        : undefined
+    if (lot !== undefined)
+      names.set(recipient as SubjectId, new Map(lot.private).get('donor') ?? lot.terms.title)
+  }
+  return latest.flatMap(({ id, kind, recipient, reason, atMs: at, retrying }) => {
+    const buyerId = recipient as SubjectId
+    const name = names.get(buyerId)
+    return name === undefined ? [] : [{ id, kind, buyerId, name, reason, at, retrying }]
+  })
+}
+
+/** Mail scanners open links, so a GET only shows the button. */
+async function unsubscribe({ cluster, mailLinks }: MailContext, call: Call, isConfirmed: boolean) {
+  const buyerId = call.params['id'] as SubjectId
+  if (!isId(buyerId) || !mailLinks.isUnsubscribeKey(buyerId, call.params['key'] ?? ''))
+    return problemAnswer('not_found', {
+      detail: 'This link is not valid. Turn e-mail off on your account page.',
+    })
+  const person = await call.cluster.read(reads.person, { buyerId })
+  const language = person?.language ?? 'en'
+  const text = words[language]
+  const isSubscribed = person !== undefined && !person.mailOptOut
+  if (isSubscribed && !isConfirmed) {
+    const form = `<form method="post"><button name="List-Unsubscribe" value="One-Click">${text.unsubscribe}</button></form>`
+    return showPlainPage(language, text.unsubscribe, text.question, form)
+  }
+  // The only possible refusal is for a buyer who was removed meanwhile, and who gets no mail either.
+  if (isSubscribed)
+    await propose(cluster, firstGroup(cluster), { type: 'change_buyer', buyerId, mailOptOut: true })
+  return showPlainPage(language, text.unsubscribed, text.undo, '')
+}

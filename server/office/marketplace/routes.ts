@@ -1,0 +1,163 @@
+/** HTTP handlers of a marketplace. Source: docs/reference/spec.md SELLER1 to SELLER4. */
+import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
+import type { StatementBody } from '../../../protocol/billing/consignors.ts'
+import type { MoneyEvent, MoneyEventsBody, SiteWebhookBody } from '../../../protocol/billing/marketplace.ts'
+import { platformId, siteWebhooksMax } from '../../../protocol/billing/marketplace-terms.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import { isPractice } from '../../../protocol/practice.ts'
+import { type Place, writeCursor } from '../../../protocol/streams.ts'
+import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { may } from '../../engine/access/policy.ts'
+import { firstGroup } from '../../engine/access/revoked.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf, invalid } from '../../engine/http/call-parts.ts'
+import { derive } from '../../engine/http/derived-ids.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import { cursorUnknown, endOf, placesOf, type Stream } from '../../engine/streams/stream-pages.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { compareNames, readConsignors, readRegister } from '../billing/consignor-register.ts'
+import { readBookIdsOf } from '../billing/find-book.ts'
+import type { Issuer } from '../billing/issue-invoices.ts'
+import { readStatement } from '../billing/statements.ts'
+import { readMoneyPage } from './money-events.ts'
+import { readFee, saveFee, saveSeller } from './sellers.ts'
+import { readSiteWebhooks, type SitePoster, type SiteWebhook } from './site-webhooks.ts'
+
+const booksPerPage = 25
+const recheckMs = 500
+
+interface Context extends Pick<Issuer, 'config'> {
+  readonly clock: Clock
+  readonly sitePoster?: SitePoster | undefined
+}
+
+/** Every stream that spans all groups has the same positions. */
+const spanGroups = ({ groups }: Cluster): Stream => ({ kind: 'sales', key: '', groups })
+
+const describeWebhook = ({ failures, id, lastError, url }: SiteWebhook): SiteWebhookBody => ({
+  id,
+  url,
+  failures,
+  ...(lastError && { lastError }),
+})
+
+const featureOff = (): HttpAnswer =>
+  problemAnswer('not_found', {
+    detail:
+      'this needs the feature "customer_accounts": the operator switches it on with `martillo house configure --upgrade`',
+  })
+
+async function change({ cluster }: Call, save: () => Promise<Reply>, body: object): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
+  const reply = await save()
+  return reply.ok ? jsonAnswer(200, body) : rejectionAnswer(reply)
+}
+
+export function marketplaceHandlers(context: Context) {
+  const listSiteWebhooks = async ({ cluster }: Call) =>
+    jsonAnswer(200, { webhooks: (await readSiteWebhooks(cluster)).map(describeWebhook) })
+  return {
+    showPlatformFee: async ({ cluster }) => jsonAnswer(200, { fee: await readFee(cluster) }),
+    setPlatformFee: (call, { fee }) => change(call, () => saveFee(call.cluster, fee), { fee }),
+    async listSellers(call) {
+      const { cluster, identity } = call
+      const entries = await (may(identity, 'statements.read')
+        ? readRegister(cluster)
+        : readConsignors(cluster, [identityOf(call).subject]))
+      const sellers = entries.filter(({ id, inMarketplace }) => inMarketplace && id !== platformId)
+      return jsonAnswer(200, {
+        sellers: sellers.map(({ id, names: [name = id] }) => ({ id, name })).sort(compareNames),
+      })
+    },
+    saveSeller: (call, { name, subject: id }) =>
+      id === platformId
+        ? invalid('this subject is reserved')
+        : change(call, () => saveSeller(call.cluster, id, name), { id, name }),
+    listSellerStatements,
+    readMoneyEvents: (call) => readMoneyEvents(context, call),
+    listSiteWebhooks,
+    addSiteWebhook: (call, { url }) => addWebhook(context, call, url),
+    async removeSiteWebhook(call) {
+      const { cluster, params } = call
+      const webhook = (await readSiteWebhooks(cluster)).find(({ id }) => id === params['webhookId'])
+      if (webhook)
+        await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook, isRemoved: true })
+      return listSiteWebhooks(call)
+    },
+  } satisfies Partial<Handlers>
+}
+
+async function listSellerStatements(call: Call<HttpQueryOf<'sellerStatements'>>): Promise<HttpAnswer> {
+  const { cluster, params, query } = call
+  const sellerId = params['subject'] as SubjectId
+  if (!isId(sellerId)) return problemAnswer('not_found')
+  const bookIds = (await readBookIdsOf(cluster, sellerId)).filter((id) => !isPractice(id))
+  const next = query.after + booksPerPage
+  const statements: StatementBody[] = []
+  for (const bookId of bookIds.slice(query.after, next)) {
+    const { book } = await cluster.read(reads.billingBook, { bookId })
+    const statement =
+      book?.isMarketplace &&
+      book.sellerId === sellerId &&
+      (await readStatement(cluster, book, sellerId, identityOf(call)))
+    if (statement) statements.push(statement)
+  }
+  return jsonAnswer(200, { statements, ...(next < bookIds.length && { next }) })
+}
+
+async function readMoneyEvents(
+  { clock, config }: Context,
+  call: Call<HttpQueryOf<'moneyEvents'>>,
+): Promise<HttpAnswer> {
+  const { cluster, identity, query } = call
+  const only = may(identity, 'money.read') ? undefined : identityOf(call).subject
+  const untilMs = clock.monotonicMs() + query.waitMs
+  const places = placesOf(spanGroups(cluster), query.after)?.slice()
+  const unknown = problemAnswer('cursor_unknown', { detail: cursorUnknown })
+  if (places === undefined) return unknown
+  for (;;) {
+    const events: MoneyEvent[] = []
+    let isEnd = true
+    for (const [at, groupId] of cluster.groups.entries()) {
+      const { position, timeline } = places[at] as Place
+      const page = await readMoneyPage({ cluster, config }, groupId, position, only)
+      if (position > 0 && page.place.timeline !== timeline) return unknown
+      events.push(...page.events.map(({ event }) => event))
+      places[at] = page.place
+      isEnd &&= page.isEnd
+    }
+    const leftMs = untilMs - clock.monotonicMs()
+    if (events.length > 0 || !isEnd || leftMs <= 0)
+      return jsonAnswer(200, { events, next: writeCursor(places), isEnd } satisfies MoneyEventsBody)
+    await sleep(clock, Math.min(leftMs, recheckMs))
+  }
+}
+
+async function addWebhook({ sitePoster }: Context, call: Call, url: string): Promise<HttpAnswer> {
+  const { cluster, requestId } = call
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
+  if (sitePoster === undefined) return problemAnswer('not_found', { detail: 'this server sends no webhooks' })
+  const fault = sitePoster.findFault(url)
+  if (fault !== undefined) return invalid(`url cannot be used: ${fault}`)
+  // A site may add its webhook at every start, and must not get each event several times.
+  let webhook = (await readSiteWebhooks(cluster)).find((one) => one.url === url)
+  if (webhook === undefined) {
+    const positions = (await endOf(cluster, spanGroups(cluster))).map(({ position }) => position)
+    webhook = {
+      id: derive('site webhook', url, requestId),
+      url,
+      version: 1,
+      positions,
+      notBeforeMs: 0,
+      failures: 0,
+    }
+    const reply = await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook })
+    if (!reply.ok && reply.code !== 'state_changed')
+      return rejectionAnswer(reply, {
+        details: { limit_exceeded: `a site can have ${siteWebhooksMax} webhooks` },
+      })
+  }
+  return jsonAnswer(201, { ...describeWebhook(webhook), secret: sitePoster.deriveSecret(webhook.id) })
+}

@@ -1,0 +1,82 @@
+/** Keeps the platform fee and the independent sellers in the register of consignors. Source: docs/reference/spec.md SELLER1. */
+import type { Commission } from '../../../protocol/billing/consignors.ts'
+import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { type Cluster, type Reply, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { listPermissions } from '../../engine/access/policy.ts'
+import { hasRole } from '../../engine/auth/auth.ts'
+import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { copyRegisterToAll, readConsignors, saveConsignor } from '../billing/consignor-register.ts'
+
+const blank = { ownerId: platformId, origin: platformId, names: [], terms: { bands: [] } }
+
+export async function readFee(cluster: Cluster): Promise<Commission | null> {
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return null
+  const [platform] = await readConsignors(cluster, [platformId])
+  return platform?.inMarketplace ? platform.terms : null
+}
+
+export async function saveFee(cluster: Cluster, terms: Commission | null): Promise<Reply> {
+  const [known] = await readConsignors(cluster, [platformId])
+  const version = (known?.version ?? 0) + 1
+  return saveConsignor(cluster, {
+    ...blank,
+    id: platformId,
+    version,
+    ...(terms && { terms, inMarketplace: true }),
+  })
+}
+
+/** A seller who already consigns to the auction house keeps that entry, and its terms for those lots. */
+export async function saveSeller(cluster: Cluster, id: SubjectId, name: string): Promise<Reply> {
+  const [known] = await readConsignors(cluster, [id])
+  const version = (known?.version ?? 0) + 1
+  return saveConsignor(cluster, { ...(known ?? blank), id, version, names: [name], inMarketplace: true })
+}
+
+/** Call before a listing is created. Resolves with a refusal if its seller could not be paid. */
+export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
+  const { cluster } = call
+  const caller = identityOf(call)
+  const { subject } = caller
+  if (hasRole(caller, 'operator') || (await readFee(cluster)) === null) return undefined
+  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === subject)) return undefined
+  const [known] = await readConsignors(cluster, [subject])
+  if (known?.inMarketplace) {
+    await copyRegisterToAll(cluster)
+    return undefined
+  }
+  const name = known?.names[0] ?? (await cluster.read(reads.person, { buyerId: subject }))?.name ?? subject
+  const reply = await saveSeller(cluster, subject, name)
+  // A concurrent listing has entered the seller.
+  if (reply.ok || reply.code === 'state_changed') return undefined
+  return rejectionAnswer(reply, {
+    details: { limit_exceeded: 'the marketplace cannot take another seller: ask its operator' },
+  })
+}
+
+/** A deposit pays invoices, so a seller could use one to be paid out money that the platform never received. */
+export async function refuseSellerDeposit(
+  { cluster, identity }: Call,
+  { sellerId }: SaleView,
+): Promise<HttpAnswer | undefined> {
+  if (hasRole(identity, 'operator') || !(await isFeatureOn(cluster, 'customer_accounts'))) return undefined
+  const [seller] = await readConsignors(cluster, [sellerId])
+  return (
+    seller?.inMarketplace &&
+    problemAnswer('not_the_seller', { detail: 'only an operator of the marketplace records deposits' })
+  )
+}
+
+/** Leaves out the permissions that the platform keeps, which only the sale's book tells. */
+export async function narrowPermissions({ cluster, identity }: Call, sale: SaleBody): Promise<SaleBody> {
+  if (sale.permissions === undefined || hasRole(identity, 'operator')) return sale
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return sale
+  const { book } = await cluster.read(reads.billingBook, { bookId: sale.id })
+  return book?.isMarketplace ? { ...sale, permissions: listPermissions(identity, book) } : sale
+}

@@ -1,0 +1,110 @@
+/**
+ * HTTP handlers for the deployment-wide list of bidders who are blocked from all sales.
+ *
+ * Every Raft group has a copy of the list, and the copies converge to that of the first group. Retrying a
+ * request after an error is safe.
+ * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md PADDLE5.
+ */
+import { randomUUID } from 'node:crypto'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
+import type { BlocksBody } from '../../../../protocol/sale-answers.ts'
+import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
+import { identityOf, propose, requestOf } from '../../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { pickContact, readPeople } from '../../directory/contacts.ts'
+
+/**
+ * Rounds in which a bidder's block is copied from the first group to the others. More are needed only while other
+ * operators change the same bidder; the request then gets `overloaded`.
+ */
+const roundsMax = 8
+
+export function blockHandlers(cluster: Cluster): Pick<Handlers, 'blockBidder' | 'listBlocked'> {
+  return {
+    blockBidder: (call, body) => blockBidder(cluster, call, body),
+    listBlocked: (call) => listBlocked(cluster, call),
+  }
+}
+
+/** Blocks or unblocks a bidder. The first Raft group decides the outcome and records the audit event. */
+async function blockBidder(
+  cluster: Cluster,
+  call: Call,
+  { bidderId, blocked = true, reason }: HttpBodyOf<'blockBidder'>,
+): Promise<HttpAnswer> {
+  const { subject } = identityOf(call)
+  const reply = await propose(cluster, cluster.groups[0] ?? 0, {
+    type: 'block_bidder',
+    subject,
+    ...requestOf(call),
+    bidderId,
+    isBlocked: blocked,
+    isAct: true,
+    ...(reason !== undefined && { reason }),
+  })
+  if (!reply.ok) return rejectionAnswer(reply)
+  const refusal = await followFirst(cluster, subject, bidderId)
+  return refusal ?? jsonAnswer(200, { bidderId, blocked })
+}
+
+/**
+ * Copies the first group's entry to the others. It checks again after each round, so that the later of two
+ * concurrent changes notices any difference.
+ */
+async function followFirst(
+  cluster: Cluster,
+  subject: SubjectId,
+  bidderId: SubjectId,
+): Promise<HttpAnswer | undefined> {
+  for (let round = 0; round < roundsMax; round += 1) {
+    const blocks = await Promise.all(
+      cluster.groups.map((groupId) => cluster.read(reads.block, { groupId, bidderId })),
+    )
+    const [first] = blocks
+    const isBlocked = first !== undefined
+    const behind = cluster.groups.filter((_, at) => (blocks[at] !== undefined) !== isBlocked)
+    if (behind.length === 0) return undefined
+    const command = {
+      type: 'block_bidder',
+      subject,
+      bidderId,
+      isBlocked,
+      isAct: false,
+      ...(first?.reason !== undefined && { reason: first.reason }),
+    } as const
+    const replies = await Promise.all(
+      behind.map((groupId) =>
+        propose(cluster, groupId, { ...command, requestId: randomUUID() as RequestId }),
+      ),
+    )
+    const refused = replies.find((reply): reply is Rejected => !reply.ok)
+    if (refused !== undefined) return rejectionAnswer(refused)
+  }
+  return problemAnswer('overloaded', { detail: 'another request is changing this bidder; try again' })
+}
+
+async function listBlocked(
+  cluster: Cluster,
+  { query: { after, limit } }: Call<HttpQueryOf<'blocks'>>,
+): Promise<HttpAnswer> {
+  const page = await cluster.read(reads.blockedBidders, {
+    limit,
+    ...(after !== undefined && { after: after as SubjectId }),
+  })
+  const last = page.blocked.length === limit ? page.blocked.at(-1) : undefined
+  const ids = page.blocked.map(({ bidderId }) => bidderId)
+  const people = new Map((await readPeople(cluster, ids)).map((person) => [person.id, person]))
+  const answer: BlocksBody = {
+    blocked: page.blocked.map(({ sinceMs: since, ...block }) => ({
+      ...block,
+      ...pickContact(people.get(block.bidderId)),
+      since,
+    })),
+    ...(last !== undefined && { next: last.bidderId }),
+  }
+  return jsonAnswer(200, answer)
+}

@@ -1,0 +1,59 @@
+/** The rules about contact details that registration and later changes share. */
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { ContactField } from '../../../../protocol/organisation.ts'
+import type { BuyerProfileBody } from '../../../../protocol/page-answers.ts'
+import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
+import { isPeopleOn } from '../../../engine/access/features.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import { type Identity, isBuyerSession } from '../../../engine/auth/auth.ts'
+import { invalid } from '../../../engine/http/call-parts.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+
+/** `undefined` also while the feature is off, when the state nodes may be too old for this read. */
+export async function readPerson(cluster: Cluster, buyerId: SubjectId): Promise<PersonView | undefined> {
+  return (await isPeopleOn(cluster)) ? await cluster.read(reads.person, { buyerId }) : undefined
+}
+
+export function describeContact(person: PersonView | undefined): Partial<BuyerProfileBody> {
+  if (person === undefined) return {}
+  const { email, emailStatus, language, mailOptOut, phone, postalAddress } = person
+  return {
+    ...(email !== undefined && { email }),
+    ...(emailStatus !== undefined && { emailStatus }),
+    ...(phone !== undefined && { phone }),
+    ...(postalAddress !== undefined && { postalAddress }),
+    ...(language !== undefined && { language }),
+    ...(mailOptOut && { mailOptOut }),
+  }
+}
+
+/**
+ * Refuses a new record that lacks a required detail, and a change that clears one. A person who registered before a detail
+ * was required can still renew and change other details.
+ */
+export async function refuseMissingContact(
+  cluster: Cluster,
+  given: Partial<Record<ContactField, string>>,
+  person: PersonView | undefined,
+): Promise<HttpAnswer | undefined> {
+  const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  const missing = (settings.requiredContact ?? []).filter((field) =>
+    person === undefined ? (given[field] ?? '') === '' : given[field] === '' && person[field] !== undefined,
+  )
+  if (missing.length === 0) return undefined
+  const fields = new Intl.ListFormat('en-GB').format(missing)
+  return invalid(`${fields} ${missing.length === 1 ? 'is' : 'are'} required by the organiser`)
+}
+
+/**
+ * A command field that makes the state machine check the buyer's own token again. Otherwise a request that is in flight
+ * while the owner of the address verifies it could still redirect the account's mail or webhooks.
+ */
+export function guardByToken(
+  identity: Identity | undefined,
+  person: PersonView | undefined,
+): { readonly tokenIssuedAtMs?: number } {
+  if (person === undefined || identity?.subject !== person.id || !isBuyerSession(identity)) return {}
+  const mayHaveEnded = person.email !== undefined || person.tokensValidAfterMs > 0
+  return mayHaveEnded ? { tokenIssuedAtMs: identity.issuedAtMs } : {}
+}

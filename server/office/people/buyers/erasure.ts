@@ -1,0 +1,101 @@
+/**
+ * Erases a person in up to two steps.
+ *
+ * The first step removes the account and ends all contact. If the person may owe something, or is owed as a consignor, it sets the name and contact details
+ * aside. The second step erases those once nothing is owed. Responses check the debts themselves, so they never show details that
+ * only wait for the next pass of `ErasureSweeper`.
+ */
+
+import type { CancelTimer, Clock } from '../../../../lib/runtime/clock.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import {
+  type Cluster,
+  ClusterError,
+  featureNumberOf,
+  type Reply,
+  reads,
+} from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import { forgetConsignor } from '../../billing/consignor-register.ts'
+import { readCardsOf, saveCard } from '../../billing/provider-payments.ts'
+import { readFamily } from '../../directory/aliases.ts'
+import { type DebtSources, findDebts, hasUnpaid } from '../../directory/debts.ts'
+
+const sweepEveryMs = 60_000
+const buyersPerRead = 100
+
+/** Stops a person from bidding in every group, or lets them bid again. Rejects with `ClusterError`. */
+export async function noteErased(cluster: Cluster, personId: SubjectId, isErased: boolean): Promise<void> {
+  if (!(await isFeatureOn(cluster, 'one_account'))) return
+  for (const buyerId of await readFamily(cluster, personId))
+    for (const groupId of cluster.groups)
+      if (isErased || (await cluster.read(reads.isErased, { groupId, buyerId })))
+        await cluster.propose(groupId, { type: 'note_erased', buyerId, isErased })
+}
+
+/** Covers the records that were merged with this one. Rejects with `ClusterError`. */
+export async function erasePerson(sources: DebtSources, buyerId: SubjectId): Promise<Reply> {
+  const { cluster } = sources
+  const groupId = firstGroup(cluster)
+  const { features } = await cluster.read(reads.house, { groupId })
+  const canRetain = features.includes(featureNumberOf('people') ?? 0)
+  // This comes first, so that no bid can arrive after the debts were counted.
+  if ((await cluster.read(reads.buyer, { buyerId })) !== undefined) await noteErased(cluster, buyerId, true)
+  const debts = canRetain ? await findDebts(sources, buyerId) : undefined
+  const retains = debts?.mayOwe === true
+  // Staff can read a consignor's name, so it must not depend on `mayOwe`.
+  if (debts === undefined || !hasUnpaid(debts)) await forgetConsignor(cluster, buyerId)
+  if (features.includes(featureNumberOf('cards') ?? 0))
+    for (const id of await readFamily(cluster, buyerId))
+      for (const [saleId] of await readCardsOf(cluster, id)) await saveCard(cluster, saleId, id, undefined)
+  return cluster.propose(groupId, { type: 'remove_buyer', buyerId, ...(retains && { retainsDetails: true }) })
+}
+
+interface SweeperContext extends DebtSources {
+  readonly clock: Clock
+  readonly fault: (error: unknown, where: string) => void
+}
+
+/** Finishes the erasures of people who no longer owe anything. Every server runs one; the command is idempotent. */
+export class ErasureSweeper {
+  readonly #context: SweeperContext
+  #cancel: CancelTimer = () => undefined
+  #isStopped = false
+
+  constructor(context: SweeperContext) {
+    this.#context = context
+  }
+
+  start(): void {
+    if (this.#isStopped) return
+    this.#cancel = this.#context.clock.setTimer(sweepEveryMs, () => {
+      void this.#sweep()
+        .catch((error: unknown) => {
+          // The next pass retries what the cluster could not do.
+          if (!(error instanceof ClusterError)) this.#context.fault(error, 'erasure')
+        })
+        .then(() => this.start())
+    })
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#cancel()
+  }
+
+  async #sweep(): Promise<void> {
+    const { cluster } = this.#context
+    for (let from = {}; ; ) {
+      const ids = await cluster.read(reads.retainedBuyers, { limit: buyersPerRead, ...from })
+      for (const buyerId of ids) {
+        if (this.#isStopped) return
+        const debts = await findDebts(this.#context, buyerId)
+        if (!hasUnpaid(debts)) await forgetConsignor(cluster, buyerId)
+        if (!debts.mayOwe) await cluster.propose(firstGroup(cluster), { type: 'finish_erasure', buyerId })
+      }
+      if (ids.length < buyersPerRead) return
+      from = { after: ids.at(-1) }
+    }
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * HTTP handlers that register and remove buyers.
+ *
+ * A repeated registration returns a token, so its Idempotency-Key is a credential. Revoking or removing the buyer ends it.
+ */
+
+import type { Clock } from '../../../../lib/runtime/clock.ts'
+import type { BuyerRegisteredBody } from '../../../../protocol/http-answers.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import { isId, type ServerId, type SubjectId } from '../../../../protocol/ids.ts'
+import { type Cluster, type RevokedTokens, reads } from '../../../../state-cluster/index.ts'
+import { isPeopleOn } from '../../../engine/access/features.ts'
+import { may } from '../../../engine/access/policy.ts'
+import { firstGroup, isRevoked, readRevoked, revokedAnswer } from '../../../engine/access/revoked.ts'
+import type { Admission } from '../../../engine/auth/admission.ts'
+import { hasRole, type Identity, isEndedSession, type Tokens } from '../../../engine/auth/auth.ts'
+import { isOutside } from '../../../engine/auth/outside.ts'
+import type { ServerConfig } from '../../../engine/config.ts'
+import {
+  jsonAnswer,
+  problemAnswer,
+  rejectionAnswer,
+  withIgnoredFields,
+} from '../../../engine/http/answers.ts'
+import { propose, requestOf } from '../../../engine/http/call-parts.ts'
+import { buyerIdOf, strangerOf } from '../../../engine/http/derived-ids.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import { type Notifications, refuseUnlistedPush } from '../../../engine/jobs/notification-routes.ts'
+import type { ServerMetrics } from '../../../engine/metrics.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import type { DebtSources } from '../../directory/debts.ts'
+import { limitRegistration } from '../../directory/routes.ts'
+import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
+import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
+import { erasePerson, noteErased } from './erasure.ts'
+
+interface BuyerContext extends DebtSources {
+  readonly admission: Admission
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly emailSignIn: EmailSignIn
+  readonly metrics: ServerMetrics
+  readonly notifications: Notifications | undefined
+  readonly tokens: Tokens
+  readonly webhookSecretOf?: (signer: string) => string
+}
+
+export function buyerHandlers(context: BuyerContext) {
+  return {
+    registerBuyer: (call, body) => registerBuyer(context, call, body),
+    removeBuyer: (call) => removeBuyer(context, call),
+  } satisfies Partial<Handlers>
+}
+
+const keyUsed =
+  'this Idempotency-Key registered a buyer with other details, or too long ago, or before all tokens were revoked: register with a new key'
+const keyRevoked =
+  'the buyer that this Idempotency-Key registered was revoked: ask the operator for a new token'
+const keyRemoved = 'the buyer that this Idempotency-Key registered was removed: register with a new key'
+
+const keyRefused = (detail: string): HttpAnswer => problemAnswer('duplicate_request_differs', { detail })
+
+/** An anonymous client or an operator registers a new buyer. A bidder's token updates its own entry. */
+async function registerBuyer(
+  context: BuyerContext,
+  call: Call,
+  body: HttpBodyOf<'registerBuyer'>,
+): Promise<HttpAnswer> {
+  const { config, cluster, clock, tokens, admission, webhookSecretOf } = context
+  const { identity, requestId } = call
+  const isOperator = may(identity, 'people.manage')
+  if (!config.registrationOpen && !isOperator) return problemAnswer('registration_closed')
+  const limited = limitRegistration(context, call)
+  if (limited !== undefined) return limited
+  const unlisted = refuseUnlistedPush(context.notifications, body.endpoint)
+  if (unlisted !== undefined) return unlisted
+  const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
+  const isOwn = hasRole(identity, 'bidder') && !isOperator
+  const interests = body.interests.toSorted()
+  const { name, endpoint, interests: _interests, ...given } = body
+  const account = { name, interests: body.interests, ...(endpoint !== undefined && { endpoint }) }
+  // Until the feature is on, contact details are ignored, as release 0.3.0 ignored them.
+  const contact: typeof given = (await isPeopleOn(cluster)) ? given : {}
+  const ignored = Object.keys(given).filter((field) => !(field in contact))
+  const known = isOwn ? await readPerson(cluster, subject) : undefined
+  const incomplete = isOperator ? undefined : await refuseMissingContact(cluster, contact, known)
+  if (incomplete !== undefined) return incomplete
+  const before = await readRevoked(cluster)
+  // After all tokens are revoked, an old key derives a different id, so it cannot reach the old buyer.
+  const generation = before.allUntilMs === 0 ? [] : [before.allUntilMs]
+  const details = Object.keys(contact).length === 0 ? [] : [contact]
+  const content = JSON.stringify([name, interests, endpoint, ...generation, ...details])
+  const buyerId = isOwn ? subject : buyerIdOf(subject, requestId, content)
+  const refusalBy = (revoked: RevokedTokens): HttpAnswer | undefined => {
+    if (identity !== undefined && isRevoked(revoked, identity)) return revokedAnswer()
+    if (isOwn) return undefined
+    if (revoked.allUntilMs !== before.allUntilMs) return keyRefused(keyUsed)
+    return revoked.subjects.some(([one]) => one === buyerId) ? keyRefused(keyRevoked) : undefined
+  }
+  // Checked before the command too, so that a revoked key cannot store a removed buyer's details again.
+  const early = refusalBy(before)
+  if (early !== undefined) return early
+  const startedMs = clock.nowMs()
+  const reply = await propose(cluster, firstGroup(cluster), {
+    type: 'register_buyer',
+    subject,
+    ...requestOf(call),
+    buyerId,
+    serverId: config.serverId as ServerId,
+    ...account,
+    interests,
+    ...contact,
+    ...guardByToken(identity, known),
+    ...(isOperator && (contact.email ?? '') !== '' && { byStaff: true as const }),
+    ...(isOperator ? { mayUseReserve: true as const } : {}),
+  })
+  if (!reply.ok && reply.code === 'state_changed') return revokedAnswer()
+  if (!reply.ok) return rejectionAnswer(reply, { details: { duplicate_request_differs: keyUsed } })
+  const [after, buyer, person] = await Promise.all([
+    readRevoked(cluster),
+    cluster.read(reads.buyer, { buyerId }),
+    readPerson(cluster, buyerId),
+  ])
+  const refusal = refusalBy(after) ?? (buyer === undefined ? keyRefused(keyRemoved) : undefined)
+  if (refusal !== undefined) return refusal
+  // Verifying the address invalidates the idempotency key and all earlier tokens.
+  const endedMs = person?.tokensValidAfterMs ?? 0
+  if ((endedMs > 0 && !isOwn) || buyer?.id !== buyerId) return keyRefused(keyUsed)
+  if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
+  if (isOwn) await noteErased(cluster, buyerId, false)
+  // Two milliseconds, because a token's time may be read back one lower.
+  const issuedAtMs = Math.max(startedMs, endedMs + 2)
+  const ttlSeconds = ttlOf(context, identity)
+  const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity?.link)
+  context.emailSignIn.tellOldAddress(call, known, person)
+  context.emailSignIn.confirmNewAddress(call, known, person)
+  const answer: BuyerRegisteredBody = {
+    id: buyerId,
+    ...account,
+    ...describeContact(person),
+    token,
+    ...(endpoint !== undefined && webhookSecretOf && { webhookSecret: webhookSecretOf(buyerId) }),
+  }
+  return ignored.length === 0 ? jsonAnswer(201, answer) : withIgnoredFields(jsonAnswer(201, answer), ignored)
+}
+
+/** Erases a buyer's personal data. Bids and tokens stay, but new bids are refused. The response is the same if there is no such buyer. */
+async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswer> {
+  const { notifications, orderDesk } = context
+  const id = call.params['id'] as SubjectId
+  if (isId(id)) {
+    const reply = await erasePerson({ cluster: call.cluster, orderDesk }, id)
+    if (!reply.ok) return problemAnswer(reply.code)
+    await notifications?.eraseRemoved?.()
+  }
+  return { status: 204, headers: {}, body: '' }
+}
+
+/**
+ * The lifetime of a registered buyer's token. It never outlives the identity provider's token that was used
+ * to register.
+ */
+function ttlOf({ config, clock }: BuyerContext, identity: Identity | undefined): number {
+  if (identity === undefined || !isOutside(identity.subject)) return config.tokenTtlSeconds
+  const leftSeconds = Math.floor((identity.expiresAtMs - clock.nowMs()) / 1000)
+  // This is negative within the clock tolerance. A minimum lifetime would let a client extend its access
+  // forever by registering again.
+  return Math.min(config.tokenTtlSeconds, leftSeconds)
+}

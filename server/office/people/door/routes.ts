@@ -1,0 +1,187 @@
+/** HTTP handlers of check-in. Source: docs/reference/spec.md GUEST1. */
+import type { DoorBody, DoorGuestBody } from '../../../../protocol/door.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import { foldWords, isStandIn } from '../../../../protocol/same-guest.ts'
+import { matchPerson } from '../../../../protocol/search.ts'
+import { type Rejected, reads, type SaleView } from '../../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
+import { may } from '../../../engine/access/policy.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
+import { identityOf, propose } from '../../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { onBook, proposeToBook } from '../../billing/find-book.ts'
+import { toPledgeBody } from '../../billing/giving/pledges.ts'
+import { Directory, type Entry } from '../../directory/directory.ts'
+import type { PeopleContext } from '../../directory/routes.ts'
+import { parseQuery } from '../../directory/search.ts'
+import { planCorrection } from './details.ts'
+
+type Context = Pick<PeopleContext, 'emailSignIn'> & { readonly revoked: () => Promise<unknown> }
+
+const guestsShown = 30
+/** A table as the pages name it, in each of their languages. */
+const tablePattern = /^(?:table|mesa) ?(.+)$/
+const collator = new Intl.Collator('en', { numeric: true })
+
+export function doorHandlers(context: Context) {
+  return {
+    showDoor: (call, _, sale) => whenOn(call, () => showDoor(call, sale)),
+    checkIn: (call, body, sale) => whenOn(call, () => checkIn(context, call, sale, body)),
+    undoCheckIn: (call, _, sale) => whenOn(call, () => undoCheckIn(context, call, sale)),
+  } satisfies Partial<Handlers>
+}
+
+const whenOn = async ({ cluster }: Call, handle: () => Promise<HttpAnswer>): Promise<HttpAnswer> =>
+  (await isFeatureOn(cluster, 'one_account')) ? await handle() : featureOffAnswer('one_account')
+
+const noSuchGuest = (): HttpAnswer =>
+  problemAnswer('not_found', { detail: 'this sale has no such guest: add them first' })
+
+const explain = (reply: Rejected): HttpAnswer =>
+  rejectionAnswer(reply, {
+    details: {
+      state_changed: 'this guest is checked in already: to correct their details or paddle, send `again`',
+      not_admitted: "this guest's paddle was refused: approve it first",
+      paddle_taken: 'somebody else has that paddle: choose a free number',
+    },
+  })
+
+async function readArrivals({ cluster }: Call, sale: SaleView): Promise<Map<SubjectId, number>> {
+  const arrivals = await cluster.read(reads.arrivals, { bookId: sale.id })
+  return new Map(arrivals.map(({ atMs, guestId }) => [guestId, atMs]))
+}
+
+async function describe(
+  directory: Directory,
+  entries: readonly Entry[],
+  arrivals: ReadonlyMap<SubjectId, number>,
+): Promise<DoorGuestBody[]> {
+  return (await directory.describe(entries.slice(0, guestsShown))).map((guest) => {
+    const arrivedAt = arrivals.get(guest.id)
+    return { ...guest, ...(arrivedAt !== undefined && { arrivedAt }) }
+  })
+}
+
+/** Returns the matches, the best first. */
+function search(directory: Directory, entries: readonly Entry[], text: string): Entry[] {
+  const query = parseQuery(text)
+  const matches = matchPerson(query.text)
+  const [, wantedTable] = tablePattern.exec(foldWords(text)) ?? []
+  const rank = ({ paddle, person }: Entry): number => {
+    const { party = '', table = '' } = directory.findSeat(person.seats)
+    const isPaddle = paddle?.paddle === query.paddle
+    if (query.isPaddleOnly) return [isPaddle, table.replace(/\D/g, '') === query.text].indexOf(true)
+    if (wantedTable !== undefined) {
+      if (foldWords(table).replace(tablePattern, '$1') === wantedTable) return 0
+      // Table 3 is not table 13.
+      if (/^\d+$/.test(wantedTable)) return table.replace(/\D/g, '') === wantedTable ? 0 : -1
+    }
+    const seated = { ...person, name: `${person.name} ${party} ${table}` }
+    return [isPaddle, matches({ name: person.name }), matches(seated)].indexOf(true)
+  }
+  return entries
+    .map((entry) => ({ ...entry, rank: rank(entry) }))
+    .filter(({ rank }) => rank >= 0)
+    .sort((one, other) => one.rank - other.rank || collator.compare(one.person.name, other.person.name))
+}
+
+async function showDoor(call: Call<HttpQueryOf<'door'>>, sale: SaleView): Promise<HttpAnswer> {
+  const { cluster, identity, query } = call
+  const directory = new Directory(cluster, identityOf(call), sale)
+  const [{ paddles, people }, arrivals, pledges] = await Promise.all([
+    directory.readRoster(),
+    readArrivals(call, sale),
+    may(identity, 'pledges.enter', sale) ? cluster.read(reads.waitingPledges, { bookId: sale.id }) : [],
+  ])
+  const entries = people.map((person) => ({ person, paddle: paddles.get(person.id) }))
+  const waiting = entries.filter(({ paddle }) => paddle?.status === 'waiting')
+  const expected = [...entries.filter(({ paddle }) => paddle?.status === 'approved'), ...waiting]
+  const listed = {
+    all: entries,
+    arrived: expected.filter(({ person }) => arrivals.has(person.id)),
+    awaited: expected.filter(({ person }) => !arrivals.has(person.id)),
+  }
+  const found = search(directory, listed[query.show ?? 'all'], query.q ?? '')
+  return jsonAnswer(200, {
+    expected: expected.length,
+    arrived: listed.arrived.length,
+    guests: await describe(directory, found, arrivals),
+    hasMore: found.length > guestsShown,
+    waitingPaddles: await describe(directory, waiting, arrivals),
+    waitingPledges: pledges.map((pledge) => {
+      const name = people.find(({ id }) => id === pledge.bidderId)?.name
+      return { ...toPledgeBody(pledge, sale.terms.currency), ...(name !== undefined && { name }) }
+    }),
+  } satisfies DoorBody)
+}
+
+/** Finds only a guest whose contact details the caller may see. */
+async function findGuest(
+  call: Call,
+  sale: SaleView,
+  bidderId: SubjectId,
+): Promise<DoorGuestBody | undefined> {
+  const directory = new Directory(call.cluster, identityOf(call), sale)
+  const paddle = isId(bidderId) && (await call.cluster.read(reads.paddle, { saleId: sale.id, bidderId }))
+  if (!paddle || !(directory.isOperator || paddle.disclosure === 'contact')) return undefined
+  return (await describe(directory, await directory.readHolders([paddle]), await readArrivals(call, sale)))[0]
+}
+
+async function showGuest(call: Call, sale: SaleView, guestId: SubjectId): Promise<HttpAnswer> {
+  const guest = await findGuest(call, sale, guestId)
+  return guest === undefined ? noSuchGuest() : jsonAnswer(200, guest)
+}
+
+/** The arrival is recorded before the details, so only one of two volunteers can name a placeholder. */
+async function checkIn(
+  { emailSignIn }: Context,
+  call: Call,
+  sale: SaleView,
+  body: HttpBodyOf<'checkIn'>,
+): Promise<HttpAnswer> {
+  const { again = false, approve: approves = false, bidderId: guestId, paddle: number, ...details } = body
+  const { cluster } = call
+  const person =
+    (await findGuest(call, sale, guestId)) && (await cluster.read(reads.person, { buyerId: guestId }))
+  if (person === undefined) return noSuchGuest()
+  const correction = await planCorrection(call, sale.id, person, details)
+  if (correction !== undefined && 'headers' in correction) return correction
+  const reply = await proposeToBook(call, {
+    type: 'check_in',
+    ...onBook(call, sale),
+    ...{ guestId, hasArrived: true, approves, again },
+    ...(number !== undefined && { number }),
+  })
+  if (!reply.ok) return explain(reply)
+  const corrected = correction && (await propose(cluster, firstGroup(cluster), correction))
+  if (corrected?.ok === false) return rejectionAnswer(corrected)
+  // A placeholder often has the address of its host, whose own account has not changed.
+  if (correction?.email !== undefined && person.email !== undefined && !isStandIn(person.name))
+    emailSignIn.tellOldAddress(call, { email: person.email })
+  return await showGuest(call, sale, guestId)
+}
+
+/** The code ends before the arrival does, so that a failure leaves an undo to retry. */
+async function undoCheckIn({ revoked }: Context, call: Call, sale: SaleView): Promise<HttpAnswer> {
+  const guestId = call.params['subject'] as SubjectId
+  const guest = await findGuest(call, sale, guestId)
+  if (guest === undefined) return noSuchGuest()
+  if (guest.arrivedAt !== undefined) {
+    const { subject } = identityOf(call)
+    const ended = await propose(call.cluster, firstGroup(call.cluster), {
+      type: 'revoke_links',
+      issuer: subject,
+      by: { subject },
+      ofCheckIn: { guestId: guest.id, saleId: sale.id, atMs: guest.arrivedAt },
+    })
+    if (!ended.ok) return rejectionAnswer(ended)
+    await revoked()
+  }
+  const undo = { guestId, hasArrived: false, approves: false, again: false }
+  const reply = await proposeToBook(call, { type: 'check_in', ...onBook(call, sale), ...undo })
+  return reply.ok ? await showGuest(call, sale, guestId) : explain(reply)
+}

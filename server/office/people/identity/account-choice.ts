@@ -1,0 +1,172 @@
+/**
+ * Decides, after a mailed code, which of the people who have the address is signing in, or asks them.
+ *
+ * Source: docs/reference/spec.md PERSON1, PERSON2.
+ */
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { EmailCodeCheckedBody } from '../../../../protocol/identity.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { isStandIn } from '../../../../protocol/same-guest.ts'
+import type { AccountChoice } from '../../../../protocol/sign-in.ts'
+import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
+import type { Tokens } from '../../../engine/auth/auth.ts'
+import { seal, unseal } from '../../../engine/auth/sealed-text.ts'
+import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
+import type { Call } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readBookIdsOf } from '../../billing/find-book.ts'
+import { isAccountInUse, readJoinedSales } from '../../directory/account-use.ts'
+import { readPeople } from '../../directory/contacts.ts'
+import {
+  type ClaimContext,
+  claimAccount,
+  isConfirmed,
+  isSameName,
+  type Proof,
+  staleProofAnswer,
+} from './claims.ts'
+import { bothInUse, planMerge } from './merge-plan.ts'
+
+const proofLifeMs = 600_000
+const purpose = 'proven address'
+
+export interface ChoiceContext extends ClaimContext {
+  readonly tokens: Tokens
+}
+
+/** `ids` are the records that the code reached. One that takes the address later is not among them. */
+type CodeProof = Proof & { readonly ids: readonly SubjectId[] }
+type Candidate = PersonView & { readonly isUsed: boolean }
+
+/** Whether the record has bids, purchases, pledges or a card. */
+export async function hasActivity(cluster: Cluster, person: PersonView): Promise<boolean> {
+  return (
+    (await isAccountInUse(cluster, { ...person, tokensValidAfterMs: 0 })) ||
+    (await readBookIdsOf(cluster, person.id)).length > 0
+  )
+}
+
+/** Each person once, under the id that is no alias. */
+async function readDistinct(cluster: Cluster, ids: readonly SubjectId[]): Promise<PersonView[]> {
+  const people = (await readPeople(cluster, ids)).map((one) => ({ ...one, id: one.mergedInto ?? one.id }))
+  return [...new Map(people.map((one) => [one.id, one])).values()]
+}
+
+async function addActivity(cluster: Cluster, people: readonly PersonView[]): Promise<Candidate[]> {
+  const candidates: Candidate[] = []
+  for (const person of people) candidates.push({ ...person, isUsed: await hasActivity(cluster, person) })
+  return candidates
+}
+
+/** The caller's record, after the one confirmed record of the same name if there is one. Empty if the caller has none. */
+async function findOwnRecords(
+  { cluster, identity }: Call,
+  people: readonly PersonView[],
+): Promise<PersonView[]> {
+  const own = people.find(({ id }) => id === identity?.subject)
+  if (own === undefined) return []
+  const [twin, ...more] = people.filter((one) => one !== own && isConfirmed(one) && isSameName(one, own))
+  // Staff who entered both records meant two people, such as a father and a son.
+  if (twin === undefined || more.length > 0 || (twin.addedBy && own.addedBy)) return [own]
+  if ((await planMerge(cluster, twin.id, own.id)) === undefined) return [own]
+  return own.addedBy === undefined ? [twin, own] : [own, twin]
+}
+
+/** For a client that cannot ask. An unverified record in use is taken only if no other record can be meant. */
+function guess(people: readonly Candidate[]): Candidate | undefined {
+  const confirmed = people.filter(isConfirmed)
+  if (confirmed.length > 0)
+    return (
+      confirmed.find((one) => one.emailStatus === 'verified') ??
+      confirmed.find((one) => one.isUsed) ??
+      confirmed[0]
+    )
+  const isOnePerson = people.every((one) => isSameName(one, people[0] ?? one))
+  return people.find(({ isUsed }) => isUsed === isOnePerson) ?? people[0]
+}
+
+async function describeChoices(cluster: Cluster, ids: readonly SubjectId[]): Promise<AccountChoice[]> {
+  const choices: AccountChoice[] = []
+  for (const { addedBy, id, isUsed, name } of await addActivity(cluster, await readDistinct(cluster, ids))) {
+    const sale = (await readJoinedSales(cluster, id)).find(({ stage }) => stage !== 'draft')
+    const own = sale && (await cluster.read(reads.paddle, { saleId: sale.id, bidderId: id }))
+    choices.push({
+      id,
+      name,
+      isListed: addedBy !== undefined,
+      hasActivity: isUsed,
+      ...(sale && own && { paddle: own.paddle, saleTitle: sale.terms.title }),
+    })
+  }
+  return choices
+}
+
+/** Uses the code. Unless `mustSignIn`, a doubt leaves every record as it is. */
+export async function checkCode(
+  context: ChoiceContext,
+  call: Call,
+  { code, email, signOutOthers = false }: HttpBodyOf<'checkEmailCode'>,
+  mustSignIn: boolean,
+): Promise<EmailCodeCheckedBody | HttpAnswer> {
+  const { clock, cluster, emailSignIn, tokens } = context
+  const atMs = clock.nowMs()
+  const proved = await emailSignIn.proveAddress(call, { code, email })
+  if ('status' in proved) return proved
+  const { buyerIds, ...staff } = proved
+  const ids = buyerIds.filter((id) => id !== proved.staff?.id)
+  const proof: CodeProof = { email, atMs, ids, signsOutOthers: signOutOthers }
+  // A member of staff who also registered under their own id keeps the staff token.
+  for (const own of await readDistinct(
+    cluster,
+    buyerIds.filter((id) => !ids.includes(id)),
+  ))
+    await claimAccount(context, call, proof, own)
+  const people = await readDistinct(cluster, ids)
+  if (people.length === 0) return proved.staff ? staff : staleProofAnswer()
+
+  const [own, ...others] = await findOwnRecords(call, people)
+  const chosen = own ?? (await chooseWithoutToken(cluster, people, mustSignIn))
+  const account = chosen && (await claimAccount(context, call, proof, chosen, others))
+  if (account !== undefined && 'status' in account) return account
+  const result = { ...staff, ...(account && { account }) }
+  if (account !== undefined && people.length === 1 + others.length) return result
+  return {
+    ...result,
+    choices: await describeChoices(cluster, ids),
+    proof: seal((text) => tokens.hashWithKey(text), purpose, proof),
+  }
+}
+
+async function chooseWithoutToken(
+  cluster: Cluster,
+  people: readonly PersonView[],
+  mustSignIn: boolean,
+): Promise<PersonView | undefined> {
+  const [only, second] = people
+  if (only === undefined || second !== undefined)
+    return mustSignIn ? guess(await addActivity(cluster, people)) : undefined
+  return mustSignIn || isConfirmed(only) || !(await hasActivity(cluster, only)) ? only : undefined
+}
+
+export async function chooseAccount(
+  context: ChoiceContext,
+  call: Call,
+  body: HttpBodyOf<'chooseAccount'>,
+): Promise<HttpAnswer> {
+  const { clock, cluster, tokens } = context
+  const proof = unseal<CodeProof>((text) => tokens.hashWithKey(text), purpose, body.proof)
+  if (proof === undefined || Math.abs(clock.nowMs() - proof.atMs) > proofLifeMs) return staleProofAnswer()
+  const ids = [body.id, ...(body.alsoMine ?? [])]
+  if (!ids.every((id) => proof.ids.includes(id)))
+    return problemAnswer('terms_invalid', { detail: 'id and alsoMine must be among the choices' })
+  const people = await readDistinct(cluster, ids)
+  // The record on the guest list has the paddle that is in the guest's hand.
+  const kept = people.find(({ addedBy, name }) => addedBy !== undefined && !isStandIn(name)) ?? people[0]
+  if (kept === undefined) return staleProofAnswer()
+  const others = people.filter((one) => one !== kept)
+  for (const { id } of others)
+    if ((await planMerge(cluster, kept.id, id)) === undefined)
+      return problemAnswer('terms_invalid', { detail: bothInUse })
+  const account = await claimAccount(context, call, proof, kept, others)
+  return 'status' in account ? account : jsonAnswer(200, account)
+}

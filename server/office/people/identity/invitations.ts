@@ -1,0 +1,90 @@
+/**
+ * The link in an invitation signs the guest in, once. Mail scanners open links, so looking at an invitation changes nothing.
+ *
+ * People forward invitations, so a link never opens an account with a saved card or running bids.
+ * Source: docs/reference/spec.md PERSON3.
+ */
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { InvitationBody } from '../../../../protocol/identity.ts'
+import { type PersonView, reads } from '../../../../state-cluster/index.ts'
+import { isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
+import { type Invitation, readInvitationKey } from '../../../engine/auth/invitation-key.ts'
+import { isOutside } from '../../../engine/auth/outside.ts'
+import { jsonAnswer } from '../../../engine/http/answers.ts'
+import type { Call } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readCardsOf } from '../../billing/provider-payments.ts'
+import { readRunningBids } from '../../directory/account-use.ts'
+import { type ChoiceContext, hasActivity } from './account-choice.ts'
+import { claimAccount, isConfirmed, isSameName, staleProofAnswer } from './claims.ts'
+
+const invitationLifeMs = 60 * 24 * 3_600_000
+/** How long the device that accepted an invitation can do so again. */
+const retryMs = 3_600_000
+
+type Body = HttpBodyOf<'useInvitation'>
+type Opened = Invitation &
+  Pick<InvitationBody, 'status'> & { readonly person: PersonView; readonly attemptId?: string | undefined }
+
+async function open(
+  { clock, tokens }: ChoiceContext,
+  { cluster, identity }: Call,
+  { attempt, invitation: key }: Body,
+): Promise<Opened | undefined> {
+  const invitation = await readInvitationKey(
+    tokens,
+    key,
+    async (buyerId) => (await cluster.read(reads.family, { buyerId })).addresses,
+  )
+  const person = invitation && (await cluster.read(reads.person, { buyerId: invitation.buyerId }))
+  if (invitation === undefined || person === undefined) return undefined
+  const { atMs, buyerId } = invitation
+  const attemptId =
+    attempt &&
+    Buffer.from(tokens.hashWithKey(`invitation attempt\n${key}\n${attempt}`), 'base64url').toString(
+      'hex',
+      0,
+      16,
+    )
+  const family = await cluster.read(reads.family, { buyerId })
+  const isRetry = attemptId !== undefined && attemptId === family.attemptId
+  if (atMs <= family.signedInAtMs && !isRetry) return { ...invitation, person, status: 'used' }
+  const hasStake = async (): Promise<boolean> =>
+    (await readCardsOf(cluster, person.id)).length > 0 ||
+    (await readRunningBids(cluster, person.id).next()).done !== true ||
+    (!isConfirmed(person) && (await hasActivity(cluster, person)))
+  const revoked = await readRevoked(cluster)
+  const needsCode =
+    clock.nowMs() > atMs + invitationLifeMs ||
+    isOutside(person.id) ||
+    [buyerId, person.id].some((subject) => isRevoked(revoked, { subject, issuedAtMs: atMs })) ||
+    (isRetry
+      ? clock.nowMs() > family.signedInAtMs + retryMs
+      : identity?.subject !== person.id && (await hasStake()))
+  return { ...invitation, person, attemptId, status: needsCode ? 'needs_code' : 'open' }
+}
+
+export async function previewInvitation(context: ChoiceContext, call: Call, body: Body): Promise<HttpAnswer> {
+  const opened = await open(context, call, body)
+  if (opened === undefined) return staleProofAnswer()
+  const { email, person, status } = opened
+  return jsonAnswer(200, { id: person.id, name: person.name, email, status } satisfies InvitationBody)
+}
+
+export async function acceptInvitation(context: ChoiceContext, call: Call, body: Body): Promise<HttpAnswer> {
+  const { cluster, identity } = call
+  const opened = await open(context, call, body)
+  if (opened?.status !== 'open') return staleProofAnswer()
+  const { atMs, attemptId, email, person } = opened
+  const own = identity && (await cluster.read(reads.person, { buyerId: identity.subject }))
+  const isTwin =
+    own?.email === email && own.id !== person.id && own.addedBy === undefined && isSameName(own, person)
+  const account = await claimAccount(
+    context,
+    call,
+    { atMs, attemptId, email, isInvitation: true },
+    person,
+    isTwin ? [own] : [],
+  )
+  return 'status' in account ? account : jsonAnswer(200, account)
+}

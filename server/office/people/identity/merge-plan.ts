@@ -1,0 +1,142 @@
+/**
+ * Decides which id of a person remains, and describes what a merge would do.
+ *
+ * Only the contents of sales can move to another id. So a record that is used outside sales keeps its id, whichever record's
+ * details and paddle numbers are kept.
+ */
+import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import { derive } from '../../../engine/http/derived-ids.ts'
+import { readConsignors } from '../../billing/consignor-register.ts'
+import { readBookIdsOf } from '../../billing/find-book.ts'
+import {
+  isRegisteredId,
+  readAccountEvents,
+  readJoinedSales,
+  readRunningBids,
+} from '../../directory/account-use.ts'
+
+export interface MergePlan {
+  readonly fromId: SubjectId
+  readonly intoId: SubjectId
+  /** The details and paddle numbers of `fromId` are kept. */
+  readonly prefersFrom: boolean
+}
+
+export const bothInUse =
+  'these records cannot be merged, because both are used outside the current sales: in a single auction, a removed sale or the exchange, or with an id from an operator or an identity provider. Staff can join their paddles in each sale instead'
+
+async function isUsedOutsideSales(cluster: Cluster, id: SubjectId): Promise<boolean> {
+  if (!isRegisteredId(id)) return true
+  for await (const auctionId of readRunningBids(cluster, id))
+    if (lotOfId(auctionId) === undefined) return true
+  const saleIds = new Set<string>((await readJoinedSales(cluster, id)).map((sale) => sale.id))
+  for (const bookId of await readBookIdsOf(cluster, id)) {
+    if (saleIds.has(bookId)) continue
+    const { purchases } = await cluster.read(reads.bookPurchases, {
+      bookId,
+      personId: id,
+      after: 0,
+      limit: 100,
+    })
+    if (purchases.some(({ bidderId, payerId }) => bidderId === id || payerId === id)) return true
+    if ((await cluster.read(reads.payerAccounts, { bookId, payerIds: [id] })).length > 0) return true
+  }
+  for await (const event of readAccountEvents(cluster, id))
+    if ('marketId' in event || 'orderId' in event) return true
+  return false
+}
+
+/** Returns `undefined` if neither id can become an alias. */
+export async function planMerge(
+  cluster: Cluster,
+  keptId: SubjectId,
+  duplicateId: SubjectId,
+): Promise<MergePlan | undefined> {
+  const consignors = new Set((await readConsignors(cluster, [keptId, duplicateId])).map(({ id }) => id))
+  for (const [fromId, intoId] of [
+    [duplicateId, keptId],
+    [keptId, duplicateId],
+  ] as const) {
+    const losesConsignor = consignors.has(fromId) && !consignors.has(intoId)
+    if (!losesConsignor && !(await isUsedOutsideSales(cluster, fromId)))
+      return { fromId, intoId, prefersFrom: fromId === keptId }
+  }
+  return undefined
+}
+
+async function previewSales(
+  cluster: Cluster,
+  keptId: SubjectId,
+  duplicateId: SubjectId,
+): Promise<PeopleMergedBody['sales']> {
+  const sales: PeopleMergedBody['sales'][number][] = []
+  for (const { id: saleId, terms } of await readJoinedSales(cluster, duplicateId)) {
+    const found = await cluster.read(reads.linkPreview, {
+      bookId: saleId,
+      bidderId: duplicateId,
+      intoId: keptId,
+      isMerge: true,
+    })
+    if (found?.paddle === undefined) continue
+    const {
+      contestedLots,
+      invoices,
+      openLots,
+      paddle: formerPaddle,
+      intoPaddle: paddle = formerPaddle,
+      pledges,
+      purchases,
+    } = found
+    sales.push({
+      ...{ saleId, title: terms.title, paddle, openLots, contestedLots, purchases, pledges, invoices },
+      ...(formerPaddle !== paddle && { formerPaddle }),
+    })
+  }
+  return sales
+}
+
+export async function previewMerge(
+  cluster: Cluster,
+  kept: PersonView,
+  duplicate: PersonView,
+): Promise<Omit<PeopleMergedBody, 'dryRun' | 'id'>> {
+  const confirmed: string[] = []
+  const ids: SubjectId[] = []
+  let blocked = false
+  for (const { emailStatus, id } of [kept, duplicate]) {
+    const family = await cluster.read(reads.family, { buyerId: id })
+    ids.push(...family.ids)
+    if (emailStatus !== 'unverified') confirmed.push(...family.addresses)
+    blocked ||=
+      (await cluster.read(reads.block, { groupId: firstGroup(cluster), bidderId: id })) !== undefined
+  }
+  const addresses =
+    confirmed.length > 0 ? [...new Set(confirmed)] : [kept.email ?? duplicate.email ?? []].flat()
+  const remaining = [
+    ...addresses,
+    kept.phone ?? duplicate.phone,
+    kept.postalAddress ?? duplicate.postalAddress,
+  ]
+  const dropped = [kept.email, duplicate.email, duplicate.phone, duplicate.postalAddress].flatMap((one) =>
+    one === undefined || remaining.includes(one) ? [] : one,
+  )
+  const sales = kept.id === duplicate.id ? [] : await previewSales(cluster, kept.id, duplicate.id)
+  const facts = {
+    name: kept.name,
+    addresses,
+    dropped,
+    blocked,
+    consignors: (await readConsignors(cluster, [...new Set(ids)])).length,
+  }
+  const paddles = sales.map(({ contestedLots, formerPaddle, paddle, saleId }) => [
+    saleId,
+    paddle,
+    formerPaddle,
+    contestedLots,
+  ])
+  return { ...facts, sales, version: derive('merge', JSON.stringify([ids, duplicate.name, facts, paddles])) }
+}

@@ -1,0 +1,152 @@
+/**
+ * Merges two records of one person across all Raft groups, as a recorded intent that also finishes after a crash.
+ *
+ *     alias ──► sales ──► done ─ ─ (a second later, as an intent of its own) ─ ─► late ──► sales ──► done
+ *
+ * The first group decides the direction, and every later step reads it from there. So concurrent merges agree.
+ * Source: docs/reference/spec.md PERSON4, PERSON5.
+ */
+
+import { type Clock, sleep } from '../../../../lib/runtime/clock.ts'
+import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { type Cluster, ClusterError, type Rejected, reads } from '../../../../state-cluster/index.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import { newRequestId } from '../../../engine/http/derived-ids.ts'
+import { readConsignors, saveConsignor } from '../../billing/consignor-register.ts'
+import { type InvoiceSender, issueReplacements } from '../../billing/mail-invoices.ts'
+import { linkPaddles } from '../../billing/paddle-links.ts'
+import { readJoinedSales } from '../../directory/account-use.ts'
+import { readFamily } from '../../directory/aliases.ts'
+import { deriveStepRequest, type IntentJob, type Intents } from '../../intents.ts'
+import type { MergePlan } from './merge-plan.ts'
+
+/** Other servers learn of an alias within this time. Until then, they may give it a paddle. */
+const aliasSpreadMs = 1_500
+
+export interface MergerContext extends Pick<InvoiceSender, 'config'> {
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly intents: Intents
+  /** Applies the latest revocations and aliases to this server. */
+  readonly revoked: () => Promise<void>
+}
+
+/** `needsInvoice` is decided beforehand, so that an invoice which the merge credits is replaced even after a crash. */
+type Paddle = readonly [SaleId, alias: SubjectId, needsInvoice: boolean]
+
+interface Merge extends MergePlan {
+  readonly actor: SubjectId
+  readonly stage: 'alias' | 'late' | 'sales'
+  /** The paddles of aliases that are still to be joined. */
+  readonly left: readonly Paddle[]
+  readonly refusal?: Rejected['code']
+  readonly problems: Readonly<Record<string, string>>
+}
+
+async function needsInvoice(
+  cluster: Cluster,
+  bookId: SaleId,
+  bidderId: SubjectId,
+  intoId: SubjectId,
+): Promise<boolean> {
+  const { amount } = await cluster.read(reads.linkPreview, { bookId, bidderId, intoId, isMerge: true })
+  const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: [bidderId, intoId] })
+  return amount > 0 && accounts.some(({ invoices }) => invoices.length > 0)
+}
+
+export class Merger {
+  readonly #context: MergerContext
+  readonly #job: IntentJob<Merge>
+
+  constructor(context: MergerContext) {
+    this.#context = context
+    this.#job = context.intents.define<Merge>('merge_people', async (merge, id) => {
+      const state = await (merge.stage === 'sales' ? this.#joinNextSale(merge) : this.#begin(merge, id))
+      return { state, isDone: state.left.length === 0 }
+    })
+  }
+
+  /** Idempotent. `problems` has the reason for each sale that refused. Rejects with `ClusterError`. */
+  async merge(plan: MergePlan, actor: SubjectId): Promise<Pick<Merge, 'problems' | 'refusal'>> {
+    const outcome = await this.#job.run(newRequestId(), {
+      ...plan,
+      actor,
+      stage: 'alias',
+      left: [],
+      problems: {},
+    })
+    await this.#context.revoked()
+    return outcome
+  }
+
+  async #begin(merge: Merge, id: string): Promise<Merge> {
+    const { clock, cluster } = this.#context
+    const { fromId, intoId, prefersFrom, stage } = merge
+    if (stage === 'late') await sleep(clock, aliasSpreadMs)
+    const reply = await cluster.propose(firstGroup(cluster), {
+      type: 'merge_records',
+      fromId,
+      intoId,
+      prefersFrom,
+    })
+    if (!reply.ok) return { ...merge, refusal: reply.code }
+    if (stage === 'alias') await this.#job.start(deriveStepRequest(id, 'late'), { ...merge, stage: 'late' })
+    await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
+    const [personId = intoId, ...aliases] = await readFamily(cluster, intoId)
+    const left: Paddle[] = []
+    for (const alias of aliases) {
+      await this.#moveBlock(alias, personId, merge.actor)
+      for (const sale of await readJoinedSales(cluster, alias))
+        left.push([sale.id, alias, await needsInvoice(cluster, sale.id, alias, personId)])
+    }
+    for (const consignor of await readConsignors(cluster, aliases)) {
+      if (consignor.mergedInto === personId) continue
+      const saved = await saveConsignor(cluster, {
+        ...consignor,
+        mergedInto: personId,
+        version: consignor.version + 1,
+      })
+      if (!saved.ok && saved.code === 'state_changed')
+        throw new ClusterError('overloaded', 'the consignor was changed meanwhile')
+    }
+    return { ...merge, stage: 'sales', left }
+  }
+
+  /** Nobody escapes a block by merging. The first group's entry of the alias goes last, so an interrupted move is repeated. */
+  async #moveBlock(alias: SubjectId, personId: SubjectId, subject: SubjectId): Promise<void> {
+    const { cluster } = this.#context
+    const block = await cluster.read(reads.block, { groupId: firstGroup(cluster), bidderId: alias })
+    if (block === undefined) return
+    const command = {
+      type: 'block_bidder',
+      subject,
+      isAct: false,
+      ...(block.reason !== undefined && { reason: block.reason }),
+    } as const
+    for (const groupId of cluster.groups.toReversed())
+      for (const bidderId of [personId, alias])
+        await cluster.propose(groupId, {
+          ...command,
+          requestId: newRequestId(),
+          bidderId,
+          isBlocked: bidderId === personId,
+        })
+  }
+
+  async #joinNextSale(merge: Merge): Promise<Merge> {
+    const { cluster } = this.#context
+    const [next, ...left] = merge.left
+    if (next === undefined) return merge
+    const [bookId, bidderId, isInvoiced] = next
+    const [intoId = merge.intoId] = await readFamily(cluster, bidderId)
+    const reply = await linkPaddles(cluster, {
+      ...{ subject: merge.actor, requestId: newRequestId(), operator: true, bookId, bidderId, intoId },
+      isMerge: true,
+      reason: 'Two records of one person were merged',
+      ...(merge.prefersFrom && bidderId === merge.fromId && { keepsNumber: true }),
+    })
+    if (!reply.ok) return { ...merge, left, problems: { ...merge.problems, [bookId]: reply.code } }
+    if (isInvoiced) await issueReplacements(this.#context, bookId, { payerId: intoId, by: merge.actor })
+    return { ...merge, left }
+  }
+}

@@ -1,0 +1,95 @@
+/** HTTP handlers for signing in to the right record, and for finding and merging duplicates. */
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
+import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import { reads } from '../../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
+import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
+import { identityOf } from '../../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readFamily } from '../../directory/aliases.ts'
+import { Directory } from '../../directory/directory.ts'
+import { type ChoiceContext, checkCode, chooseAccount } from './account-choice.ts'
+import { listDuplicates } from './duplicates.ts'
+import { acceptInvitation, previewInvitation } from './invitations.ts'
+import { bothInUse, planMerge, previewMerge } from './merge-plan.ts'
+import { Merger, type MergerContext } from './merger.ts'
+
+const isOn = ({ cluster }: Call): Promise<boolean> => isFeatureOn(cluster, 'one_account')
+
+const whenOn = async (call: Call, handle: () => Promise<HttpAnswer>): Promise<HttpAnswer> =>
+  (await isOn(call)) ? handle() : featureOffAnswer('one_account')
+
+export function identityHandlers(parts: MergerContext & Omit<ChoiceContext, 'merger'>) {
+  const { clock, cluster, emailSignIn, tokens } = parts
+  const context = { clock, cluster, emailSignIn, tokens, merger: new Merger(parts) }
+  const useCode = async (call: Call, body: HttpBodyOf<'checkEmailCode'>, mustSignIn: boolean) =>
+    (await isOn(call)) ? checkCode(context, call, body, mustSignIn) : emailSignIn.finish(call, body)
+  return {
+    async finishEmailSignIn(call, body) {
+      const result = await useCode(call, body, true)
+      if ('status' in result) return result
+      const { account, ...rest } = result
+      return jsonAnswer(200, account === undefined ? rest.staff : { ...account, ...rest })
+    },
+    async checkEmailCode(call, body) {
+      const result = await useCode(call, body, false)
+      return 'status' in result ? result : jsonAnswer(200, result)
+    },
+    chooseAccount: (call, body) => chooseAccount(context, call, body),
+    previewInvitation: (call, body) => whenOn(call, () => previewInvitation(context, call, body)),
+    acceptInvitation: (call, body) => whenOn(call, () => acceptInvitation(context, call, body)),
+    listDuplicates: (call, _, sale) =>
+      whenOn(call, async () =>
+        jsonAnswer(200, await listDuplicates(new Directory(call.cluster, identityOf(call), sale))),
+      ),
+    mergePeople: (call, body) => whenOn(call, () => mergePeople(context.merger, call, body)),
+  } satisfies Partial<Handlers>
+}
+
+const changedAnswer = (): HttpAnswer =>
+  problemAnswer('state_changed', { detail: 'one of the records has changed: look at the preview again' })
+
+async function mergePeople(
+  merger: Merger,
+  call: Call,
+  { dryRun = false, duplicateId, version }: HttpBodyOf<'mergePeople'>,
+): Promise<HttpAnswer> {
+  const { cluster } = call
+  const [kept, duplicate] = await Promise.all(
+    [call.params['id'] as SubjectId, duplicateId].map((buyerId) =>
+      isId(buyerId) ? cluster.read(reads.person, { buyerId }) : undefined,
+    ),
+  )
+  if (kept === undefined || duplicate === undefined)
+    return problemAnswer('not_found', { detail: 'there is no such person' })
+  // A repeated merge finishes any sale that refused before.
+  const isRepeat = kept.id === duplicate.id
+  if (isRepeat && (await readFamily(cluster, kept.id)).length === 1)
+    return problemAnswer('terms_invalid', { detail: 'choose two different records' })
+  const plan = isRepeat
+    ? { fromId: kept.id, intoId: kept.id, prefersFrom: false }
+    : await planMerge(cluster, kept.id, duplicate.id)
+  if (plan === undefined) return problemAnswer('terms_invalid', { detail: bothInUse })
+  const preview = await previewMerge(cluster, kept, duplicate)
+  if (dryRun) return jsonAnswer(200, { ...preview, dryRun, id: plan.intoId } satisfies PeopleMergedBody)
+  if (!isRepeat && (version ?? preview.version) !== preview.version) return changedAnswer()
+
+  const { problems, refusal } = await merger.merge(plan, identityOf(call).subject)
+  if (refusal === 'limit_exceeded')
+    return problemAnswer(refusal, { detail: 'too many records were merged into this person already' })
+  const person = await cluster.read(reads.person, { buyerId: plan.intoId })
+  if (refusal !== undefined || person === undefined) return changedAnswer()
+  const sales = preview.sales.map((sale) => {
+    const problem = problems[sale.saleId]
+    return { ...sale, ...(problem && { problem }) }
+  })
+  return jsonAnswer(200, {
+    ...preview,
+    sales,
+    dryRun,
+    id: person.id,
+    name: person.name,
+  } satisfies PeopleMergedBody)
+}

@@ -1,0 +1,309 @@
+/**
+ * Sign-in with a code sent by e-mail.
+ *
+ * The state machine limits each address and counts attempts, and ../identity/ chooses the account. This file limits each client, and
+ * creates and mails the codes. Known and unknown addresses take the same path until the response has been sent.
+ */
+
+import { randomInt } from 'node:crypto'
+import type { Mailer } from '../../../../lib/mail/mailer.ts'
+import type { Clock } from '../../../../lib/runtime/clock.ts'
+import type { Logger } from '../../../../lib/runtime/logger.ts'
+import { KeyedBuckets } from '../../../../lib/runtime/token-bucket.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { EmailCodeCheckedBody } from '../../../../protocol/identity.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { EmailSignInStartedBody, SignedInAccount } from '../../../../protocol/sign-in.ts'
+import { type Cluster, limits, type PersonView, type Reply, reads } from '../../../../state-cluster/index.ts'
+import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import type { Admission } from '../../../engine/auth/admission.ts'
+import { bearerToken, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
+import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
+import { isOutside } from '../../../engine/auth/outside.ts'
+import type { ServerConfig } from '../../../engine/config.ts'
+import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
+import { newRequestId } from '../../../engine/http/derived-ids.ts'
+import type { Call } from '../../../engine/http/route.ts'
+import type { ServerMetrics } from '../../../engine/metrics.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { composeAddressNotice } from './address-notice.ts'
+import { staffSessionSeconds } from './sign-in-links.ts'
+import { grantFor } from './staff-routes.ts'
+
+const digits = 8
+/**
+ * A whole venue may share one IP address, so the burst is large, and the slow refill limits mail to strangers. A
+ * successful sign-in is refunded, so only unused codes add up.
+ */
+const codesPerSecond = 1 / 20
+const attemptsPerSecond = 1 / 2
+/** Checked first, so that one guest who keeps pressing the button does not use up the venue's rate limit. */
+const repeatsPerClient = { burst: 8, perSecond: 1 / 60 }
+
+interface EmailSignInContext {
+  readonly admission: Admission
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly logger: Logger
+  readonly mailer: Mailer | undefined
+  readonly metrics: ServerMetrics
+  readonly tokens: Tokens
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
+}
+
+interface ProvenAddress {
+  readonly buyerIds: readonly SubjectId[]
+  readonly staff?: SignedInAccount
+}
+
+export class EmailSignIn {
+  readonly #context: EmailSignInContext
+  #mail: CodeMail | undefined
+  readonly #repeats: KeyedBuckets
+  readonly #starts: KeyedBuckets
+  readonly #confirmations: KeyedBuckets
+  readonly #attempts: KeyedBuckets
+
+  constructor(context: EmailSignInContext) {
+    const { config, mailer } = context
+    this.#context = context
+    this.#mail = mailer && new CodeMail(mailer, context)
+    const codesPerClient = { burst: config.signInCodesBurst, perSecond: codesPerSecond }
+    const attemptsPerClient = { burst: config.signInCodesBurst, perSecond: attemptsPerSecond }
+    this.#repeats = new KeyedBuckets(repeatsPerClient, config.ratedKeysMax)
+    this.#starts = new KeyedBuckets(codesPerClient, config.ratedKeysMax)
+    this.#confirmations = new KeyedBuckets(codesPerClient, config.ratedKeysMax)
+    this.#attempts = new KeyedBuckets(attemptsPerClient, config.ratedKeysMax)
+  }
+
+  changeMailer(mailer: Mailer | undefined): void {
+    this.#mail?.close()
+    this.#mail = mailer && new CodeMail(mailer, this.#context)
+  }
+
+  async start(call: Call, { email }: HttpBodyOf<'startEmailSignIn'>): Promise<HttpAnswer> {
+    if (this.#mail === undefined) return noMailAnswer()
+    const { clock } = this.#context
+    const client = this.#identifyClient(call)
+    const repeatMs = this.#repeats.take(`${client} ${email}`, clock.monotonicMs())
+    if (repeatMs > 0) return this.#refuseTooMany(tooManyForAddress, repeatMs)
+    const clientMs = this.#take(this.#starts, client)
+    if (clientMs > 0) return this.#refuseTooMany('too many codes were requested from your network', clientMs)
+    if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
+    const reply = await this.#issueCode(email)
+    if (reply.ok) return jsonAnswer(200, { digits } satisfies EmailSignInStartedBody)
+    if (reply.closesAt === undefined)
+      return problemAnswer('field_invalid', { detail: 'email is not a valid address' })
+    return this.#refuseTooMany(tooManyForAddress, reply.closesAt - clock.nowMs())
+  }
+
+  /** Mails a code to an address that was just given. It returns immediately, and a limit or failure only loses the mail. */
+  confirmNewAddress(call: Call, before: PersonView | undefined, after: PersonView | undefined): void {
+    const { logger } = this.#context
+    const email = after?.emailStatus === 'unverified' ? after.email : undefined
+    if (this.#mail === undefined || email === undefined || email === before?.email) return
+    const isLimited = this.#take(this.#confirmations, this.#identifyClient(call)) > 0
+    if (isLimited) this.#context.metrics.rateLimited.add(1, { what: 'sign_in' })
+    else
+      this.#issueCode(email).catch((error: Error) =>
+        logger.warn('sign_in_code_not_sent', { reason: error.message }),
+      )
+  }
+
+  /** Tells an address that it was replaced. It returns immediately. Anybody can enter an unverified address, so those are rate-limited. */
+  tellOldAddress(call: Call, before: Partial<PersonView> | undefined, after?: PersonView): void {
+    const { clock, cluster, logger, mailer } = this.#context
+    const { email, emailStatus, language = 'en' } = before ?? {}
+    if (mailer === undefined || email === undefined || email === after?.email) return
+    const client = this.#identifyClient(call)
+    const isLimited = (): boolean =>
+      this.#repeats.take(`${client} old ${email}`, clock.monotonicMs()) > 0 ||
+      this.#confirmations.take(client, clock.monotonicMs()) > 0
+    if (emailStatus !== 'verified' && isLimited()) return
+    mailer
+      .sendInTurn('billing', async () => {
+        const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+        return composeAddressNotice(email, language, settings.organisationName)
+      })
+      .catch((error: Error) => logger.warn('address_notice_not_sent', { reason: error.message }))
+  }
+
+  /** Signs in to the account that the state machine chooses, as it does until the feature `one_account` is on. */
+  async finish(
+    call: Call,
+    body: HttpBodyOf<'finishEmailSignIn'>,
+  ): Promise<EmailCodeCheckedBody | HttpAnswer> {
+    const { clock, cluster } = this.#context
+    const nowMs = clock.nowMs()
+    const proved = await this.proveAddress(call, body, { type: 'try_sign_in_code', nowMs })
+    if ('status' in proved) return proved
+    const {
+      buyerIds: [buyerId],
+      ...staff
+    } = proved
+    if (buyerId === undefined || buyerId === proved.staff?.id) return staff
+    const account = await this.issueSession(
+      call,
+      buyerId,
+      nowMs,
+      await cluster.read(reads.tokensValidAfter, { buyerId }),
+    )
+    return 'status' in account ? account : { ...staff, account }
+  }
+
+  /** Uses a code up, and returns everybody who has the address. */
+  async proveAddress(
+    call: Call,
+    { email, code }: HttpBodyOf<'finishEmailSignIn'>,
+    command: { type: 'prove_address' } | { type: 'try_sign_in_code'; nowMs: number } = {
+      type: 'prove_address',
+    },
+  ): Promise<ProvenAddress | HttpAnswer> {
+    if (this.#mail === undefined) return noMailAnswer()
+    const { clock, cluster } = this.#context
+    const client = this.#identifyClient(call)
+    const waitMs = this.#take(this.#attempts, client)
+    if (waitMs > 0) return this.#refuseTooMany('too many wrong codes were entered from your network', waitMs)
+    if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
+    const startedMs = clock.nowMs()
+    const reply = await cluster.propose(firstGroup(cluster), {
+      ...command,
+      email,
+      codeHash: this.#hashCode(email, code),
+      attemptId: newRequestId(),
+      ...(call.identity !== undefined && { callerId: call.identity.subject }),
+    })
+    if (!reply.ok || (reply.type !== 'code_tried' && reply.type !== 'address_proved'))
+      return wrongCodeAnswer()
+    const buyerIds = reply.type === 'address_proved' ? reply.buyerIds : reply.buyerId ? [reply.buyerId] : []
+    const staff = await this.#signInStaff(call, reply.staffId, startedMs)
+    if (buyerIds.length === 0 && staff === undefined) return wrongCodeAnswer()
+    for (const buckets of [this.#attempts, this.#starts, this.#confirmations])
+      buckets.charge(client, clock.monotonicMs(), -1)
+    this.#repeats.charge(`${client} ${email}`, clock.monotonicMs(), -1)
+    return { buyerIds, ...(staff && { staff }) }
+  }
+
+  listFailures(): readonly CodeFailure[] {
+    return this.#mail?.listFailures() ?? []
+  }
+
+  close(): void {
+    this.#mail?.close()
+  }
+
+  async #signInStaff(
+    { cluster }: Call,
+    id: SubjectId | undefined,
+    issuedAtMs: number,
+  ): Promise<SignedInAccount | undefined> {
+    const member = id && (await cluster.read(reads.invitedStaff, {})).find((one) => one.id === id)
+    if (!member) return undefined
+    const { roles } = grantFor(member.id, member.role)
+    const { token } = await this.#context.tokens.issue(member.id, roles, staffSessionSeconds, issuedAtMs)
+    return { token, id: member.id, name: member.name }
+  }
+
+  /** For the proven owner of a record. `startedMs` is a time before the command that proved it (revoked.ts). */
+  async issueSession(
+    { cluster, identity, request }: Call,
+    id: SubjectId,
+    startedMs: number,
+    validAfterMs: number,
+  ): Promise<SignedInAccount | HttpAnswer> {
+    // Two milliseconds, because a token's time is stored as fractional seconds and may be read back one lower.
+    const issuedAtMs = Math.max(startedMs, validAfterMs + 2)
+    const { config, revoked, tokens } = this.#context
+    const [buyer] = await Promise.all([cluster.read(reads.buyer, { buyerId: id }), revoked()])
+    if (buyer === undefined) return wrongCodeAnswer()
+    const respond = (token: string): SignedInAccount => ({ token, id, name: buyer.name })
+    // Staff and users of an identity provider only confirm their address, and keep the token that they have.
+    if (identity?.subject === id && !isBuyerSession(identity))
+      return respond(bearerToken(request.header('authorization')) ?? '')
+    if (isOutside(id))
+      return problemAnswer('token_invalid', { detail: 'this account signs in at its identity provider' })
+    return respond((await tokens.issue(id, ['bidder'], config.tokenTtlSeconds, issuedAtMs)).token)
+  }
+
+  async #issueCode(email: string): Promise<Reply> {
+    const { cluster, logger } = this.#context
+    const code = String(randomInt(10 ** digits)).padStart(digits, '0')
+    const codeHash = this.#hashCode(email, code)
+    const staff = (await isFeatureOn(cluster, 'payment_modes')) && { forStaff: true }
+    const reply = await cluster.propose(firstGroup(cluster), {
+      type: 'set_sign_in_code',
+      email,
+      codeHash,
+      ...staff,
+    })
+    const isSet = reply.ok && reply.type === 'code_set'
+    const recipient = isSet ? (reply.buyerId ?? reply.staffId) : undefined
+    // After the response, so that its timing does not show whether the address is known.
+    if (recipient !== undefined)
+      setImmediate(() =>
+        this.#mailCode(recipient, email, code, isSet && reply.staffId !== undefined).catch((error: Error) =>
+          logger.warn('sign_in_code_not_sent', { reason: error.message }),
+        ),
+      )
+    return reply
+  }
+
+  async #mailCode(recipient: SubjectId, to: string, code: string, isStaff: boolean): Promise<void> {
+    const { cluster } = this.#context
+    const [person, { settings }] = await Promise.all([
+      cluster.read(reads.person, { buyerId: recipient }),
+      cluster.read(reads.house, { groupId: firstGroup(cluster) }),
+    ])
+    if (person === undefined && !isStaff) return
+    const language = person?.language ?? 'en'
+    await this.#mail?.send({
+      recipient,
+      to,
+      code,
+      lifeMs: limits.codeLifeMs,
+      language,
+      organisation: settings.organisationName,
+    })
+  }
+
+  #take(buckets: KeyedBuckets, client: string): number {
+    const { admission, clock } = this.#context
+    return admission.reached.noteWait(
+      'MARTILLO_SIGN_IN_CODES_BURST',
+      buckets.take(client, clock.monotonicMs()),
+    )
+  }
+
+  #hashCode(email: string, code: string): string {
+    return this.#context.tokens.hashWithKey(`sign-in code\n${email}\n${code}`)
+  }
+
+  /** By IP address even with a token, because anyone can register more buyers. */
+  #identifyClient({ address }: Call): string {
+    return this.#context.admission.holder(undefined, address).key
+  }
+
+  #refuseTooMany(reason: string, waitMs: number): HttpAnswer {
+    this.#context.metrics.rateLimited.add(1, { what: 'sign_in' })
+    const seconds = Math.max(1, Math.ceil(waitMs / 1000))
+    const detail = `${reason}: use a code that you have received, ask the staff to sign you in, or try again in ${Math.ceil(seconds / 60)} min`
+    return problemAnswer('rate_limited', { detail }, { 'Retry-After': String(seconds) })
+  }
+}
+
+const tooManyForAddress = 'too many codes were requested for this address'
+
+const wrongCodeAnswer = (): HttpAnswer =>
+  problemAnswer('token_invalid', {
+    detail:
+      'the code is wrong, has expired, was already used or was tried too often: check it, or request a new one',
+  })
+
+const noMailAnswer = (): HttpAnswer =>
+  problemAnswer('not_found', {
+    detail:
+      'sign-in by e-mail is off because no mail server is set (MARTILLO_SMTP_URL): ask the staff for a sign-in link',
+  })

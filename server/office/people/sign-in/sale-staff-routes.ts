@@ -1,0 +1,54 @@
+/** HTTP handlers that list and set the jobs in a sale. Source: docs/reference/permissions.md. */
+import { type AuctionId, isId, type SubjectId } from '../../../../protocol/ids.ts'
+import type { SaleStaffBody } from '../../../../protocol/sale-staff.ts'
+import { limits, reads, type SaleView } from '../../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
+import { may } from '../../../engine/access/policy.ts'
+import { readStaffNames } from '../../../engine/access/staff-names.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
+import { actorOf, invalid } from '../../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+
+const details = {
+  terms_invalid: 'the seller of a sale has every job in it',
+  limit_exceeded: `a sale can have ${limits.auctioneersMax} staff: take somebody's jobs away first`,
+}
+
+export const saleStaffHandlers = {
+  listSaleStaff: (call, _, sale) => listSaleStaff(call, sale),
+  async setSaleStaff(call, { jobs }, { id: saleId }) {
+    const { cluster, params } = call
+    const staffId = params['subject'] as SubjectId
+    if (!isId(staffId)) return invalid('the path must end with the id of a member of staff')
+    if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
+    const groupId = cluster.groupOf(saleId as string as AuctionId)
+    const reply = await cluster.propose(groupId, {
+      type: 'set_sale_staff',
+      ...actorOf(call),
+      saleId,
+      staffId,
+      jobs,
+    })
+    if (!reply.ok) return rejectionAnswer(reply, { details })
+    const sale = await cluster.read(reads.sale, { saleId })
+    return sale === undefined ? problemAnswer('sale_not_found') : listSaleStaff(call, sale)
+  },
+} satisfies Partial<Handlers>
+
+async function listSaleStaff({ cluster, identity }: Call, sale: SaleView): Promise<HttpAnswer> {
+  const { auctioneers, staff: withJobs = [] } = sale.terms
+  const [names, invited] = await Promise.all([readStaffNames(cluster), cluster.read(reads.invitedStaff, {})])
+  const ids = new Set([...auctioneers, ...withJobs.map(({ id }) => id)])
+  const staff = [...ids].map((id) => {
+    const name = names.get(id)
+    const jobs = withJobs.find((member) => member.id === id)?.jobs ?? []
+    return { id, ...(name !== undefined && { name }), jobs, isAuctioneer: auctioneers.includes(id) }
+  })
+  // A marketplace's independent sellers must not learn who works for the operator.
+  const isColleague = may(identity, 'staff.manage') || invited.some(({ id }) => id === identity?.subject)
+  const available = (isColleague && may(identity, 'sale.staff', sale) ? invited : [])
+    .filter(({ id, role }) => role === 'seller' && id !== sale.sellerId && !ids.has(id))
+    .map(({ id, name }) => ({ id, name }))
+  return jsonAnswer(200, { staff, available } satisfies SaleStaffBody)
+}

@@ -1,0 +1,124 @@
+/**
+ * Handlers that upload, serve and delete pictures.
+ *
+ * Invariant: an original counts against the byte budgets of its reader before the file is read, and a browser never treats it as
+ * anything but an image. Source: docs/reference/spec.md PICTURE1 to PICTURE4.
+ */
+
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Drill } from '../../../lib/runtime/drill.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { PictureStoredBody } from '../../../protocol/page-answers.ts'
+import type { Admission } from '../../engine/auth/admission.ts'
+import { hasRole } from '../../engine/auth/auth.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { jsonAnswer, problemAnswer, rateAnswer } from '../../engine/http/answers.ts'
+import { identityOf, invalid } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { bytesOnDisk } from './folder-store.ts'
+import { openStore } from './open-store.ts'
+import { fileNamed, inspect, type PictureStore } from './picture.ts'
+import { ScaledCopies } from './scaled-copies.ts'
+
+interface PictureContext {
+  readonly config: ServerConfig
+  readonly admission: Admission
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly drill?: Drill | undefined
+}
+
+export function pictureHandlers(context: PictureContext) {
+  const { clock, config, logger } = context
+  const burst = config.pictureBytesPerDay
+  const uploads = new KeyedBuckets({ perSecond: burst / 86_400, burst }, config.ratedKeysMax)
+  const warnings = new TokenBucket({ perSecond: 0.1, burst: 1 }, 0)
+  let opened: Promise<readonly [PictureStore, ScaledCopies]> | undefined
+
+  async function openStores(location: string): Promise<readonly [PictureStore, ScaledCopies]> {
+    const originals = await openStore(location, config)
+    const copies = new ScaledCopies(originals, await openStore(`${location}/scaled`, config), (error) => {
+      if (warnings.take(clock.monotonicMs()) === 0) logger.warn('picture_not_scaled', { error })
+    })
+    return [originals, copies]
+  }
+
+  async function withStore(
+    use: (store: PictureStore, copies: ScaledCopies) => Promise<HttpAnswer>,
+  ): Promise<HttpAnswer> {
+    if (config.pictures === undefined)
+      return problemAnswer('not_found', { detail: 'picture uploads are not enabled: set MARTILLO_PICTURES' })
+    opened ??= openStores(config.pictures)
+    try {
+      return await use(...(await opened))
+    } catch (error) {
+      if (warnings.take(clock.monotonicMs()) === 0) logger.warn('picture_store_failed', { error })
+      return problemAnswer('unavailable', { detail: 'the picture store failed: try again later' })
+    }
+  }
+
+  return {
+    uploadPicture: (call, bytes) => {
+      const waitMs = hasRole(call.identity, 'operator')
+        ? 0
+        : uploads.take(identityOf(call).subject, clock.monotonicMs(), bytesOnDisk(bytes.length))
+      return waitMs > 0 ? rateAnswer(waitMs) : withStore((store) => upload(store, bytes))
+    },
+    readPicture: (call) => withStore((store, copies) => download(context, store, copies, call)),
+    removePicture: (call) =>
+      withStore(async (store, copies) => {
+        const file = fileNamed(call.params['name'] ?? '')
+        if (file === undefined) return problemAnswer('not_found')
+        if (context.drill?.isOn === true && config.pictures?.startsWith('s3://') === true)
+          return problemAnswer('unavailable', {
+            detail: 'pictures in a bucket are not deleted in drill mode',
+          })
+        await store.remove(file)
+        await copies.remove(file)
+        return { status: 204, headers: {}, body: '' }
+      }),
+  } satisfies Partial<Handlers>
+}
+
+async function upload(store: PictureStore, bytes: Uint8Array): Promise<HttpAnswer> {
+  const picture = await inspect(bytes)
+  if ('fault' in picture) return invalid(picture.fault)
+  const { file, height, width } = picture
+  if ((await store.put(file, bytes)) === 'full')
+    return problemAnswer('limit_exceeded', {
+      detail: 'no space for pictures: free disk space, or raise MARTILLO_PICTURES_FOLDER_BYTES_MAX',
+    })
+  return jsonAnswer(201, { url: `/pictures/uploads/${file.name}`, width, height } satisfies PictureStoredBody)
+}
+
+async function download(
+  { admission, clock }: PictureContext,
+  store: PictureStore,
+  copies: ScaledCopies,
+  call: Call<HttpQueryOf<'picture'>>,
+): Promise<HttpAnswer> {
+  const file = fileNamed(call.params['name'] ?? '')
+  if (file === undefined) return problemAnswer('not_found')
+  const holder = admission.holder(call.identity, call.address)
+  const { width } = call.query
+  const copy = width === undefined ? undefined : await copies.get(file, Number(width))
+  const waitMs = admission.received(holder, (copy ?? file).byteLength, clock.monotonicMs())
+  if (waitMs > 0) return rateAnswer(waitMs)
+  if (copy !== undefined) return pictureAnswer(copy, 'image/webp')
+  if (!admission.heldBytes.hold(holder, file.byteLength)) return problemAnswer('overloaded')
+  const body = await store.get(file).finally(() => admission.heldBytes.release(holder, file.byteLength))
+  return body === undefined ? problemAnswer('not_found') : pictureAnswer(body, file.mediaType)
+}
+
+function pictureAnswer(body: Uint8Array, mediaType: string): HttpAnswer {
+  const headers = {
+    'Content-Type': mediaType,
+    'Cache-Control': 'public, max-age=31536000, immutable',
+    'X-Content-Type-Options': 'nosniff',
+    'Content-Security-Policy': "default-src 'none'; sandbox",
+  }
+  return { status: 200, headers, body }
+}

@@ -1,0 +1,139 @@
+/**
+ * Imports a platform's results: each row adds its buyer as a guest list would, and sells the lot as a paper result would.
+ *
+ * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
+ */
+import { isEqual, uniqWith } from 'es-toolkit'
+import pLimit from 'p-limit'
+import type { GuestResult } from '../../../protocol/guests.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
+import { lotIdOf } from '../../../protocol/lots.ts'
+import type {
+  PlatformResult,
+  ResultOutcome,
+  ResultsImportedBody,
+} from '../../../protocol/platform-results.ts'
+import { problems } from '../../../protocol/problems.ts'
+import { type Command, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { type Explained, jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
+import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
+import { newRequestId } from '../../engine/http/derived-ids.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import { type InvoiceSender, issueReplacements } from '../billing/mail-invoices.ts'
+import { Directory } from '../directory/directory.ts'
+import { Enrolment } from '../directory/enrolment.ts'
+import type { RefuseEdit } from '../directory/guest-updates.ts'
+import { importConcurrency } from '../directory/import-plan.ts'
+import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
+import { planResult, refuseRow } from './plan-result.ts'
+
+const reason = 'Won on an outside platform'
+
+type PlatformContext = PeopleContext & Pick<InvoiceSender, 'config'>
+
+export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdit) {
+  return {
+    async importResults(call, body, sale) {
+      const { cluster } = call
+      const { dryRun = false, results: rows } = body
+      if (!(await isFeatureOn(cluster, 'customer_accounts')))
+        return problemAnswer('not_found', {
+          detail: 'the feature customer_accounts is off: finish the upgrade',
+        })
+      const limited = dryRun ? undefined : limitRegistration(context, call)
+      if (limited !== undefined) return limited
+
+      const enrolment = new Enrolment(context, new Directory(cluster, identityOf(call), sale))
+      async function enrol(chosen: readonly PlatformResult[], isPreview: boolean) {
+        const guests = uniqWith(
+          chosen.map(({ buyer }) => buyer),
+          isEqual,
+        )
+        const found = await enrolment.importGuests(guests, { dryRun: isPreview, update: false, refuseEdit })
+        return ({ buyer }: PlatformResult) =>
+          found[guests.findIndex((one) => isEqual(one, buyer))] as GuestResult
+      }
+      const findKnown = await enrol(rows, true)
+      const results = await pLimit(importConcurrency).map(rows, (row) =>
+        planResult(cluster, sale.id, body, row, findKnown(row)),
+      )
+      if (!dryRun) {
+        const due = rows.filter((_, at) => ['sold', 'repriced'].includes(results[at]?.outcome ?? ''))
+        const findBuyer = await enrol(due, false)
+        for (const row of due)
+          results[rows.indexOf(row)] = await recordResult(call, sale.id, body, row, findBuyer(row))
+        // Unchanged rows count too, because an earlier import may have stopped before this step.
+        const recorded = rows.filter((_, at) => !['conflict', 'refused'].includes(results[at]?.outcome ?? ''))
+        await invoiceAgain(context, call, sale.id, recorded)
+      }
+      return jsonAnswer(200, { dryRun, results } satisfies ResultsImportedBody)
+    },
+  } satisfies Partial<Handlers>
+}
+
+async function recordResult(
+  call: Call,
+  saleId: SaleId,
+  body: HttpBodyOf<'importResults'>,
+  row: PlatformResult,
+  buyer: GuestResult,
+): Promise<ResultOutcome> {
+  const { cluster } = call
+  // The lot may have changed while the buyers were added.
+  const plan = await planResult(cluster, saleId, body, row, buyer)
+  const { outcome, paddle } = plan
+  if (outcome !== 'sold' && outcome !== 'repriced') return plan
+  if (paddle === undefined || buyer.id === undefined) return refuseRow('the buyer has no paddle')
+  const auctionId = lotIdOf(saleId, row.lot)
+  const { premiumBasisPoints: basisPoints } = body
+  const start = () => ({ ...actorOf(call), requestId: newRequestId(), auctionId, reason })
+  const commands: Command[] = []
+  // The premium goes first, so that the buyer is never told another total.
+  if (basisPoints !== undefined)
+    commands.push({ type: 'set_buyer_premium', ...start(), bookId: saleId, bidderId: buyer.id, basisPoints })
+  if (outcome === 'sold')
+    commands.push({
+      type: 'enter_paper_result',
+      ...start(),
+      paddle,
+      amount: row.hammerPrice,
+      overrides: true,
+      belowReserve: true,
+    })
+  for (const command of commands) {
+    const reply = await propose(cluster, cluster.groupOf(auctionId), command)
+    if (!reply.ok) return refuseRow((reply as Explained).detail ?? problems[reply.code].title)
+  }
+  return plan
+}
+
+/** Issues one replacement for each payer whose invoice has lost one of these lots to a correction. Payments move to it. */
+async function invoiceAgain(
+  { config }: PlatformContext,
+  call: Call,
+  bookId: SaleId,
+  rows: readonly PlatformResult[],
+): Promise<void> {
+  const { cluster } = call
+  const payerIds = new Set<SubjectId>()
+  const correctedIds = new Set<string>()
+  for (const { lot } of rows) {
+    const wanted = { bookId, auctionId: lotIdOf(bookId, lot), after: 0, limit: pageLimitMax }
+    const { purchases } = await cluster.read(reads.bookPurchases, wanted)
+    if (purchases.length < 2) continue
+    correctedIds.add(wanted.auctionId)
+    for (const { payerId, voided } of purchases) if (voided === undefined) payerIds.add(payerId)
+  }
+  for (const payerId of payerIds) {
+    const [account] = await cluster.read(reads.payerAccounts, { bookId, payerIds: [payerId] })
+    const credited = account?.invoices.flatMap(({ lines }) => lines.filter((line) => line.credited)) ?? []
+    const isDue = account?.purchases.some(
+      ({ auctionId = '' }) =>
+        correctedIds.has(auctionId) && credited.some((line) => line.auctionId === auctionId),
+    )
+    if (isDue) await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
+  }
+}

@@ -1,0 +1,100 @@
+/** The steps of the intent that copies a sale: its settings, then its guests, then its lots. Source: docs/reference/spec.md COPY1, COPY2. */
+
+import { letterKinds } from '../../../../protocol/billing/letter-terms.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import { isDebt, readItems } from '../../billing/customers/positions.ts'
+import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
+import { type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
+
+export interface Copying extends Carrying {
+  readonly wishes: CopyWishes
+  readonly askedAtMs: number
+  /** The parts that remain, in order. */
+  readonly parts: readonly ('settings' | 'guests' | 'lots')[]
+  readonly afterPaddle?: number
+  readonly refusal?: Rejected
+}
+
+function finishPart(work: Copying) {
+  const parts = work.parts.slice(1)
+  return { state: { ...work, parts }, isDone: parts.length === 0 }
+}
+
+const giveUp = (work: Copying, refusal: Rejected) => ({ state: { ...work, refusal }, isDone: true })
+
+export function copySome(
+  context: StepContext,
+  work: Copying,
+  id: string,
+): Promise<{ readonly state: Copying; readonly isDone: boolean }> {
+  const [part] = work.parts
+  if (part === 'lots') return carrySomeLots(context, work, id)
+  return (part === 'settings' ? copySettings : copySomeGuests)(context.cluster, work)
+}
+
+async function copySettings(cluster: Cluster, work: Copying) {
+  const { askedAtMs, from, sender, to, wishes } = work
+  const [sale, giving] = await Promise.all([
+    cluster.read(reads.sale, { saleId: from }),
+    cluster.read(reads.giving, { bookId: from }),
+  ])
+  if (sale === undefined || giving === undefined) return giveUp(work, { ok: false, code: 'sale_not_found' })
+  const letters = letterKinds.map(async (kind) => {
+    const { wording } = await cluster.read(reads.letter, { bookId: from, kind })
+    return wording === undefined ? [] : [{ kind, wording }]
+  })
+  const reply = await proposeStep(cluster, to, {
+    type: 'begin_copy',
+    letters: (await Promise.all(letters)).flat(),
+    ...{ saleId: to, sender, from, sellerId: sale.sellerId, giving },
+    terms: copySaleTerms(sale.terms, wishes, askedAtMs),
+  })
+  return reply.ok ? finishPart(work) : giveUp(work, reply)
+}
+
+/** In a sale that approves its bidders, those with an overdue invoice from the same seller must be approved again. */
+async function findDebtors(
+  cluster: Cluster,
+  { askedAtMs, to, wishes }: Copying,
+  personIds: readonly SubjectId[],
+): Promise<Set<SubjectId>> {
+  const sale = await cluster.read(reads.sale, { saleId: to })
+  if (!sale?.terms.needsApproval || wishes.practice || !(await isFeatureOn(cluster, 'customer_accounts')))
+    return new Set()
+  const overdue = (await readItems(cluster, { personIds })).filter(
+    (item) =>
+      item.kind === 'invoice' &&
+      isDebt(item) &&
+      item.atMs <= askedAtMs &&
+      item.book.sellerId === sale.sellerId,
+  )
+  return new Set(overdue.map(({ personId }) => personId))
+}
+
+/** Blocked paddles are copied too, so that their holders cannot simply join again. */
+async function copySomeGuests(cluster: Cluster, work: Copying) {
+  const { afterPaddle: after = 0, from, to } = work
+  const page = await cluster.read(reads.paddlesToCopy, { saleId: from, after })
+  const last = page.at(-1)
+  if (last === undefined) return finishPart(work)
+  const people = await cluster.read(reads.presentIds, { ids: page.map(({ bidderId }) => bidderId) })
+  const debtors = await findDebtors(
+    cluster,
+    work,
+    page.map(({ bidderId }) => bidderId),
+  )
+  const owingNumbers = new Set(
+    page.filter(({ bidderId }) => debtors.has(bidderId)).map(({ number }) => number),
+  )
+  const paddles = page.flatMap((paddle, at) => {
+    const bidderId = people[at]?.id
+    const isKept =
+      paddle.status === 'approved' || (paddle.status === 'blocked' && bidderId === paddle.bidderId)
+    const status = paddle.status === 'approved' && owingNumbers.has(paddle.number) ? 'waiting' : paddle.status
+    return bidderId !== undefined && isKept ? [{ ...paddle, bidderId, status }] : []
+  })
+  const reply = await proposeStep(cluster, to, { type: 'copy_paddles', saleId: to, paddles })
+  return reply.ok ? { state: { ...work, afterPaddle: last.number }, isDone: false } : giveUp(work, reply)
+}

@@ -1,0 +1,190 @@
+/** The handlers that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
+import type { Clock } from '../../../../lib/runtime/clock.ts'
+import type { UnsoldLotsBody } from '../../../../protocol/copies.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import { isPractice, practicePrefix } from '../../../../protocol/practice.ts'
+import { type Cluster, reads, type SaleView, saleFault } from '../../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
+import { may } from '../../../engine/access/policy.ts'
+import { findSale } from '../../../engine/access/sale-access.ts'
+import type { ServerConfig } from '../../../engine/config.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
+import { actorOf, invalid } from '../../../engine/http/call-parts.ts'
+import { derive } from '../../../engine/http/derived-ids.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { onBook, proposeToBook } from '../../billing/find-book.ts'
+import { readPages } from '../../billing/read-pages.ts'
+import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
+import { saleBody } from '../sale-bodies.ts'
+import { copySaleTerms } from './copied-terms.ts'
+import { type Copying, copySome } from './copy-steps.ts'
+import {
+  type Carrying,
+  carrySomeLots,
+  type LotWork,
+  type Marking,
+  markSomeLots,
+  nothingChanged,
+  proposeStep,
+} from './lot-steps.ts'
+
+interface CopyContext {
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: Pick<ServerConfig, 'serverId'>
+  readonly intents: Intents
+}
+
+/** `plain` has the handlers that delete a sale or a lot. They are wrapped here, so that a deleted lot goes back to its old sale. */
+export function copyHandlers(
+  { clock, cluster, config, intents }: CopyContext,
+  plain: Pick<Handlers, 'deleteLot' | 'removeSale'>,
+) {
+  const context = { cluster, serverId: config.serverId as ServerId }
+  const copying = intents.define<Copying>('copy_sale', (work, id) => copySome(context, work, id))
+  const moving = intents.define<Carrying>('move_lots', (work, id) => carrySomeLots(context, work, id))
+  const marking = intents.define<Marking>('mark_lots', (work, id) => markSomeLots(context, work, id))
+  return {
+    copySale: (call, body, sale) => copySale(copying, call, sale, body, Math.round(clock.nowMs())),
+    hideSale: (call, { hidden }, sale) => hideSale(call, sale, hidden),
+    listUnsoldLots: (call, _, { id }) => listUnsold(call, id),
+    moveLots: async (call, { lots, to, ...changes }, sale) =>
+      (await refuseTarget(call, sale, to)) ??
+      changeLots(moving, call, { ...beginWork(call, sale.id), to, lots: lots ?? 'unsold', changes }),
+    returnLots: (call, { lots }, { id }) =>
+      changeLots(marking, call, { ...beginWork(call, id), action: 'return', lots }),
+    restoreLots: (call, { lots }, { id }) =>
+      changeLots(marking, call, { ...beginWork(call, id), action: 'restore', lots }),
+    deleteLot: async (call, body, sale) =>
+      sendBackDeleted(marking, call, await plain.deleteLot(call, body, sale)),
+    async removeSale(call, body, sale) {
+      if (sale !== undefined && isPractice(sale.id)) await endPractice(call.cluster, sale.id)
+      return sendBackDeleted(marking, call, await plain.removeSale(call, body, sale))
+    },
+  } satisfies Partial<Handlers>
+}
+
+function beginWork(call: Call, from: SaleId): LotWork {
+  const { operator, requestId, subject } = actorOf(call)
+  return { sender: { subject, requestId, operator }, from, result: nothingChanged }
+}
+
+/** The content is part of the id, so another request with the same key is not mistaken for a retry. */
+const identifyWork = ({ sender }: LotWork, content: unknown): string =>
+  deriveIntentId(JSON.stringify(content), sender.subject, sender.requestId)
+
+async function changeLots<Work extends LotWork>(
+  job: IntentJob<Work>,
+  call: Call,
+  work: Work,
+): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(call.cluster, 'customer_accounts'))) return featureOffAnswer('customer_accounts')
+  return jsonAnswer(200, (await job.run(identifyWork(work, work), work)).result)
+}
+
+async function copySale(
+  job: IntentJob<Copying>,
+  call: Call,
+  sale: SaleView,
+  body: HttpBodyOf<'copySale'>,
+  askedAtMs: number,
+): Promise<HttpAnswer> {
+  const { closesAt, guests, lots, practice } = body
+  const feature = practice || lots === 'none' ? 'whole_gala' : 'customer_accounts'
+  if (!(await isFeatureOn(call.cluster, feature))) return featureOffAnswer(feature)
+  if (closesAt !== undefined && closesAt <= askedAtMs) return invalid('closesAt must be in the future')
+  const detail = saleFault(copySaleTerms(sale.terms, body, askedAtMs))
+  if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
+  const work = beginWork(call, sale.id)
+  const id = identifyWork(work, [sale.id, body])
+  const to = `${practice ? practicePrefix : ''}${derive('copy', id)}` as SaleId
+  const { refusal, result } = await job.run(id, {
+    ...{ ...work, to, askedAtMs, wishes: body, changes: body },
+    lots: lots === 'none' ? [] : lots,
+    parts: [
+      'settings',
+      ...(guests ? ['guests' as const] : []),
+      ...(lots === 'none' ? [] : ['lots' as const]),
+    ],
+  })
+  if (refusal !== undefined) return rejectionAnswer(refusal)
+  const copy = await findSale(call, to)
+  if (copy === undefined) return problemAnswer('sale_not_found')
+  const { skipped, skippedCount } = result
+  return jsonAnswer(
+    201,
+    { ...saleBody(copy, call.identity), skippedCount, skipped },
+    { Location: `/sales/${to}` },
+  )
+}
+
+async function refuseTarget(call: Call, source: SaleView, to: SaleId): Promise<HttpAnswer | undefined> {
+  const { identity } = call
+  const target = await findSale(call, to)
+  if (target === undefined || to === source.id || !may(identity, 'lots.edit', target))
+    return invalid('to must be another sale whose lots you may edit')
+  if (isPractice(to) || isPractice(source.id))
+    return invalid('lots cannot move into or out of a practice sale')
+  if (target.terms.currency !== source.terms.currency)
+    return invalid(`to must be a sale in ${source.terms.currency}`)
+  if (target.sellerId !== source.sellerId && !may(identity, 'sale.remove', source))
+    return problemAnswer('not_the_seller', {
+      detail: "only the seller or an operator may move lots to another seller's sale",
+    })
+  if (may(identity, 'reserves.read', target) && !may(identity, 'reserves.read', source))
+    return problemAnswer('not_the_seller', {
+      detail: 'the move would show you reserves: ask a manager of this sale',
+    })
+  return undefined
+}
+
+async function hideSale(call: Call, sale: SaleView, isHidden: boolean): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
+  const reply = await proposeToBook(call, { type: 'hide_sale', ...onBook(call, sale), isHidden })
+  if (!reply.ok)
+    return rejectionAnswer(reply, {
+      details: { sale_not_over: 'a sale can be hidden once all its lots have ended' },
+    })
+  return jsonAnswer(200, saleBody((await findSale(call, sale.id)) ?? sale, call.identity))
+}
+
+async function listUnsold({ cluster }: Call, saleId: SaleId): Promise<HttpAnswer> {
+  const pages = await readPages((after?: string) =>
+    cluster.read(reads.leftLots, { saleId, ...(after && { after }) }),
+  )
+  const lots = pages
+    .flatMap((page) => page.lots)
+    .filter(({ isRelisted }) => !isRelisted)
+    .map(({ isWithdrawn, lot, release, title }): UnsoldLotsBody['lots'][number] => {
+      if (release === undefined) return { lot, title, status: isWithdrawn ? 'withdrawn' : 'unsold' }
+      const { atMs: at, to: movedTo } = release
+      return { lot, title, at, ...(movedTo ? { status: 'moved', movedTo } : { status: 'returned' }) }
+    })
+  return jsonAnswer(200, { lots })
+}
+
+async function endPractice(cluster: Cluster, saleId: SaleId): Promise<void> {
+  for (;;) {
+    const reply = await proposeStep(cluster, saleId, { type: 'end_practice', saleId })
+    if (!reply.ok || reply.type !== 'sale_progress' || reply.isDone) return
+  }
+}
+
+/** If the server dies before this, the old sale still lists the lots as moved, and staff can restore them there. */
+async function sendBackDeleted(job: IntentJob<Marking>, call: Call, answer: HttpAnswer): Promise<HttpAnswer> {
+  const saleId = call.params['id'] as SaleId
+  if (answer.status !== 204 || isPractice(saleId) || !(await isFeatureOn(call.cluster, 'customer_accounts')))
+    return answer
+  const deleted = (await call.cluster.read(reads.deletedReceipts, { saleId })).flatMap(
+    (id) => lotOfId(id) ?? [],
+  )
+  for (const from of new Set(deleted.map((one) => one.saleId))) {
+    const lots = deleted.filter((one) => one.saleId === from).map(({ number }) => number)
+    const work: Marking = { ...beginWork(call, from), action: 'restore', lots, onlyFrom: saleId }
+    await job.run(identifyWork(work, work), work)
+  }
+  return answer
+}

@@ -1,0 +1,163 @@
+/**
+ * The handlers that edit and publish a sale, and show the full terms of lots to the staff.
+ *
+ * Invariant: a reserve goes only to the seller, managers and operators, and private fields only to the staff.
+ * Source: docs/reference/protocol.md, "Drafts"; docs/reference/spec.md DRAFT1 to DRAFT6.
+ */
+
+import type { CatalogueBody, StaffTermsBody } from '../../../protocol/catalogue-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { AuctionId, SaleId, ServerId } from '../../../protocol/ids.ts'
+import { isLotNumber, lotOfId } from '../../../protocol/lots.ts'
+import {
+  bySchedule,
+  type Command,
+  reads,
+  type SaleView,
+  type StaffTerms,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { may } from '../../engine/access/policy.ts'
+import { findSale } from '../../engine/access/sale-access.ts'
+import { missingAuction } from '../../engine/auctions/missing-auction.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { actorOf, propose } from '../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { eveningHandlers } from './evening-routes.ts'
+import { groupOf, lotsPerPage } from './routes.ts'
+import { buildSalePatch, findTaxRateFault, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
+import { finishTask, wholeSaleHandlers } from './whole-sale-routes.ts'
+
+export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId' | 'smtpUrl'> }) {
+  return {
+    editSale: (call, body, { id }) => editSale(call, id, body),
+    publishSale: (call, body, { id }) => publishSale(call, id, body, config.serverId as ServerId),
+    deleteLot: (call, _, { id }) => deleteLot(call, id),
+    listCatalogue: (call, _, sale) => listCatalogue(call, sale),
+    showTerms,
+    ...wholeSaleHandlers,
+    ...eveningHandlers(config),
+  } satisfies Partial<Handlers>
+}
+
+/** Returns the problem if the command is rejected. */
+async function run(
+  { cluster, span }: Call,
+  command: Command & { readonly saleId: SaleId },
+): Promise<HttpAnswer | undefined> {
+  const reply = await propose(cluster, groupOf(cluster, command.saleId), command, span)
+  return reply.ok ? undefined : rejectionAnswer(reply)
+}
+
+async function editSale(
+  call: Call,
+  saleId: SaleId,
+  { reason, version, ...changes }: HttpBodyOf<'editSale'>,
+): Promise<HttpAnswer> {
+  const detail = findTimeZoneFault(changes) ?? (await findTaxRateFault(call.cluster, changes))
+  if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
+  const charges = changes.charges && keepTaxRules(changes.charges, await findSale(call, saleId))
+  const problem = await run(call, {
+    type: 'edit_sale',
+    ...actorOf(call),
+    saleId,
+    patch: { ...buildSalePatch(changes), ...(charges && { charges }) },
+    ...(version !== undefined && { version }),
+    ...(reason !== undefined && { reason }),
+  })
+  if (problem !== undefined) return problem
+  if (changes.charges !== undefined && (await isFeatureOn(call.cluster, 'corrections'))) {
+    const reply = await finishTask(call, saleId)
+    if (!reply.ok) return rejectionAnswer(reply)
+  }
+  const sale = await findSale(call, saleId)
+  return sale === undefined ? problemAnswer('sale_not_found') : jsonAnswer(200, saleBody(sale, call.identity))
+}
+
+/** Responds when the last lot is public. Each step is a command of its own, so bids are applied between the steps. */
+async function publishSale(
+  call: Call,
+  saleId: SaleId,
+  body: HttpBodyOf<'publishSale'>,
+  serverId: ServerId,
+): Promise<HttpAnswer> {
+  let problem = await run(call, { type: 'publish_sale', ...actorOf(call), saleId, serverId, ...body })
+  while (problem === undefined) {
+    const sale = await findSale(call, saleId)
+    if (sale === undefined) return problemAnswer('sale_not_found')
+    if (sale.stage !== 'publishing') return jsonAnswer(200, saleBody(sale, call.identity))
+    problem = await run(call, { type: 'publish_lots', saleId, serverId })
+  }
+  return problem
+}
+
+async function deleteLot(call: Call, saleId: SaleId): Promise<HttpAnswer> {
+  const lot = call.params['lot'] ?? ''
+  if (!isLotNumber(lot)) return problemAnswer('auction_not_found')
+  const problem = await run(call, { type: 'delete_lot', ...actorOf(call), saleId, lot })
+  return problem ?? { status: 204, headers: {}, body: '' }
+}
+
+async function listCatalogue(call: Call<HttpQueryOf<'lots'>>, sale: SaleView): Promise<HttpAnswer> {
+  const { after, limit } = call.query
+  const page = await call.cluster.read(reads.catalogue, {
+    saleId: sale.id,
+    limit: Math.min(limit, lotsPerPage),
+    ...(after !== undefined && { after }),
+  })
+  if (page === undefined) return problemAnswer('sale_not_found')
+  const showsReserves = may(call.identity, 'reserves.read', sale)
+  const lots = page.lots.map((lot) => ({
+    lot: lotOfId(lot.id)?.number ?? '',
+    ...staffTermsBody(lot, showsReserves),
+  }))
+  return jsonAnswer(200, { ...page, lots, showsReserves } satisfies CatalogueBody)
+}
+
+async function showTerms(call: Call): Promise<HttpAnswer> {
+  const auctionId = call.params['id'] as AuctionId
+  const lot = lotOfId(auctionId)
+  const found = await call.cluster.read(reads.staffTerms, { auctionId })
+  if (found !== undefined) {
+    const sale = lot && (await findSale(call, lot.saleId))
+    const showsReserve = may(call.identity, 'reserves.read', sale ?? found)
+    return jsonAnswer(200, { ...(lot && { lot: lot.number }), ...staffTermsBody(found, showsReserve) })
+  }
+  const { code, message } = await missingAuction(call.cluster, auctionId)
+  return problemAnswer(code, { detail: message })
+}
+
+/** The inverse of `buildTerms`. */
+function staffTermsBody(found: StaffTerms, showsReserve: boolean): StaffTermsBody {
+  const { hasBids, status, version } = found
+  const {
+    durationMs,
+    hidesReserve,
+    increments,
+    isLive,
+    item,
+    lotTerms,
+    opensAtMs,
+    reserve,
+    tags,
+    usesHouseIncrements,
+    ...same
+  } = found.terms
+  return {
+    ...same,
+    tags: [...tags],
+    ...(durationMs !== bySchedule && { durationMs }),
+    ...(opensAtMs !== undefined && !isLive && { opensAt: opensAtMs }),
+    ...(showsReserve && reserve !== undefined && { reserve }),
+    ...(showsReserve && hidesReserve && { reserveVisibility: 'hidden' as const }),
+    ...(usesHouseIncrements === undefined && { increments }),
+    ...(item !== undefined && { item: JSON.parse(item) }),
+    ...(lotTerms?.fee !== undefined && { lotFee: lotTerms.fee }),
+    ...(lotTerms !== undefined && lotTerms.related.length > 0 && { related: [...lotTerms.related] }),
+    ...(found.private.length > 0 && { private: Object.fromEntries(found.private) }),
+    ...{ version, status, hasBids },
+  }
+}

@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest'
+import { ann, house, openOneHouse, seller } from '../../testing/one-house.ts'
+
+openOneHouse()
+
+const get = (path: string, token?: string) => house.ask(path, { token })
+const post = (path: string, token: string, body = {}) => house.ask(path, { token, body })
+
+async function newSale(terms: object) {
+  const { body } = await post('/sales', seller, { title: 'Clocks', auctioneers: ['clara'], ...terms })
+  const sale = `/sales/${body['id']}`
+  const lots = [{ lot: '1', title: 'Clock', openingBid: 20_000, reserve: 90_000 }]
+  await post(`${sale}/lots/batch`, seller, { lots, defaults: { durationMs: 60_000 } })
+  await post(`${sale}/paddles`, seller, { bidderId: 'bob', status: 'approved', number: 214 })
+  const auctionId = `${body['id']}:1`
+  return { sale, auctionId, lot: `/auctions/${auctionId}`, clerk: await house.tokenFor('clara', 'seller') }
+}
+
+test('LIVE5, LIVE8, LIVE10, LIVE11 a clerk runs a lot over HTTP, and bidders read none of the desk', async () => {
+  const shown = {
+    mode: 'live',
+    videoUrl: 'https://video.example/whep',
+    coverPicture: { url: '/pictures/a.jpg' },
+  }
+  const { auctionId, clerk, lot, sale } = await newSale(shown)
+  expect((await get(sale)).body).toMatchObject(shown)
+  expect((await post(`${sale}/paddle`, ann, { conditionsVersion: 1 })).body).toMatchObject({
+    accepted: { conditionsVersion: 1 },
+  })
+  await post('/bids', ann, { auctionId, amount: 30_000 })
+  expect((await post('/bids', ann, { auctionId, amount: 22_000, mayLower: false })).body['code']).toBe(
+    'would_lower',
+  )
+  await post(`${lot}/written-bid`, clerk, { paddle: 214, amount: 24_000 })
+  expect((await get(`${sale}/written-bids`, clerk)).body['bids']).toMatchObject([
+    { lot: '1', paddle: 214, kind: 'written', amount: 24_000, enteredBy: 'clara' },
+  ])
+  for (const token of [ann, await house.tokenFor('otto', 'seller')])
+    for (const path of [`${lot}/desk`, `${sale}/written-bids`])
+      expect((await get(path, token)).status).toBe(403)
+  expect((await get(`${sale}/catalogue`, seller)).body['lots']).not.toMatchObject([
+    { opensAt: expect.anything() },
+  ])
+
+  await post(`${lot}/open`, clerk)
+  expect((await get(`${lot}/desk`, clerk)).body).toMatchObject({
+    reserve: 90_000,
+    current: { amount: 26_000, source: 'absentee' },
+  })
+  await post(`${lot}/floor-bid`, clerk, { amount: 500_000 })
+  await post(`${lot}/retract-bid`, clerk)
+  await post(`${lot}/floor-bid`, clerk, { amount: 50_000, source: 'telephone' })
+  expect((await post(`${lot}/hammer`, clerk, { paddle: 99, belowReserve: true })).body['detail']).toBe(
+    'this sale has no paddle 99',
+  )
+  expect((await post(`${lot}/hammer`, clerk, { paddle: 214, belowReserve: true })).body).toMatchObject({
+    live: true,
+    winner: 'paddle-214',
+    hammerPrice: 50_000,
+  })
+  expect((await get(`${lot}/bids`)).body['bids']).toMatchObject([
+    { bidder: 'paddle-214' },
+    {},
+    { bidder: 'room', retracted: true },
+    { bidder: 'telephone' },
+  ])
+})
+
+test('LIVE9, LIVE10 a paper result is marked, and an auctioneer of a silent sale sees no reserve', async () => {
+  const { clerk, lot, sale } = await newSale({ mode: 'silent' })
+  expect((await get(`${lot}/desk`, clerk)).body).not.toHaveProperty('reserve')
+  expect((await post(`${lot}/paper-result`, clerk, { paddle: 214, amount: 95_000 })).body).toMatchObject({
+    status: 'sold',
+    onPaper: true,
+  })
+  expect((await get(`${sale}/purchases`, clerk)).body['purchases']).toMatchObject([
+    { paddle: 214, via: 'paper', hasConsent: false },
+  ])
+})
+
+test('LIVE1 terms that do not fit are refused with their cause', async () => {
+  for (const [field, terms] of Object.entries({
+    closesAt: { mode: 'live', closesAt: Date.now() + 60_000 },
+    videoUrl: { videoUrl: 'javascript:alert(1)' },
+    coverPicture: { coverPicture: { url: 'data:text/html,x' } },
+  }))
+    expect((await post('/sales', seller, { title: 'Clocks', ...terms })).body['detail']).toContain(field)
+})

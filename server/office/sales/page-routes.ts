@@ -1,0 +1,74 @@
+/**
+ * Read-only handlers for the web pages: link previews, servers.
+ *
+ * Source: docs/reference/spec.md PAGE1, PAGE2.
+ */
+
+import { type AuctionId, isId } from '../../../protocol/ids.ts'
+import { detailsOf } from '../../../protocol/lot-details.ts'
+import type { ServersBody, WatchersBody } from '../../../protocol/page-answers.ts'
+import { reads } from '../../../state-cluster/index.ts'
+import type { Admission } from '../../engine/auth/admission.ts'
+import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
+import { browsingHandlers } from '../../engine/catalogue/routes.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import { wireView } from '../../engine/frames/frames.ts'
+import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
+import type { Handlers } from '../../engine/http/route.ts'
+import { showLinkPreview } from '../../engine/pages/link-preview.ts'
+import { saleBody } from './sale-bodies.ts'
+
+interface PageContext {
+  readonly admission: Admission
+  readonly catalogues: Catalogues
+  readonly config: ServerConfig
+  readonly watchersOf: (auctionId: AuctionId) => Promise<number>
+}
+
+export function pageHandlers({ admission, catalogues, config, watchersOf }: PageContext) {
+  return {
+    ...browsingHandlers(catalogues),
+    showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
+    listReachedLimits: () => jsonAnswer(200, { limits: admission.reached.list() }),
+    shareAuction: async (call) => {
+      const auctionId = call.params['id'] as AuctionId
+      const view = isId(auctionId) ? await call.cluster.read(reads.auction, { auctionId }) : undefined
+      if (view === undefined) return problemAnswer('auction_not_found')
+      const { id, item, title } = wireView(view)
+      const { description = '', images } = detailsOf(item)
+      const text = typeof description === 'string' ? description : (Object.values(description)[0] ?? '')
+      return await showLinkPreview(call, config, {
+        page: 'auction',
+        id,
+        title,
+        text,
+        image: images?.[0]?.url,
+      })
+    },
+    shareSale: (call, _, sale) => {
+      const { coverPicture, description = '', id, title } = saleBody(sale)
+      const shared = { page: 'sale', id, title, text: description, image: coverPicture?.url } as const
+      return showLinkPreview(call, config, shared)
+    },
+    countWatchers: async ({ cluster, params }) => {
+      const auctionId = params['id'] as AuctionId
+      const view = isId(auctionId) ? await cluster.read(reads.auction, { auctionId }) : undefined
+      if (view === undefined) return problemAnswer('auction_not_found')
+      // In sealed, Dutch and reverse auctions the number of rivals changes what one should bid.
+      if (view.format !== 'english') return jsonAnswer(200, {} satisfies WatchersBody)
+      return jsonAnswer(200, { watchers: await watchersOf(auctionId) } satisfies WatchersBody)
+    },
+    listServers: async ({ cluster }) => {
+      const groups = cluster.status().groups.map(async ({ groupId, ready }) => {
+        const known = ready ? (await cluster.read(reads.owners, { groupId })).servers : []
+        const servers = known.map(({ auctions, serverId, standing }) => ({
+          id: serverId,
+          status: standing,
+          auctions,
+        }))
+        return { group: groupId, ready, servers }
+      })
+      return jsonAnswer(200, { groups: await Promise.all(groups) } satisfies ServersBody)
+    },
+  } satisfies Partial<Handlers>
+}

@@ -1,0 +1,153 @@
+/** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
+
+import { type Charges, hasFineTaxRate, noCharges } from '../../../protocol/charges.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import { isTimeZone } from '../../../protocol/local-time.ts'
+import { timeZoneError } from '../../../protocol/organisation.ts'
+import { isPractice } from '../../../protocol/practice.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SectionBody } from '../../../protocol/sections.ts'
+import type { Cluster, PaddleView, SalePatch, SaleView } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { isStaff, listPermissions, type Principal } from '../../engine/access/policy.ts'
+import { buildSoftClose } from '../../engine/auctions/auction-terms.ts'
+import { describeCard, readSavedCards } from '../billing/provider-payments.ts'
+
+/**
+ * A paddle as staff see it, with its exposure at public prices. An older state node does not report that, so
+ * only won lots count.
+ */
+export function staffPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+  const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
+  return { ...ownPaddleBody(saleId, paddle), exposure, openLots }
+}
+
+export function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+  const { bidderId, deposit, exposure, limit, openLots, paddle: number, status, won } = paddle
+  return {
+    saleId,
+    bidderId,
+    paddle: number,
+    status,
+    ...(limit !== undefined && { limit }),
+    exposure,
+    won,
+    ...(paddle.accepted && {
+      accepted: { conditionsVersion: paddle.accepted.conditionsVersion, at: paddle.accepted.atMs },
+    }),
+    ...(paddle.linkedTo && { linkedTo: paddle.linkedTo }),
+    ...(paddle.linkedWith && { linkedWith: paddle.linkedWith }),
+    ...(paddle.isTaxExempt && { taxExempt: true }),
+    ...(deposit !== undefined && { deposit }),
+    openLots,
+  }
+}
+
+/** Adds the saved cards to at most 1,000 paddles of one sale. */
+export async function addCards<Paddle extends PaddleBody>(
+  cluster: Cluster,
+  paddles: readonly Paddle[],
+): Promise<Paddle[]> {
+  const [first] = paddles
+  if (first === undefined || !(await isFeatureOn(cluster, 'cards'))) return [...paddles]
+  const cards = await readSavedCards(
+    cluster,
+    first.saleId,
+    paddles.map(({ bidderId }) => bidderId),
+  )
+  return paddles.map((paddle) => {
+    const card = cards.get(paddle.bidderId)
+    return card === undefined ? paddle : { ...paddle, card: describeCard(card) }
+  })
+}
+
+/** Only the staff learn who the auctioneers are. */
+export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
+  const { conditionsVersion = 1, id, lots, paddles, sellerId, stage, unpublishedLots, version = 1 } = sale
+  const { auctioneers, closesAtMs, opensAtMs, sections, staff: _, ...terms } = sale.terms
+  return {
+    id,
+    sellerId,
+    ...terms,
+    ...(sections && { sections: sections.map(sectionBody) }),
+    ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
+    ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
+    ...(sale.pausedAtMs !== undefined && { pausedAt: sale.pausedAtMs }),
+    ...(isPractice(id) && { practice: true }),
+    ...(sale.isHidden && { hidden: true }),
+    ...(unpublishedLots !== undefined && { unpublishedLots }),
+    ...(isStaff(reader, sale) && { auctioneers, permissions: listPermissions(reader, sale) }),
+    ...{ draft: stage === 'draft', version, conditionsVersion, lots, paddles },
+  }
+}
+
+type SaleChanges = Omit<HttpBodyOf<'editSale'>, 'reason' | 'version'>
+
+export function buildSalePatch({
+  charges,
+  consignorsMayBid,
+  closesAt,
+  opensAt,
+  requiresCard,
+  sections,
+  softClose,
+  ...same
+}: SaleChanges): SalePatch {
+  return {
+    ...same,
+    ...(sections !== undefined && { sections: sections?.length ? sections.map(buildSection) : null }),
+    ...(consignorsMayBid !== undefined && { consignorsMayBid: consignorsMayBid || null }),
+    ...(requiresCard !== undefined && { requiresCard: requiresCard || null }),
+    ...(charges !== undefined && { charges: keepTaxRules(charges ?? noCharges, undefined) }),
+    ...(opensAt !== undefined && { opensAtMs: opensAt }),
+    ...(closesAt !== undefined && { closesAtMs: closesAt }),
+    ...(softClose !== undefined && { softClose: softClose && buildSoftClose(softClose) }),
+  }
+}
+
+type Section = NonNullable<SaleView['terms']['sections']>[number]
+
+const sectionBody = ({ closesAtMs, opensAtMs, ...same }: Section): SectionBody => ({
+  ...same,
+  ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
+  ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
+})
+
+const buildSection = ({ closesAt, extendsTogether, opensAt, roomOnly, ...same }: SectionBody): Section => ({
+  ...same,
+  ...(opensAt !== undefined && { opensAtMs: opensAt }),
+  ...(closesAt !== undefined && { closesAtMs: closesAt }),
+  ...(extendsTogether && { extendsTogether }),
+  ...(roomOnly && { roomOnly }),
+})
+
+/** The default mode of a new sale with sections: live if nothing in it is timed, otherwise silent. */
+export function inferMode({ closesAt, sections }: SaleChanges): Pick<SaleChanges, 'mode'> {
+  if (!sections?.length) return {}
+  return { mode: closesAt === undefined && sections.every(({ mode }) => mode === 'live') ? 'live' : 'silent' }
+}
+
+/** A client that knows nothing of classes must not remove them. An empty list and a rate of 0 do. */
+export function keepTaxRules(given: Charges, sale: SaleView | undefined): Charges {
+  const { classes, commissionTaxBasisPoints, ...rest } = { ...sale?.terms.charges, ...given }
+  return {
+    ...rest,
+    ...(commissionTaxBasisPoints ? { commissionTaxBasisPoints } : {}),
+    ...(classes?.length ? { classes } : {}),
+  }
+}
+
+/** The state machine cannot check a zone, because the known zones depend on the version of Node. */
+export function findTimeZoneFault({ timeZone }: SaleChanges): string | undefined {
+  return typeof timeZone === 'string' && !isTimeZone(timeZone) ? `timeZone ${timeZoneError}` : undefined
+}
+
+/** Checked before the command is proposed, so that an older leader never logs a rate that it would refuse. */
+export async function findTaxRateFault(
+  cluster: Cluster,
+  { charges }: SaleChanges,
+): Promise<string | undefined> {
+  if (!hasFineTaxRate(charges) || (await isFeatureOn(cluster, 'invoices'))) return undefined
+  return 'a tax rate with more than two decimals needs the feature "invoices": the operator switches it on with `martillo house configure --upgrade`'
+}

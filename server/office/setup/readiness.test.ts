@@ -1,0 +1,40 @@
+import { tmpdir } from 'node:os'
+import { expect, it } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
+import { readiness } from '../../../protocol/readiness.ts'
+import { type ReadinessContext, readinessHandlers } from './readiness.ts'
+
+async function readChecks(parts: object) {
+  const { body } = await readinessHandlers({
+    clock: systemClock,
+    config: { dataDir: tmpdir() },
+    mailLinks: { baseUrl: 'https://gala.example' },
+    readAuctionTime: () => systemClock.nowMs(),
+    ...parts,
+  } as unknown as ReadinessContext).showReadiness()
+  return readiness.parse(JSON.parse(String(body))).checks
+}
+
+it.each([
+  ['good', tmpdir(), 'backup_same_disk', 'warning'],
+  ['failing', tmpdir(), 'backup_failing', 'fault'],
+  ['good', '/dev', 'backup_good', 'well'],
+  ['good', 's3://gala', 'backup_good', 'well'],
+])('reports a %s backup in %s as %s', async (health, location, code, state) => {
+  const checks = await readChecks({
+    readBackupHealth: async () => ({ state: health }),
+    setup: { describe: () => ({ backup: { location } }) },
+  })
+  expect(checks).toContainEqual(expect.objectContaining({ code, state }))
+})
+
+it.each([
+  [true, { code: 'mail_delayed', state: 'warning', detail: '451 Later' }],
+  [false, { code: 'mail_on', state: 'well' }],
+])('warns of a sign-in code only while it is retried: %s', async (retrying, expected) => {
+  const checks = await readChecks({
+    mailer: { from: 'bids@gala.example' },
+    emailSignIn: { listFailures: () => [{ retrying, reason: '451 Later' }] },
+  })
+  expect(checks).toContainEqual(expect.objectContaining(expected))
+})

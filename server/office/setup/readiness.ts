@@ -1,0 +1,185 @@
+/** The checks behind "Ready for guests?" and `martillo doctor`. They read what the server knows, and call no outside service. */
+import { X509Certificate } from 'node:crypto'
+import type { Mailer } from '../../../lib/mail/mailer.ts'
+import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
+import { measureFreeSpace } from '../../../lib/runtime/free-space.ts'
+import { judgeReach } from '../../../lib/runtime/reach.ts'
+import { isLiveKey } from '../../../lib/stripe/settings.ts'
+import type { Readiness, ReadinessCheck } from '../../../protocol/readiness.ts'
+import type { ServerConfig } from '../../engine/config.ts'
+import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
+import { jsonAnswer } from '../../engine/http/answers.ts'
+import type { Handlers } from '../../engine/http/route.ts'
+import type { Notifications } from '../../engine/jobs/notification-routes.ts'
+import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
+import { createSameDiskCheck } from './same-disk.ts'
+import type { OfficeSetup } from './setup-routes.ts'
+
+export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' | 'readBackupHealth'> {
+  readonly config: ServerConfig
+  readonly mailer: Mailer | undefined
+  readonly emailSignIn: EmailSignIn
+  readonly notifications: Notifications | undefined
+  readonly setup?: OfficeSetup | undefined
+  readonly mailLinks: { readonly baseUrl: string }
+  readonly cards: { readonly reconciliation: { readonly problem: string | undefined } } | undefined
+  readonly readAuctionTime: () => number
+  /** Says why the last attempt to renew the certificate failed, if it did. */
+  readonly readRenewalProblem?: (() => string | undefined) | undefined
+}
+
+const gibibyte = 2 ** 30
+const clockToleranceMs = 5_000
+
+/** Every result, by code. `{}` stands for its detail. */
+const results = {
+  address_internet: ['address', 'well', 'guests open {}'],
+  address_network: [
+    'address',
+    'warning',
+    '{} works only on the local network: for links that work from home, start with --domain',
+  ],
+  address_machine: [
+    'address',
+    'warning',
+    '{} works only on this computer: start with --domain or --lan, or set MARTILLO_PUBLIC_URL',
+  ],
+  certificate_valid: ['certificate', 'well', 'valid until {}'],
+  certificate_proxy: [
+    'certificate',
+    'well',
+    'your proxy provides HTTPS, so its certificate is not checked here',
+  ],
+  certificate_none: [
+    'certificate',
+    'warning',
+    'connections are not encrypted: on the internet, start with --domain',
+  ],
+  certificate_expiring: ['certificate', 'fault', 'valid only until {}: renew it'],
+  certificate_failing: ['certificate', 'fault', 'cannot be renewed: {}'],
+  mail_on: ['mail', 'well', 'sent from {}'],
+  mail_off: [
+    'mail',
+    'warning',
+    'not set up, so guests get no invitations or notices: open Setup in the office',
+  ],
+  mail_delayed: ['mail', 'warning', 'some messages are delayed and will be tried again: {}'],
+  mail_failing: ['mail', 'fault', 'not being sent: {}'],
+  cards_live: ['Stripe', 'well', 'live mode: cards are charged'],
+  cards_test: ['Stripe', 'warning', 'it is a test key, so no money moves'],
+  cards_off: ['Stripe', 'warning', 'not set up, so guests cannot pay by card: open Setup in the office'],
+  cards_failing: ['Stripe', 'fault', 'payments cannot be read: {}'],
+  backup_good: ['backup', 'well', 'whole; last good check: {}'],
+  backup_same_disk: [
+    'backup',
+    'warning',
+    '{} is on the same disk as the data, so one failure would lose both: connect the backup drive, or choose another place',
+  ],
+  backup_off: ['backup', 'warning', 'there is no continuous backup: open Setup in the office'],
+  backup_starting: ['backup', 'warning', 'not ready yet'],
+  backup_unknown: [
+    'backup',
+    'warning',
+    'this server cannot see the continuous backup: set MARTILLO_BACKUP_NODES',
+  ],
+  backup_drill: ['backup', 'warning', 'nothing is backed up in drill mode'],
+  backup_failing: ['backup', 'fault', 'failing: {}'],
+  clock_right: ['clock', 'well', "auction time agrees with this machine's clock"],
+  clock_off: [
+    'clock',
+    'warning',
+    "auction time differs from this machine's clock by {} s, so lots close at the wrong time: synchronize with NTP, and see martillo house shift-clock --help",
+  ],
+  disk_ample: ['disk space', 'well', '{} GiB free'],
+  disk_low: [
+    'disk space',
+    'warning',
+    '{} GiB free: free some space, because the server refuses bids when the disk is nearly full',
+  ],
+  disk_unknown: ['disk space', 'warning', 'cannot be measured for {}'],
+} as const
+
+function report(code: keyof typeof results, detail = ''): ReadinessCheck {
+  const [name, state, text] = results[code]
+  return { name, state, code, text: text.replace('{}', () => detail), detail }
+}
+
+export function readinessHandlers(context: ReadinessContext) {
+  const isOnDataDisk = createSameDiskCheck(context.config.dataDir, context.clock)
+  return {
+    async showReadiness() {
+      const backup = await checkBackup(context, isOnDataDisk)
+      const { baseUrl } = context.mailLinks
+      const auctionTime = Math.round(context.readAuctionTime())
+      const checks = [
+        report(`address_${judgeReach(baseUrl)}`, baseUrl),
+        checkCertificate(context),
+        checkMail(context),
+        checkCards(context),
+        backup,
+        checkClock(auctionTime - context.clock.nowMs()),
+        checkDiskSpace(context.config.dataDir),
+      ]
+      return jsonAnswer(200, { checks, auctionTime } satisfies Readiness)
+    },
+  } satisfies Partial<Handlers>
+}
+
+function checkCertificate({ clock, config, readRenewalProblem }: ReadinessContext): ReadinessCheck {
+  if (config.serverTlsCert === undefined)
+    return report(config.publicUrl?.startsWith('https:') ? 'certificate_proxy' : 'certificate_none')
+  const problem = readRenewalProblem?.()
+  if (problem !== undefined) return report('certificate_failing', problem)
+  try {
+    const { validFrom, validTo } = new X509Certificate(readSmallFile(config.serverTlsCert))
+    const endMs = Date.parse(validTo)
+    const marginMs = Math.min(7 * 86_400_000, (endMs - Date.parse(validFrom)) / 6)
+    return report(
+      endMs - clock.nowMs() < marginMs ? 'certificate_expiring' : 'certificate_valid',
+      new Date(endMs).toISOString(),
+    )
+  } catch (error) {
+    return report('certificate_failing', (error as Error).message)
+  }
+}
+
+function checkMail({ emailSignIn, mailer, notifications }: ReadinessContext): ReadinessCheck {
+  if (mailer === undefined) return report('mail_off')
+  if (mailer.problem !== undefined) return report('mail_failing', mailer.problem)
+  const delayed =
+    notifications?.listRetriedMail?.().at(-1) ?? emailSignIn.listFailures().find(({ retrying }) => retrying)
+  return delayed === undefined ? report('mail_on', mailer.from) : report('mail_delayed', delayed.reason)
+}
+
+function checkCards({ cards, config: { stripeKey } }: ReadinessContext): ReadinessCheck {
+  if (stripeKey === undefined) return report('cards_off')
+  const problem = cards?.reconciliation.problem
+  if (problem !== undefined) return report('cards_failing', problem)
+  return report(isLiveKey(stripeKey) ? 'cards_live' : 'cards_test')
+}
+
+async function checkBackup(
+  { drill, readBackupHealth, setup }: ReadinessContext,
+  isOnDataDisk: (folder: string) => Promise<boolean>,
+): Promise<ReadinessCheck> {
+  if (drill?.isOn === true) return report('backup_drill')
+  const { checkedAt = 0, problem, state = 'unknown' } = (await readBackupHealth?.()) ?? {}
+  const location = setup?.describe().backup.location
+  if (state === 'good' && location !== undefined && (await isOnDataDisk(location)))
+    return report('backup_same_disk', location)
+  return report(`backup_${state}`, state === 'good' ? new Date(checkedAt).toISOString() : problem)
+}
+
+/** `offsetMs` is auction time less the time of the machine that checks. */
+export function checkClock(offsetMs: number): ReadinessCheck {
+  const offMs = Math.abs(offsetMs)
+  return offMs > clockToleranceMs
+    ? report('clock_off', String(Math.round(offMs / 1_000)))
+    : report('clock_right')
+}
+
+export function checkDiskSpace(folder: string): ReadinessCheck {
+  const space = measureFreeSpace(folder)
+  if (space === undefined) return report('disk_unknown', folder)
+  return report(space.isLow ? 'disk_low' : 'disk_ample', (space.bytes / gibibyte).toFixed(1))
+}

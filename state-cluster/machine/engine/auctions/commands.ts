@@ -1,0 +1,319 @@
+/**
+ * The auction commands, with their fields and stable codes. index.ts maps each to its handler.
+ *
+ * The server or the CLI validates shapes and ranges before it creates a command. A released code never
+ * changes its meaning, and a new field is appended with `added`.
+ *
+ * Source: docs/reference/spec.md ENTRY1; ARCHITECTURE.md "The life of a bid".
+ */
+
+import {
+  added,
+  type Codec,
+  corrupt,
+  count,
+  flag,
+  id,
+  isIdText,
+  list,
+  mapped,
+  mark,
+  number,
+  optional,
+  pair,
+  record,
+  spelled,
+  text,
+  type ValueOf,
+  type Variant,
+  type VariantOf,
+  variant,
+  word,
+} from '../../../../lib/wire/codec.ts'
+import type { OwnTerms } from '../../../../protocol/formats.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { flattenTable, type IncrementTable, tableOfFlat } from '../../../../protocol/money.ts'
+import type { FeatureName } from '../../core/features.ts'
+import { requested, resent } from '../../core/requested.ts'
+import { reason } from '../house/acts.ts'
+import { type Versions, versions } from './bid-versions.ts'
+
+/** `exact` is a plain bid. `max` is a hidden maximum up to which Martillo bids on the bidder's behalf. */
+export type BidKind = 'max' | 'exact'
+
+export const bidKind: Codec<BidKind> = word<BidKind>({ max: 0, exact: 1 })
+
+/** An increment table as a flat list of bands. terms.ts checks that the table is valid. */
+export const increments: Codec<IncrementTable> = mapped(list(number), {
+  to: flattenTable,
+  from: (numbers) => tableOfFlat(numbers) ?? corrupt('a band without its step'),
+})
+
+export const softClose = record('soft close', {
+  windowMs: number,
+  extensionMs: number,
+  /** How many times soft close may extend; absent: no limit. */
+  limit: optional(number),
+  /** Every accepted bid extends; absent: only one that changes the price or the high bidder. */
+  anyBid: added(mark),
+})
+export type SoftClose = ValueOf<typeof softClose>
+
+/** Format-specific terms as alternating names and values, sorted so that equal terms encode identically. */
+export const ownTerms: Codec<OwnTerms> = {
+  encode: (terms) =>
+    Object.keys(terms)
+      .sort()
+      .flatMap((name) => [name, terms[name] as number | string]),
+  decode(value) {
+    if (!Array.isArray(value) || value.length % 2 !== 0) return corrupt('not own terms')
+    const terms: Record<string, number | string> = {}
+    for (let at = 0; at < value.length; at += 2) {
+      const [name, one]: unknown[] = [value[at], value[at + 1]]
+      if (typeof name !== 'string' || (typeof one !== 'string' && typeof one !== 'number'))
+        return corrupt('own terms: neither a number nor text')
+      terms[name] = typeof one === 'number' ? one + 0 : one
+    }
+    return terms
+  },
+}
+
+/** The `durationMs` of a lot that follows its sale's schedule (sales/schedule.ts). */
+export const bySchedule = 0
+
+/** Terms that apply only to a lot of a sale. */
+export const lotTermsShape = {
+  /** Accounts related to the consignor, which may not bid on the lot. The list is not public. */
+  related: list(id<SubjectId>()),
+  /** The buyer's fee on top of premium and tax, in minor units. Default: the sale's fee. */
+  fee: optional(number),
+}
+const lotTerms = record('terms of a lot', lotTermsShape)
+export type LotTerms = ValueOf<typeof lotTerms>
+
+/**
+ * Terms that the state machine keeps exactly as they were given. Append a new term here: the command, the patch, the stored
+ * row and `Terms` all follow from this list.
+ */
+export const addedTerms = {
+  /** Hides whether there is a reserve and whether it is met. */
+  hidesReserve: added(mark),
+  /** Terms that apply only to a lot of a sale. */
+  lotTerms: added(lotTerms),
+  /** The auctioneer opens and closes this lot. Only its sale can set this (sales/live/terms.ts). */
+  isLive: added(mark),
+  /** The id of a section of the lot's sale. */
+  section: added(text()),
+  /** The name of one of the sale's charge classes. */
+  chargeClass: added(text()),
+}
+
+/** The seller's terms of an auction; amounts in minor units of `currency`. */
+export const termsShape = {
+  title: text(),
+  /** Sorted, unique. */
+  tags: list(text()),
+  format: text(),
+  /** ISO 4217, three capital letters. */
+  currency: text(),
+  openingBid: number,
+  durationMs: number,
+  /** Epoch ms; absent or past: opens when the command is applied. */
+  opensAtMs: optional(number),
+  reserve: optional(number),
+  buyNow: optional(number),
+  /** The seller's increment table, or the default table if the seller gave none. */
+  increments,
+  softClose: optional(softClose),
+  /** The seller's description of the item, as JSON text. The state machine does not parse it. */
+  item: optional(text()),
+  /** The seller gave no table, so the deployment's table for this currency applies, if there is one. */
+  usesHouseIncrements: added(mark),
+  /** Prices are rungs of the increments' ladder (protocol/money.ts). */
+  bidsOnLadder: added(mark),
+  /** Format-specific terms (protocol/formats.ts). Omitted terms take their defaults. */
+  formatTerms: added(ownTerms),
+  ...addedTerms,
+}
+export const auctionTerms = record('terms', termsShape)
+export type AuctionTerms = ValueOf<typeof auctionTerms>
+
+/** The feature that must be on before these terms are accepted. A plain English auction needs none. */
+export function featureOfTerms({
+  format,
+  formatTerms,
+  hidesReserve,
+  isLive,
+  lotTerms,
+}: AuctionTerms): FeatureName | undefined {
+  if (isLive) return 'sale_day'
+  if (lotTerms !== undefined) return 'sales'
+  const isOfBefore = format === 'english' && formatTerms === undefined && hidesReserve === undefined
+  return isOfBefore ? undefined : 'auction_formats'
+}
+
+/** Headings with their texts, sorted by heading. Only staff see them (sales/drafts/private-fields.ts). */
+export const privateFields = list(pair(text(), text()))
+export type PrivateFields = ValueOf<typeof privateFields>
+
+export const createAuction = variant('create_auction', 64, {
+  ...requested,
+  /** The server that received the request. It becomes the owner unless another has a much lower load. */
+  serverId: id<ServerId>(),
+  /** The server derives it from subject and request id, so a retry names the same auction and group. */
+  auctionId: id<AuctionId>(),
+  terms: auctionTerms,
+  ...resent,
+  private: added(privateFields),
+  /** The close that a batch's default times give the lot. `durationMs` only approximates it, unless the lot is a draft. */
+  closesAtMs: added(count),
+  /** The sender's role, if they add a lot to a sale that someone else created. The lot belongs to that seller. */
+  staffRole: added(word({ operator: 1, seller: 2 })),
+})
+export type CreateAuction = VariantOf<typeof createAuction>
+
+/** Where and when a bid reached a server (epoch ms). Only the fairness report uses this; no rule does. */
+const arrival = record('arrival', {
+  serverId: id<ServerId>(),
+  /** Cluster time, as estimated by that server. */
+  atMs: count,
+  /** The same moment by the server's own clock. */
+  wallMs: count,
+})
+export type Arrival = ValueOf<typeof arrival>
+
+/** The versions that the bidder saw. The bid is refused if one that is named is not current. */
+export const seen = added(versions)
+
+export interface PlaceBid {
+  readonly type: 'place_bid'
+  readonly subject: SubjectId
+  readonly requestId: RequestId
+  readonly auctionId: AuctionId
+  readonly amount: number
+  readonly kind: BidKind
+  readonly ageMs?: number
+  /** The number of units, in a multi-unit auction. */
+  readonly quantity?: number
+  readonly arrival?: Arrival | undefined
+  readonly seen?: Versions
+  /** Refuses the bid if it would lower the bidder's absentee or sealed bid. */
+  readonly mustNotLower?: true
+}
+
+const placeBidFields = record('place_bid', {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  amount: number,
+  kind: bidKind,
+  ...resent,
+  quantity: added(number),
+  arrival: added(arrival),
+  seen,
+  mustNotLower: added(mark),
+})
+
+const placeBidCode = 65
+
+/** Bids are the hot path, so the common case is encoded and decoded by hand. */
+export const placeBid: Variant<PlaceBid> = {
+  type: 'place_bid',
+  code: placeBidCode,
+  fields: spelled<PlaceBid>('place_bid', {
+    encode(bid, code = placeBidCode) {
+      const { ageMs, amount, auctionId, quantity, requestId, subject } = bid
+      const kind = bid.kind === 'max' ? 0 : 1
+      if (quantity !== undefined || bid.arrival !== undefined || bid.seen !== undefined || bid.mustNotLower)
+        return placeBidFields.encode(bid as ValueOf<typeof placeBidFields>, code)
+      return ageMs === undefined
+        ? [code, subject, requestId, auctionId, amount, kind]
+        : [code, subject, requestId, auctionId, amount, kind, ageMs]
+    },
+    take(tuple, from, begun) {
+      const [subject, requestId, auctionId, amount, kind] = [
+        tuple[from],
+        tuple[from + 1],
+        tuple[from + 2],
+        tuple[from + 3],
+        tuple[from + 4],
+      ]
+      const hasArrival =
+        tuple.length === from + 8 &&
+        tuple[from + 5] === null &&
+        tuple[from + 6] === null &&
+        tuple[from + 7] !== null
+      const isCommon =
+        (hasArrival || tuple.length === from + 5) &&
+        isIdText(subject) &&
+        isIdText(requestId) &&
+        isIdText(auctionId) &&
+        typeof amount === 'number' &&
+        (kind === 0 || kind === 1)
+      if (!isCommon) return placeBidFields.take(tuple, from, begun) as PlaceBid
+      const bid: PlaceBid & { arrival?: Arrival | undefined } = {
+        type: 'place_bid',
+        subject: subject as SubjectId,
+        requestId: requestId as RequestId,
+        auctionId: auctionId as AuctionId,
+        amount: amount + 0,
+        kind: kind === 0 ? 'max' : 'exact',
+      }
+      if (hasArrival) bid.arrival = arrival.decode(tuple[from + 7])
+      return bid
+    },
+  }),
+}
+
+export const buyNow = variant('buy_now', 66, { ...requested, auctionId: id<AuctionId>(), ...resent, seen })
+export type BuyNow = VariantOf<typeof buyNow>
+
+export const withdrawBid = variant('withdraw_bid', 72, {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  ...resent,
+  /** Withdraws only the bid at this price. If absent, all of the bidder's bids are withdrawn. */
+  amount: added(number),
+})
+export type WithdrawBid = VariantOf<typeof withdrawBid>
+
+/** A precondition: a management command is rejected unless the auction has these values. */
+export const expected = record('expected', { seq: optional(count), closesAtMs: optional(count) })
+export type Expected = ValueOf<typeof expected>
+
+/** A command that manages an auction; its seller and operators may send it. */
+const managed = { ...requested, operator: flag, auctionId: id<AuctionId>() }
+const conditions = { ...resent, expected: added(expected), reason }
+
+/** Ends the auction now, by the rules of a close (sold or passed). */
+export const closeAuction = variant('close_auction', 67, { ...managed, ...conditions })
+export const cancelAuction = variant('cancel_auction', 68, { ...managed, ...conditions })
+export const pauseAuction = variant('pause_auction', 69, { ...managed, ...conditions })
+/** Starts the clock again, with the time that was left at the pause. */
+export const resumeAuction = variant('resume_auction', 70, { ...managed, ...conditions })
+export const extendAuction = variant('extend_auction', 71, {
+  ...managed,
+  /** 1 ms to 366 days. */
+  byMs: number,
+  ...conditions,
+})
+
+export type CloseAuction = VariantOf<typeof closeAuction>
+export type CancelAuction = VariantOf<typeof cancelAuction>
+export type PauseAuction = VariantOf<typeof pauseAuction>
+export type ResumeAuction = VariantOf<typeof resumeAuction>
+export type ExtendAuction = VariantOf<typeof extendAuction>
+export type ManagingCommand = CloseAuction | CancelAuction | PauseAuction | ResumeAuction | ExtendAuction
+
+declare module '../../core/domain.ts' {
+  interface CommandTypes {
+    readonly create_auction: CreateAuction
+    readonly place_bid: PlaceBid
+    readonly buy_now: BuyNow
+    readonly withdraw_bid: WithdrawBid
+    readonly close_auction: CloseAuction
+    readonly cancel_auction: CancelAuction
+    readonly pause_auction: PauseAuction
+    readonly resume_auction: ResumeAuction
+    readonly extend_auction: ExtendAuction
+  }
+}

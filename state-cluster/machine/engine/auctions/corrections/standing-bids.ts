@@ -1,0 +1,184 @@
+/**
+ * Reads the bids that still count from an auction's events, and works out who leads with only some of them.
+ *
+ * Undoing bids, removing a person's bids, the second chance and the offline audit all use these functions.
+ * Source: docs/reference/spec.md UNDO1, RESALE4.
+ */
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { Amount } from '../../../../../protocol/money.ts'
+import type { BidSource } from '../../../../../protocol/sale-modes.ts'
+import type { StreamEvent } from '../../../core/domain.ts'
+import { pickVersions, type Versions } from '../bid-versions.ts'
+import type { BidKind } from '../commands.ts'
+import type { BidPlaced } from '../events.ts'
+import type { AuctionFacts, BidderFacts, Format } from '../formats/format.ts'
+
+export interface StandingBid {
+  readonly seq: number
+  readonly bidderId: SubjectId
+  /** Set while the bid counts for a linked person. */
+  readonly placedBy?: SubjectId | undefined
+  /** After rounding to the ladder, and after any withdrawal of the unexecuted part. */
+  readonly amount: Amount
+  readonly kind: BidKind
+  readonly source: BidSource
+  /** Placed for an absent bidder as the lot opened. */
+  readonly isOpening?: boolean
+  /** The amount at which bidding had started. */
+  readonly start?: Amount
+  readonly versions?: Versions
+  /** The recorded result. Absent once an earlier bid is gone, because the result may depend on that bid. */
+  readonly result?: { readonly price: Amount; readonly leads: boolean } | undefined
+}
+
+interface Rules {
+  readonly format: Format
+  readonly terms: AuctionFacts['terms'] & { readonly isLive?: boolean | undefined }
+}
+
+const weakerOf = ({ direction }: Format, one: Amount, other: Amount): Amount =>
+  direction === 'rising' ? Math.min(one, other) : Math.max(one, other)
+
+const beforeBids = ({ terms }: Rules): AuctionFacts => ({
+  terms,
+  bidders: [],
+  clock: undefined,
+  price: undefined,
+  highBidder: undefined,
+})
+
+/** Keeps the bids that `isKept` accepts, and forgets each result that may depend on one of the others. */
+export function keepBids(bids: readonly StandingBid[], isKept: (bid: StandingBid) => boolean): StandingBid[] {
+  const first = bids.findIndex((bid) => !isKept(bid))
+  return bids
+    .filter(isKept)
+    .map((bid, at) => (first === -1 || at < first ? bid : { ...bid, result: undefined }))
+}
+
+export const findPlacer = ({ bidderId, placedBy = bidderId }: StandingBid): SubjectId => placedBy
+
+export interface BidMove {
+  readonly movedSeqs?: readonly number[]
+  readonly movedTo?: number
+}
+
+/** Lets bids count for whoever placed the bid `movedTo`, and forgets each result that may depend on that. */
+export function moveBids(bids: StandingBid[], { movedSeqs = [], movedTo }: BidMove): StandingBid[] {
+  const to = bids.find(({ seq }) => seq === movedTo)
+  if (to === undefined) return bids
+  const [moved, bidderId] = [new Set(movedSeqs), findPlacer(to)]
+  return bids.map((bid) => {
+    if (!moved.has(bid.seq)) return bid.seq < (movedSeqs[0] ?? 0) ? bid : { ...bid, result: undefined }
+    return {
+      ...bid,
+      bidderId,
+      placedBy: findPlacer(bid) === bidderId ? undefined : findPlacer(bid),
+      result: undefined,
+    }
+  })
+}
+
+/** `withdrawals` names who cut their maximum to the price, by the `seq` after which they did. */
+export function listStandingBids(
+  rules: Rules,
+  events: Iterable<StreamEvent>,
+  withdrawals: ReadonlyMap<number, SubjectId>,
+): StandingBid[] {
+  let bids: StandingBid[] = []
+  let asked = rules.terms.openingBid
+  let start = asked
+  let price: Amount | undefined
+  let openedAtMs: number | undefined
+  for (const event of events) {
+    if (event.type === 'bid_placed') {
+      const isOpening = event.atMs === openedAtMs && /^absentee-\d+$/.test(event.secret.requestId)
+      if (bids.length === 0) start = asked
+      bids.push({ ...readBid(rules, event, isOpening ? undefined : asked), start })
+    } else if (event.type === 'bid_retracted') {
+      const seqs = event.seqs && new Set(event.seqs)
+      if (seqs)
+        bids = moveBids(
+          keepBids(bids, ({ seq }) => !seqs.has(seq)),
+          event,
+        )
+      else bids.pop()
+    } else if (event.type === 'auction_edited' && event.auction.bidCount === 0) bids = []
+    else if (['auction_opened', 'lot_reopened', 'auction_resumed'].includes(event.type))
+      openedAtMs = event.atMs
+    const shown = event.type === 'auction_edited' ? event.auction : event
+    if ('askingBid' in shown) asked = shown.askingBid ?? asked
+    if ('price' in shown) price = shown.price
+    const cutBy = 'seq' in event ? withdrawals.get(event.seq) : undefined
+    if (cutBy !== undefined)
+      bids = bids.map((bid) =>
+        bid.bidderId === cutBy
+          ? { ...bid, amount: weakerOf(rules.format, bid.amount, price ?? bid.amount) }
+          : bid,
+      )
+  }
+  return bids
+}
+
+/** `asked` is the asking bid at the time, or `undefined` for a bid that was placed as the lot opened. */
+function readBid(rules: Rules, event: BidPlaced, asked: Amount | undefined): StandingBid {
+  const { bidder, highBidder, price, secret, seq, via } = event
+  const { amount: offered, bidderId, kind } = secret
+  const isOpening = asked === undefined
+  const floor = bidder === 'room' || bidder === 'telephone' ? bidder : via
+  const source = floor === 'book' || isOpening ? 'absentee' : (floor ?? 'online')
+  // After paddles are renumbered, two bidders can have the same public name.
+  const leads = bidder === highBidder && weakerOf(rules.format, price, offered) === price
+  const isCalled = (floor !== undefined && rules.terms.isLive === true) || (leads && price === offered)
+  const lot = { askingBid: weakerOf(rules.format, asked ?? rules.terms.openingBid, offered) }
+  const alone = rules.format.decideBid(
+    { ...beforeBids(rules), lot },
+    { bidder: undefined, amount: offered, kind, atMs: 0, isCalled },
+  )
+  const amount = alone.isAccepted ? alone.maxBid : offered
+  return {
+    seq,
+    bidderId,
+    amount,
+    kind,
+    source,
+    isOpening,
+    versions: pickVersions(event),
+    result: { price, leads },
+  }
+}
+
+export interface Resolved extends AuctionFacts {
+  /** Each bidder's maximum and latest bid. */
+  readonly standings: ReadonlyMap<SubjectId, BidderFacts & { readonly last: StandingBid }>
+}
+
+/** The auction as these bids leave it. Each was accepted once, so none has to reach an asking bid again. */
+export function resolveBids(rules: Rules, bids: readonly StandingBid[]): Resolved {
+  const { format, terms } = rules
+  const standings = new Map<SubjectId, BidderFacts & { maxBid: Amount; last: StandingBid }>()
+  let facts = beforeBids(rules)
+  const parties = new Set<SubjectId>()
+  for (const bid of bids) {
+    const { amount, bidderId: id, source, start = terms.openingBid } = bid
+    const bidder = standings.get(id) ?? { id, maxBid: amount, order: 0, offers: [], last: bid }
+    if (bid.placedBy !== bidder.last.placedBy) parties.add(id)
+    // A bid against one's own partner only raises the maximum.
+    const isOverPartner = parties.has(id) && facts.highBidder === bidder
+    const kind = isOverPartner ? 'max' : bid.kind
+    const lot = { askingBid: facts.price === undefined ? weakerOf(format, start, amount) : amount }
+    const isFromBook = source === 'absentee'
+    const decision = format.decideBid(
+      { ...facts, lot },
+      { bidder, amount, kind, atMs: 0, isCalled: true, isFromBook },
+    )
+    const result = bid.result ?? (decision.isAccepted ? decision : undefined)
+    if (decision.isAccepted) bidder.maxBid = decision.maxBid
+    else if (!isOverPartner) bidder.maxBid = amount
+    bidder.last = bid
+    standings.set(id, bidder)
+    if (result)
+      facts = { ...facts, price: result.price, highBidder: result.leads ? bidder : facts.highBidder }
+  }
+  // The reserve may have been lowered since the bids.
+  return { ...facts, price: format.priceWithReserve?.(facts) ?? facts.price, standings }
+}

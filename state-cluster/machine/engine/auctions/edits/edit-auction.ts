@@ -1,0 +1,198 @@
+/**
+ * edit_auction: changes the terms of an auction, which gets a new version.
+ *
+ * Input: the auction; its seller, an auctioneer of its sale or an operator; a patch; optionally the expected version and a
+ * reason. Replies: auction · auction_not_found · not_the_seller · state_changed, then those of plan-edit.ts, checked in this
+ * order. Events: auction_edited; for a lot, lot_edited; the events of an opening if the edit opens the auction; act_done.
+ * A patch that changes nothing has no version and no event.
+ *
+ * Source: docs/reference/spec.md EDIT1 to EDIT7.
+ */
+
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import { nextFallAfter } from '../../../../../protocol/price-schedule.ts'
+import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
+import { refuseMissing } from '../../../core/refuse.ts'
+import { followConsignorEdit } from '../../../office/billing/consignors/link.ts'
+import { keepFirstVersion, recordEdit } from '../../ledger/versions.ts'
+import type { Auction } from '../auction.ts'
+import { markVoid } from '../binding.ts'
+import { open } from '../lifecycle.ts'
+import { manage, mayManage } from '../managed.ts'
+import { stamp } from '../publish.ts'
+import { noteClaims } from '../sales/admission.ts'
+import { editDraftLot, findDraftSale } from '../sales/drafts/draft-lots.ts'
+import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
+import { tellSale } from '../sales/follow-lot.ts'
+import { placeAbsenteeBids } from '../sales/opening-bids.ts'
+import { makeRoom } from '../sales/schedule.ts'
+import { Terms } from '../stored-terms.ts'
+import { viewOf } from '../views.ts'
+import type { EditAuction } from './commands.ts'
+import { termsPatch } from './patch.ts'
+import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from './plan-edit.ts'
+import type { Correction } from './revision.ts'
+
+export function editAuction(context: ApplyContext, command: EditAuction): Reply {
+  const { atMs, state } = context
+  const { auctionId, version } = command
+  const draftSale = findDraftSale(state, auctionId)
+  if (draftSale !== undefined) return editDraftLot(context, draftSale, command)
+  const auction = state.auctions.get(auctionId)
+  if (auction === undefined) return refuseMissing(state, auctionId)
+  if (!mayManage(state, auction, command)) return { ok: false, code: 'not_the_seller' }
+  if (version !== undefined && version !== auction.terms.version)
+    return { ok: false, code: 'state_changed', seq: auction.seq }
+  if (command.lot !== undefined) return { ok: false, code: 'terms_locked', field: 'lot' }
+  const plan = refusePrivate(state, auctionId, command.private) ?? planEdit(state, auction, command, atMs)
+  if (!plan.ok) return plan
+  const privateBefore = state.privates.get(auctionId)
+  editPrivate(state, auctionId, command.private)
+  followConsignorEdit(context, auctionId, privateBefore)
+  if (plan.fields.length === 0) return { ok: true, type: 'auction', auctionId, seq: auction.seq }
+  return manage(context, command, () => {
+    applyEdit(context, auction, plan, command.reason)
+    return undefined
+  })
+}
+
+export const editAuctionRequest: RequestRules<EditAuction> = {
+  content: ({ auctionId, lot, patch, private: fields, version }) => [
+    auctionId,
+    termsPatch.encode(patch),
+    version ?? null,
+    fields ?? null,
+    lot ?? null,
+  ],
+  isOwnRow: false,
+  // No row records the request, because an edit that changes nothing may name an archived auction.
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
+  wasNeverAccepted: ({ auctions }, { auctionId, private: fields, version = 1 }) =>
+    fields === undefined && auctions.get(auctionId)?.terms.version === version,
+}
+
+export function applyEdit(
+  context: ApplyContext,
+  auction: Auction,
+  plan: EditPlan,
+  reason: string | undefined,
+): void {
+  const { atMs, state } = context
+  const { status, terms: old } = auction
+  const fields = publicFields(auction, plan)
+  const version = old.version + 1
+  const mayConcernBidders = isLocked(auction) || mayHaveHiddenBids(auction) || reason !== undefined
+  const correction: Correction | undefined =
+    fields.length > 0 && mayConcernBidders
+      ? {
+          version,
+          atMs,
+          fields,
+          ...(reason !== undefined && { reason }),
+          ...(plan.voidsBids && { voidsBids: true }),
+        }
+      : undefined
+  const { corrections = [], reserveCuts = 0 } = old.revision ?? {}
+  const revision = {
+    ...old.revision,
+    version,
+    corrections: correction ? [...corrections, correction].slice(-state.limits.correctionsMax) : corrections,
+    reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),
+  }
+  keepFirstVersion(context, auction)
+  if (plan.voidsBids || plan.fields.includes('format')) voidBids(context, auction)
+  const { durationMs: oldDurationMs, ordinal, section: oldSection, sellerId } = old
+  state.auctions.replaceTerms(
+    auction,
+    Terms.of(state.interned, auction.id, plan.terms, { ordinal, sellerId, revision }),
+  )
+  retime(context, auction, plan)
+  if (plan.terms.durationMs !== oldDurationMs || plan.terms.section !== oldSection) makeRoom(context, auction)
+  reprice(auction, plan)
+  publishEdit(context, auction, fields, correction)
+  const sale = state.sales.ofLot(auction)
+  if (sale !== undefined && auction.status !== status) tellSale(context, auction, sale)
+  if (!plan.fields.includes('opensAt') || plan.opensAtMs > atMs) return
+  open(context, auction)
+  placeAbsenteeBids(context, auction)
+}
+
+/** The changed fields that everybody may know of. */
+function publicFields({ terms: old }: Auction, { fields, terms }: EditPlan): readonly string[] {
+  const isShown = (one: {
+    readonly reserve?: number | undefined
+    readonly hidesReserve?: true | undefined
+  }): boolean => one.reserve !== undefined && one.hidesReserve !== true
+  const showsReserve = isShown(old) || isShown(terms)
+  const named = fields.map((field) => (field === 'reserveVisibility' ? 'reserve' : field))
+  return [...new Set(named)].filter((field) => field !== 'related' && (field !== 'reserve' || showsReserve))
+}
+
+/** Removes every bid. The bidders keep their rows, so that they are notified and their aliases stay unique. */
+export function voidBids({ state }: ApplyContext, auction: Auction): void {
+  const { bidders, lot } = auction
+  for (const bidder of bidders) {
+    markVoid(bidder)
+    Object.assign(bidder, { maxBid: 0, maxSeq: 0, order: 0, offers: [], commitment: undefined })
+    Object.assign(bidder, { requestA: 0, requestB: 0 })
+    if (bidder.onLot !== undefined) {
+      const { written: _, ...rest } = bidder.onLot
+      bidder.onLot = rest
+    }
+    state.changes.touch(bidder)
+  }
+  auction.bidCount = 0
+  auction.price = undefined
+  auction.highBidder = undefined
+  if (lot !== undefined) auction.lot = { retractions: lot.retractions + 1 }
+  for (const bidder of bidders) noteClaims(state, auction, bidder)
+}
+
+function retime({ atMs, state }: ApplyContext, auction: Auction, plan: EditPlan): void {
+  auction.opensAtMs = plan.opensAtMs
+  if (plan.fields.includes('opensAt')) {
+    auction.pausedAtMs = undefined
+    state.auctions.setStatus(auction, 'scheduled')
+  }
+  if (plan.restartsClock) {
+    const nowMs = auction.pausedAtMs ?? atMs
+    const schedule = auction.status === 'scheduled' ? undefined : auction.format.schedule?.(auction, nowMs)
+    auction.clock = schedule && { schedule, nextMs: nextFallAfter(schedule, nowMs) ?? 0 }
+  }
+  state.auctions.moveClose(auction, plan.closesAtMs)
+}
+
+/** Raises the price to a lowered reserve that the leader's maximum reaches, and drops an asking bid that no longer fits. */
+function reprice(auction: Auction, { fields }: EditPlan): void {
+  const { lot, price } = auction
+  auction.price = auction.format.priceWithReserve?.(auction) ?? price
+  if (lot?.askingBid === undefined) return
+  if (auction.price === price && !fields.includes('openingBid') && !fields.includes('opensAt')) return
+  const { askingBid: _, ...rest } = lot
+  auction.lot = rest
+}
+
+export function publishEdit(
+  context: ApplyContext,
+  auction: Auction,
+  fields: readonly string[],
+  correction: Correction | undefined,
+): void {
+  const { atMs, state } = context
+  const place = stamp(context, auction)
+  const { id, seq, epoch, owner, sellerId, corrections, ...view } = viewOf(state, auction)
+  context.publish({
+    type: 'auction_edited',
+    ...place,
+    fields,
+    ...(correction && { correction }),
+    auction: view,
+  })
+  recordEdit(context, auction, correction)
+  const lot = state.sales.ofLot(auction) && lotOfId(id)
+  if (lot === undefined) return
+  const { status, terms } = auction
+  context.publish({ type: 'lot_edited', ...lot, atMs, seq, status, version: terms.version, fields })
+}

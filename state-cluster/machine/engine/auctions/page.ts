@@ -1,0 +1,131 @@
+/**
+ * Lists auctions in pages, merging those in memory with archived ones.
+ *
+ *   ordinals   1 … 256 │ 257 … 512 │ …      sets by status and tag have those in memory,
+ *              page 0   │ page 1        the catalogue has those that were archived, with status and tags
+ *
+ * Auctions are listed in order of creation. A page costs O(limit × tags) for auctions in memory, plus a
+ * limited number of reads for archived ones. A page that reaches the read limit ends early and has a cursor.
+ *
+ * Source: docs/reference/spec.md AUCTION5, ARCHIVE4, LIST2.
+ */
+import type { AuctionId } from '../../../../protocol/ids.ts'
+import type { DomainState, StreamEvent } from '../../core/domain.ts'
+import { mergeAfter, type OrderedSet } from '../../core/ordered-set.ts'
+import { type Auction, isFinal } from './auction.ts'
+import { keyOfPage, ordinalsPerPage, pageOf } from './by-ordinal.ts'
+import type { AuctionStatus } from './events.ts'
+import { hasBid } from './last-bid.ts'
+import { findOwnRow } from './sales/party.ts'
+import type { AuctionPage, AuctionQuery, OwnPage, OwnQuery } from './view.ts'
+import { viewOf } from './views.ts'
+import { standingAt } from './visibility.ts'
+
+const statuses: readonly AuctionStatus[] = ['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']
+
+/** The most catalogue pages that one request reads. */
+const cataloguePagesMax = 32
+/** A request reads no further catalogue page after this many matches. Both limits allow about 20 ms. */
+const archivedMax = 128
+
+/**
+ * A page of auctions. The cursor is the last ordinal that was looked at, in decimal; any other text gives an empty page.
+ */
+export function auctionPage(state: DomainState, query: AuctionQuery): AuctionPage {
+  const after = query.after === undefined ? 0 : Number(query.after)
+  if (!Number.isSafeInteger(after) || after < 0) return { auctions: [] }
+  // One more than requested shows whether there is a next page.
+  const countMax = query.limit + 1
+  const inMemory = mergeAfter(setsOf(state, query), after, countMax)
+  const { archived, upTo } = archivedAfter(state, query, {
+    after,
+    before: inMemory[countMax - 1] ?? Number.POSITIVE_INFINITY,
+    countMax: Math.min(countMax, archivedMax),
+  })
+  const ids = new Map<number, AuctionId>()
+  for (const ordinal of inMemory)
+    if (ordinal <= upTo) ids.set(ordinal, (state.auctions.at(ordinal) as Auction).id)
+  for (const { auctionId, ordinal } of archived) ids.set(ordinal, auctionId)
+  const ordinals = [...ids.keys()].sort((one, other) => one - other)
+  const { count, found } = state.auctions.page(
+    ordinals.slice(0, query.limit).map((ordinal) => ids.get(ordinal) as AuctionId),
+  )
+  const auctions = found.map((auction) => viewOf(state, auction))
+  if (count < ordinals.length) return { auctions, next: String(ordinals[count - 1]) }
+  return upTo < state.auctions.made.auctions ? { auctions, next: String(upTo) } : { auctions }
+}
+
+/**
+ * Lists the unfinished auctions in which the subject has a bid. Withdrawn and retracted bids can make a page
+ * short, so only a page without `next` is the last.
+ */
+export function ownPage(state: DomainState, { after: cursor = '0', bidderId, limit }: OwnQuery): OwnPage {
+  const { auctions } = state
+  const after = Number(cursor)
+  if (!Number.isSafeInteger(after)) return { auctions: [] }
+  const shared = state.sales
+    .listLinked(bidderId)
+    .flatMap(({ claims }) => [...claims.keys()].map(({ ordinal }) => ordinal))
+    .filter((ordinal) => ordinal > after)
+  const ordinals = [...new Set([...auctions.byBidder.after(bidderId, after, limit + 1), ...shared])].sort(
+    (x, y) => x - y,
+  )
+  const found = ordinals.slice(0, limit).flatMap((ordinal) => {
+    const auction = auctions.at(ordinal)
+    const bidder = auction && findOwnRow(state, auction, bidderId)
+    if (auction === undefined || bidder === undefined) return []
+    const you = standingAt(state, bidder)
+    // An absentee or voided bid is listed only when there is a correction to report.
+    return hasBid(bidder) || you.corrected !== undefined ? [{ auction: viewOf(state, auction), you }] : []
+  })
+  return { auctions: found, ...(ordinals.length > limit && { next: String(ordinals[limit - 1]) }) }
+}
+
+/** The index sets of the in-memory auctions that match the query. */
+function setsOf({ auctions, tags }: DomainState, { status, tag }: AuctionQuery): OrderedSet<number>[] {
+  const byStatus = tag === undefined ? auctions.byStatus : tags.get(tag)?.auctions
+  const wanted = status === undefined ? statuses : [status]
+  return wanted.flatMap((one) => byStatus?.[one] ?? [])
+}
+
+type Catalogued = Extract<StreamEvent, { readonly type: 'auction_catalogued' }>
+
+interface Archived {
+  readonly archived: readonly Catalogued[]
+  /** The list is complete up to this ordinal. */
+  readonly upTo: number
+}
+
+/** Finds matching archived auctions with ordinals from `after` to at least `before`, within the limits. */
+function archivedAfter(
+  { auctions, past, retention }: DomainState,
+  { status, tag }: AuctionQuery,
+  range: { readonly after: number; readonly before: number; readonly countMax: number },
+): Archived {
+  const archived: Catalogued[] = []
+  const all = { archived, upTo: Number.POSITIVE_INFINITY }
+  if (status !== undefined && !isFinal(status)) return all
+  const isWanted = (event: StreamEvent): event is Catalogued =>
+    event.type === 'auction_catalogued' &&
+    event.ordinal > range.after &&
+    event.endedPosition > retention.removed.position &&
+    (status === undefined || event.status === status) &&
+    (tag === undefined || event.tags.includes(tag))
+  let pagesLeft = cataloguePagesMax
+  for (let page = pageOf(range.after + 1); ; page++) {
+    // Fully removed pages no longer exist, so seeking to the next key skips them at no cost.
+    const key = past.keyFrom('catalogue', keyOfPage(page))
+    if (key === undefined) return all
+    page = Number(key)
+    if (page * ordinalsPerPage >= range.before - 1) return all
+    if (archived.length >= range.countMax || pagesLeft === 0)
+      return { archived, upTo: page * ordinalsPerPage }
+    // A new lot may have taken the place of a withdrawn one, so only the last entry of an archived auction counts.
+    const latest = new Map<number, StreamEvent>()
+    for (const event of past.eventsOf('catalogue', key))
+      if (event.type === 'auction_catalogued' && auctions.at(event.ordinal) === undefined)
+        latest.set(event.ordinal, event)
+    archived.push(...[...latest.values()].filter(isWanted))
+    pagesLeft--
+  }
+}

@@ -1,0 +1,304 @@
+/**
+ * place_bid: a bid on an open auction, decided by its format.
+ *
+ * Input: bidder, auction, amount, kind. Replies: bid · amount_invalid · auction_not_found · state_changed · room_only · own_auction ·
+ * would_lower · auction_not_open or auction_closed · not_admitted · commitment_needed · already_leading or bid_too_low · limit_exceeded · over_limit,
+ * checked in this order.
+ * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
+ * auction_extended by soft close, or the events of a close if the bid ends the auction.
+ * Outbox entries: NEW_BID, OUTBID, and those of a close. A sealed bid produces no events or outbox entries
+ * (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
+ *
+ * Invariant: a bid at or after the deadline is never accepted, and one accepted bid makes one bid_placed.
+ * Source: docs/reference/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
+ */
+
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type Amount, isAmount } from '../../../../protocol/money.ts'
+import { fail } from '../../core/assert.ts'
+import type { ApplyContext, Rejected, Reply } from '../../core/domain.ts'
+import { refuse, refuseBid, refuseByTime, refuseMissing } from '../../core/refuse.ts'
+import { type Auction, aliasOf, Bidder, isUnnamed } from './auction.ts'
+import { pickVersions } from './bid-versions.ts'
+import { currentVersions, refuseUnseen } from './binding.ts'
+import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
+import { revealForMsOf } from './commitments/terms.ts'
+import type { BidPlaced } from './events.ts'
+import { beforeBid } from './last-bid.ts'
+import { close, softClose } from './lifecycle.ts'
+import type { LotState } from './lot-state.ts'
+import { clockTimeOf } from './price-clock.ts'
+import { notify, publishPrivate, stamp } from './publish.ts'
+import { keepRanked } from './ranks/keep-ranked.ts'
+import type { BidAccepted } from './replies.ts'
+import { leaveBid, takesAbsenteeBids } from './sales/absentee-bids.ts'
+import { noteClaims, refuseBeyondLimit, refuseStranger } from './sales/admission.ts'
+import { isUnnamedId, nameBidder } from './sales/live/names.ts'
+import { findParty, sendAsParty } from './sales/party.ts'
+import { isRoomOnly } from './sales/sections/terms.ts'
+import { keepSealed } from './sealed-bids.ts'
+import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.ts'
+
+/** Who places a bid: the bidder, the staff of a sale for the room, the telephone or a written bid, or the server for an absentee bidder as the lot opens. */
+type BidOrigin = 'bidder' | 'room' | 'telephone' | 'book' | 'absentee'
+
+export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigin = 'bidder'): Reply {
+  const command = sendAsParty(context.state, sent)
+  const { amount, kind, quantity, subject } = command
+  if (!isAmount(amount)) return refuse('amount_invalid')
+  const auction = context.state.auctions.get(command.auctionId)
+  if (auction === undefined) return refuseMissing(context.state, command.auctionId)
+  const unseen = refuseUnseen(context.state, auction, command.seen)
+  if (unseen !== undefined) return unseen
+  if (origin === 'bidder' && isRoomOnly(context.state, auction)) return refuse('room_only')
+  if (command.mustNotLower && wouldLower(auction, command)) return refuse('would_lower')
+  const isFromBook = origin === 'book'
+  if (kind === 'max' && !isFromBook && (quantity ?? 1) === 1 && takesAbsenteeBids(auction))
+    return leaveBid(context, auction, command)
+  const isFloor = origin === 'room' || origin === 'telephone'
+  const via = (isFloor || isFromBook) && context.state.group.has('corrections') ? origin : undefined
+  const isCalled = auction.terms.isLive === true ? isFloor || isFromBook : isFromBook && kind === 'exact'
+  const maySplit = isCalled && via !== undefined
+  // The caller has checked that the lot is open for a bid without a paddle.
+  const refusal =
+    isCalled && isUnnamedId(subject) ? undefined : refuseUnlessBiddable(context, auction, subject)
+  if (refusal !== undefined) return refusal
+  if (revealForMsOf(auction) !== undefined) return refuse('commitment_needed')
+  const known = auction.bidderOf(subject)
+  const { format } = auction
+  const bidder = format.isSealed && known?.order === 0 ? undefined : known
+  const atMs = clockTimeOf(auction, context.atMs)
+  // A quantity of 1 is valid in every format.
+  if (quantity !== undefined && quantity !== 1 && format.hasUnits !== true) return refuse('quantity_invalid')
+  const isAbsentee = origin === 'absentee'
+  const hidden = isFloor ? refuseOverHiddenAmount(auction, bidder, context.atMs) : undefined
+  if (hidden !== undefined) return hidden
+  const decision = format.decideBid(auction, {
+    bidder,
+    amount,
+    kind,
+    atMs,
+    quantity,
+    isAbsentee,
+    isCalled,
+    maySplit,
+    isFromBook,
+  })
+  if (!decision.isAccepted) return refuseBid(decision.code, auction, context.atMs, decision.askingBid)
+  if (isFull(context, auction, known, amount)) return refuse('limit_exceeded')
+  // An absentee bid has already been capped at the limit.
+  const beyond = isAbsentee
+    ? undefined
+    : refuseBeyondLimit(
+        context.state,
+        auction,
+        subject,
+        isFromBook ? amount : decision.maxBid,
+        isFloor || isFromBook,
+      )
+  if (beyond !== undefined) return beyond
+  if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
+  if (format.isSealed) return keepSealed(context, auction, command, decision)
+
+  const { highBidder: before, price: priceBefore } = auction
+  const { leads, price, maxBid } = decision
+  // The fields are listed by name because a spread would cost more than all the code above.
+  const placed = recordBid(context, auction, command, { amount, kind, leads, price, maxBid, isAbsentee, via })
+  if (auction.lot !== undefined) noteSource(context, auction, auction.lot, leads ? origin : undefined)
+  if (!isUnnamed(placed.bidder)) notify(context, 'NEW_BID', auction, placed.bidder.id, placed.price)
+  const outbid = decision.leads ? before : placed.bidder
+  if (outbid !== undefined && outbid !== auction.highBidder && !isUnnamed(outbid)) {
+    publishPrivate(context, 'outbid', outbid, placed.price, placed.askingBid)
+    notify(context, 'OUTBID', auction, outbid.id, placed.price)
+  }
+  if (decision.ends) close(context, auction)
+  else softClose(context, auction, auction.highBidder !== before || auction.price !== priceBefore)
+  return acceptedReply(auction, placed)
+}
+
+/** Whether the bid would replace a stronger absentee or sealed bid of the same bidder. */
+function wouldLower(auction: Auction, { amount, subject }: PlaceBid): boolean {
+  const bidder = auction.bidderOf(subject)
+  if (bidder === undefined || bidder.order === 0 || auction.hasEnded || auction.format.hasUnits) return false
+  return isBeyond(auction, bidder.maxBid, amount)
+}
+
+/** Records where the leading bid came from. `origin` is absent if the new bid did not take the lead. */
+function noteSource(
+  { state }: ApplyContext,
+  auction: Auction,
+  lot: LotState,
+  origin: BidOrigin | undefined,
+): void {
+  if (origin === 'room' || origin === 'telephone') {
+    auction.lot = { ...lot, floorLeads: true, ...(origin === 'telephone' && { source: origin }) }
+    return
+  }
+  const isForAbsent = origin === 'book' || (origin === 'absentee' && state.group.has('sale_day'))
+  const source = isForAbsent ? 'absentee' : !origin && lot.last?.source
+  if (source) auction.lot = { ...lot, source }
+}
+
+/**
+ * Refuses a floor bid for a bidder that has a sealed bid on the lot, or leads it and may have a hidden maximum. The refusal
+ * is the same at every amount; otherwise the staff could find the hidden one by trial (CLERK3).
+ */
+function refuseOverHiddenAmount(
+  auction: Auction,
+  bidder: Bidder | undefined,
+  atMs: number,
+): Rejected | undefined {
+  if (bidder === undefined) return undefined
+  if (auction.format.isSealed) return refuse('bid_binding')
+  const mayHaveMaximum = bidder === auction.highBidder && auction.lot?.floorLeads !== true
+  return mayHaveMaximum ? refuseBid('already_leading', auction, atMs) : undefined
+}
+
+/** Whether a limit forbids another bidder, or another offer from this bidder at a new price. */
+function isFull(
+  { state }: ApplyContext,
+  auction: Auction,
+  known: Bidder | undefined,
+  amount: Amount,
+): boolean {
+  const { biddersMax, offersMax, rankedBiddersMax, unitBiddersMax } = state.limits
+  const { hasUnits, ranking } = auction.format
+  const most = hasUnits === true ? unitBiddersMax : ranking === undefined ? biddersMax : rankedBiddersMax
+  if (known === undefined) return auction.bidders.length >= most
+  return known.offers.length >= offersMax && !known.offers.some(({ price }) => price === amount)
+}
+
+/** `undefined` when the subject may bid on the auction now. */
+export function refuseUnlessBiddable(
+  context: ApplyContext,
+  auction: Auction,
+  subject: SubjectId,
+): Rejected | undefined {
+  if (auction.terms.sellerId === subject) return refuse('own_auction')
+  if (auction.status === 'open')
+    return context.atMs < auction.closesAtMs && !auction.isRevealing
+      ? refuseStranger(context.state, auction, subject)
+      : refuseByTime('auction_closed', auction)
+  return refuseByTime(auction.hasEnded ? 'auction_closed' : 'auction_not_open', auction)
+}
+
+/** The details of an accepted bid that its bidder may see. */
+interface PlacedBid {
+  readonly bidder: Bidder
+  readonly seq: number
+  readonly price: Amount
+  readonly askingBid: Amount
+}
+
+interface BidOutcome {
+  readonly amount: Amount
+  readonly kind: BidKind
+  readonly leads: boolean
+  readonly price: Amount
+  readonly maxBid: Amount
+  readonly isAbsentee?: boolean
+  readonly via?: BidPlaced['via']
+}
+
+/** Records an accepted bid: the bidder's maximum, the high bidder, the price, and the one `bid_placed`. */
+export function recordBid(
+  context: ApplyContext,
+  auction: Auction,
+  command: PlaceBid | BuyNow,
+  outcome: BidOutcome,
+): PlacedBid {
+  const { amount, kind } = outcome
+  assertPriceAndTime(context, auction, command.subject, outcome)
+  const { lot } = auction
+  if (lot !== undefined) {
+    const opened = context.state.sales.ofLot(auction)?.opened
+    auction.lot = beforeBid(auction, lot, command.subject, opened)
+  }
+  const { seq } = stamp(context, auction)
+  let bidder = auction.bidderOf(command.subject)
+  if (bidder === undefined) {
+    const id = context.state.interned.text(command.subject)
+    bidder = new Bidder(auction, {
+      id,
+      alias: auction.bidders.length + 1,
+      maxBid: outcome.maxBid,
+      maxSeq: seq,
+    })
+    context.state.auctions.addBidder(auction, bidder)
+  } else {
+    // On a ladder, a maximum can exceed the buy-now price while the reserve is not met. A buy-now replaces it, and so
+    // does the next bid of a bidder who lost to that buy-now, if the lot is reopened.
+    const isBound = command.type === 'place_bid' && bidder === auction.highBidder
+    if (isBound && isBeyond(auction, bidder.maxBid, outcome.maxBid))
+      fail('a leader never takes its maximum back', { id: auction.id, seq })
+    bidder.maxBid = outcome.maxBid
+    bidder.maxSeq = seq
+  }
+  // An absentee bid keeps the versions under which it was left.
+  if (outcome.isAbsentee !== true) bidder.binding = currentVersions(context.state, auction)
+  if (lot !== undefined) nameBidder(context.state, bidder)
+  context.state.buyers.noteBid(bidder.id)
+  context.state.changes.touch(bidder)
+  auction.bidCount++
+  auction.price = outcome.price
+  const { highBidder: before } = auction
+  if (outcome.leads) auction.highBidder = bidder
+  if (lot !== undefined) noteClaims(context.state, auction, bidder, before)
+  if (auction.highBidder === undefined || isBeyond(auction, outcome.price, auction.highBidder.maxBid))
+    fail('the price is within the maximum of a high bidder', { id: auction.id, seq })
+
+  const { askingBid, highBidder, price = auction.terms.openingBid } = visibleBids(auction, context.atMs)
+  // The fields are listed by name, because an object spread would cost more than the rest of the bid.
+  const event: BidPlaced = {
+    type: 'bid_placed',
+    auctionId: auction.id,
+    seq,
+    epoch: auction.epoch,
+    atMs: context.atMs,
+    price,
+    askingBid,
+    bidCount: auction.bidCount,
+    highBidder: highBidder === undefined ? '' : aliasOf(highBidder),
+    bidder: aliasOf(bidder),
+    reserve: visibleReserve(auction),
+    secret: { bidderId: bidder.id, amount, kind, requestId: command.requestId },
+  }
+  if (command.type === 'place_bid' && command.arrival !== undefined)
+    event.arrival = arrivalOf(command.arrival, context.atMs)
+  if (bidder.binding !== undefined) Object.assign(event, pickVersions(bidder.binding))
+  if (outcome.via !== undefined) event.via = outcome.via
+  context.publish(event)
+  // A partner's phone gets no reply to this bid.
+  if (outcome.leads && !outcome.isAbsentee && findParty(context.state, auction, bidder.id))
+    publishPrivate(context, 'leading', bidder, price, askingBid)
+  return { bidder, seq, price, askingBid }
+}
+
+function arrivalOf({ atMs, serverId, wallMs }: Arrival, stampMs: number): NonNullable<BidPlaced['arrival']> {
+  return { serverId, waitMs: bounded(stampMs - atMs), clockErrorMs: bounded(wallMs - atMs) }
+}
+
+/** The history stores these values as deltas, which must stay safe integers. */
+const bounded = (ms: number): number => Math.max(-(2 ** 48), Math.min(ms, 2 ** 48))
+
+/** Asserts what holds for every format: no late bid, and a price that only moves forward. */
+function assertPriceAndTime(
+  context: ApplyContext,
+  auction: Auction,
+  subject: SubjectId,
+  { isAbsentee, leads, price, via }: BidOutcome,
+): void {
+  const { id, highBidder, price: before } = auction
+  if (context.atMs >= auction.closesAtMs) fail('late is late: no bid at or after the deadline', { id })
+  if (before === undefined) return
+  // The price may stay when the leader raises its maximum or gets a paddle, or when an absentee bid ties with the leader's.
+  const mayStay = leads ? highBidder?.id === subject || via === 'book' : isAbsentee === true
+  const isMonotone = isBeyond(auction, price, before) || (mayStay && price === before)
+  if (!isMonotone) fail('price is monotone: a bid moves it forward', { id, seq: auction.seq })
+}
+
+/** The reply to the bidder; `you` is its standing after the bid and all that the bid caused. */
+export function acceptedReply(auction: Auction, { bidder, seq, price, askingBid }: PlacedBid): BidAccepted {
+  const you = standingIn(auction, bidder)
+  return { ok: true, type: 'bid', auctionId: auction.id, seq, price, askingBid, you }
+}

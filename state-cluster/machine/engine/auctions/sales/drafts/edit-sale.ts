@@ -1,0 +1,251 @@
+/**
+ * edit_sale: changes the terms of a sale, which gets a new version.
+ *
+ * Input: the sale; its seller, an auctioneer or an operator; a patch; optionally the expected version and a reason.
+ * Replies: sale · sale_not_found · not_the_seller · state_changed · terms_invalid · limit_exceeded · terms_locked ·
+ * reason_required. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
+ *
+ * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
+ * Source: docs/reference/spec.md DRAFT4, DRAFT5.
+ */
+
+import type { Codec } from '../../../../../../lib/wire/codec.ts'
+import { chargesOn, mayCostMore } from '../../../../../../protocol/charges.ts'
+import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
+import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
+import { refuse } from '../../../../core/refuse.ts'
+import { hasExtraLines } from '../../../../office/billing/giving/lines.ts'
+import { dropsUsedClass } from '../../../../office/billing/tax/classes.ts'
+import { retaxExpenses } from '../../../../office/billing/tax/expense-tax.ts'
+import { recordConditions } from '../../../ledger/versions.ts'
+import type { Auction } from '../../auction.ts'
+import { applyEdit } from '../../edits/edit-auction.ts'
+import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edits/plan-edit.ts'
+import { isPastClose } from '../../lifecycle.ts'
+import { visibleCount } from '../../visibility.ts'
+import { type SaleTerms, saleTermsShape } from '../commands.ts'
+import { saleFault } from '../create-sale.ts'
+import { guestTermsShape } from '../guest-terms.ts'
+import { incrementsOfSale } from '../live/terms.ts'
+import { mostLots } from '../lots.ts'
+import { publishSaleAct } from '../sale-acts.ts'
+import type { Sale } from '../sales.ts'
+import { followsSchedule, postpones, reschedule } from '../schedule.ts'
+import { refusePastSection, refuseSectionEdit } from '../sections/edit-sections.ts'
+import { termsOfSection } from '../sections/terms.ts'
+import { followEdit, isCorrectable } from '../whole-sale/follow-edit.ts'
+import { type EditSale, type SalePatch, salePatch } from './commands.ts'
+
+/** The fields that concern no bid, so that changing them needs no reason. */
+const harmless: readonly string[] = [
+  'auctioneers',
+  'coverPicture',
+  'videoUrl',
+  'showsDonors',
+  ...Object.keys(guestTermsShape),
+]
+
+/** The fields that may change after a bid. New increments reach only the lots that have no public bid. */
+const descriptive: readonly string[] = [
+  'title',
+  'place',
+  'description',
+  'conditions',
+  'timeZone',
+  'increments',
+  // Sections have their own rules.
+  'sections',
+  ...harmless,
+]
+
+const refuseField = (code: Rejected['code'], field: string): Rejected => ({ ok: false, code, field })
+
+/** The result may be invalid: check it with `saleFault`. */
+export function patchSale(terms: SaleTerms, patch: SalePatch): SaleTerms {
+  return Object.fromEntries(
+    Object.entries({ ...terms, ...patch }).filter(([, value]) => value !== null),
+  ) as SaleTerms
+}
+
+/** The protocol's names of the fields in which two sets of terms differ. */
+function listChanges(before: SaleTerms, after: SaleTerms): string[] {
+  const encode = (terms: SaleTerms, name: keyof SaleTerms): string =>
+    JSON.stringify((saleTermsShape[name] as Codec<unknown>).encode(terms[name]))
+  return (Object.keys(saleTermsShape) as (keyof SaleTerms)[])
+    .filter((name) => encode(before, name) !== encode(after, name))
+    .map((name) => name.replace(/AtMs$/, 'At'))
+    .sort()
+}
+
+export function editSale(context: ApplyContext, command: EditSale): Reply {
+  const { limits, sales } = context.state
+  const { operator, patch, saleId, subject, version } = command
+  const sale = sales.getFor(saleId, command)
+  if (sale === undefined) return refuse('sale_not_found')
+  if (!sale.hasStaff(command)) return refuse('not_the_seller')
+  if (sale.stage === 'publishing') return refuseField('state_changed', 'draft')
+  if (version !== undefined && version !== sale.version) return refuseField('state_changed', 'version')
+  if (sale.isBusy) return refuseField('state_changed', 'busy')
+  const terms = patchSale(sale.terms, patch)
+  const fault = saleFault(terms, limits)
+  if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
+  const fields = listChanges(sale.terms, terms)
+  const done: Reply = { ok: true, type: 'sale', saleId }
+  if (fields.length === 0) return done
+  if (fields.includes('auctioneers') && !operator && subject !== sale.sellerId)
+    return refuseField('not_the_seller', 'auctioneers')
+  if (sale.lots.size > mostLots(terms, limits)) return refuse('limit_exceeded')
+  if (dropsUsedClass(context.state, sale, terms.charges)) return refuseField('terms_locked', 'classes')
+  if (sale.stage === undefined) return editPublished(context, sale, terms, fields, command) ?? done
+  const isRetaxed = sale.charges.commissionTaxBasisPoints !== terms.charges.commissionTaxBasisPoints
+  replaceTerms(context.state, sale, terms)
+  const book = isRetaxed && context.state.books.get(saleId)
+  if (book) retaxExpenses(context, book, subject, Number.POSITIVE_INFINITY)
+  publishSaleAct(context, 'edit_draft', { subject, requestId: command.requestId, operator, saleId })
+  return done
+}
+
+function replaceTerms({ changes }: DomainState, sale: Sale, terms: SaleTerms): void {
+  sale.terms = terms
+  sale.version++
+  changes.touch(sale)
+}
+
+function editPublished(
+  context: ApplyContext,
+  sale: Sale,
+  terms: SaleTerms,
+  fields: readonly string[],
+  command: EditSale,
+): Rejected | undefined {
+  const { atMs, state } = context
+  const { reason } = command
+  const lots = sale.lotsAfter(undefined, sale.lots.size).flatMap((id) => state.auctions.inMemory(id) ?? [])
+  context.searched(sale.lots.size)
+  const unfit = refuseSectionEdit(sale.terms, terms, lots) ?? refusePastSection(terms, atMs, sale.terms)
+  if (unfit !== undefined) return unfit
+  const hasBids = hasPublicBid(sale, lots)
+  if (hasBids) {
+    const locked = fields.find(
+      (field) =>
+        !descriptive.includes(field) && !isCorrectable(state, field) && !postpones(field, sale.terms, terms),
+    )
+    if (locked !== undefined) return refuseField('terms_locked', locked)
+    const isHarmless = state.group.has('sale_day') && fields.every((field) => harmless.includes(field))
+    if (!reason && !isHarmless) return refuseField('reason_required', 'reason')
+  }
+  if (sale.lots.size > 0 && fields.includes('mode')) return refuseField('terms_locked', 'mode')
+  // Deposits were paid in the sale's currency, and refunding them needs the deposit terms.
+  if (sale.deposits.length > 0 && fields.includes('currency')) return refuseField('terms_locked', 'currency')
+  if (fields.includes('currency') && hasExtraLines(state, sale))
+    return refuseField('terms_locked', 'currency')
+  if (sale.deposits.length > 0 && terms.deposit === undefined) return refuseField('terms_locked', 'deposit')
+  if (fields.includes('closesAt')) {
+    const { closesAtMs } = terms
+    const isNeeded = (lot: Auction): boolean =>
+      followsSchedule(lot) && !lot.hasEnded && lot.terms.section === undefined
+    if (closesAtMs === undefined ? lots.some(isNeeded) : closesAtMs <= atMs)
+      return refuseField('terms_invalid', 'closesAt')
+  }
+  const plans = planLots(context, sale, terms, lots)
+  if (!Array.isArray(plans)) return plans
+  const before = sale.terms
+  replaceTerms(state, sale, terms)
+  reschedule(context, sale, before, !hasBids)
+  if (fields.includes('conditions') || fields.includes('charges')) {
+    sale.conditionsVersion++
+    recordConditions(context, sale, reason)
+  }
+  publishSaleAct(context, command.type, command)
+  const shown = fields.filter((field) => field !== 'auctioneers')
+  const { conditionsVersion, id: saleId, version } = sale
+  if (shown.length > 0)
+    context.publish({
+      type: 'sale_edited',
+      ...{ saleId, atMs, version, conditionsVersion, fields: shown },
+      ...(reason !== undefined && { reason }),
+    })
+  for (const [lot, plan] of plans) {
+    applyEdit(context, lot, plan, reason)
+    publishSaleAct(context, 'edit_auction', command, lot.id)
+  }
+  followEdit(context, sale, { before, fields, lots, sender: command })
+  return undefined
+}
+
+/** `hadBids` covers archived lots, and `won` covers those that ended before the feature `catalogue` was on. */
+function hasPublicBid({ hadBids, paddles }: Sale, lots: readonly Auction[]): boolean {
+  return (
+    hadBids === true ||
+    paddles.some(({ won }) => won > 0) ||
+    lots.some((lot) => isLocked(lot) || visibleCount(lot) > 0)
+  )
+}
+
+/**
+ * Plans the edits that new terms cause in lots: a new currency for all of them, new increments for those that have the sale's
+ * and no public bid, and, until charges can be corrected, void hidden bids wherever a buyer could
+ * pay more than it agreed to. Lots are chosen by format and status, whether or not they have a bid.
+ */
+function planLots(
+  { atMs, state }: ApplyContext,
+  sale: Sale,
+  terms: SaleTerms,
+  lots: readonly Auction[],
+): (readonly [Auction, EditPlan])[] | Rejected {
+  const { charges, currency } = terms
+  const plans: (readonly [Auction, EditPlan])[] = []
+  const changesCurrency = currency !== sale.terms.currency
+  const tables = new Map<string | undefined, TableChange>()
+  for (const lot of lots) {
+    const { section } = lot.terms
+    const change =
+      tables.get(section) ??
+      compareTables(state, termsOfSection(sale.terms, section), termsOfSection(terms, section))
+    tables.set(section, change)
+    const { changesTable, newTable, oldTable } = change
+    const fee = lot.terms.lotTerms?.fee
+    const mayBeBidOn = sale.paddles.length > 0 && !lot.hasEnded && mayHaveHiddenBids(lot)
+    const voidsBids =
+      mayBeBidOn &&
+      !isCorrectable(state, 'charges') &&
+      mayCostMore(chargesOn(sale.charges, fee), chargesOn(charges, fee))
+    const isUnbid = !lot.hasEnded && !isPastClose(lot, atMs) && !isLocked(lot)
+    const takesTable = changesTable && isUnbid && isSameTable(lot.terms.increments, oldTable)
+    if (!voidsBids && !changesCurrency && !takesTable) continue
+    const field = changesCurrency ? 'currency' : voidsBids ? 'charges' : 'increments'
+    if (lot.hasEnded || isPastClose(lot, atMs)) return refuseField('terms_locked', field)
+    const patch = { currency, ...(takesTable && { increments: newTable }) }
+    const plan = planEdit(state, lot, { patch, saleTerms: terms }, atMs)
+    if (!plan.ok) return refuseField('terms_locked', field)
+    plans.push([lot, voidsBids ? { ...plan, fields: ['charges', ...plan.fields], voidsBids } : plan])
+  }
+  return plans
+}
+
+interface TableChange {
+  readonly oldTable: IncrementTable
+  readonly newTable: IncrementTable
+  readonly changesTable: boolean
+}
+
+function compareTables({ house }: DomainState, before: SaleTerms, after: SaleTerms): TableChange {
+  const [oldTable, newTable] = [before, after].map(
+    (one) =>
+      incrementsOfSale(one) ?? house.settings.increments?.[one.currency] ?? defaultIncrements(one.currency),
+  ) as [IncrementTable, IncrementTable]
+  const hasTable = (incrementsOfSale(before) ?? incrementsOfSale(after)) !== undefined
+  return { oldTable, newTable, changesTable: hasTable && !isSameTable(oldTable, newTable) }
+}
+
+const isSameTable = (one: IncrementTable, other: IncrementTable): boolean =>
+  flattenTable(one).join() === flattenTable(other).join()
+
+export const editSaleRequest: RequestRules<EditSale> = {
+  content: ({ patch, saleId, version }) => [saleId, salePatch.encode(patch), version ?? null],
+  isOwnRow: false,
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
+  wasNeverAccepted: ({ sales }, { saleId, version = 1 }) => sales.get(saleId)?.version === version,
+}

@@ -1,0 +1,157 @@
+/**
+ * The private fields of lots and auctions, such as the consignor or the cost.
+ *
+ * They have rows of their own, which no event copies, so they never reach the history or the ledger. A row therefore stays
+ * in the state when its auction is archived, and is deleted when the auction's history is removed.
+ *
+ * Source: docs/reference/spec.md DRAFT6.
+ */
+import { added, count, type Plain, record, type ValueOf } from '../../../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../../../protocol/ids.ts'
+import { type Changes, DroppedRows, Stored } from '../../../../core/changes.ts'
+import type { ApplyContext, DomainState, Rejected } from '../../../../core/domain.ts'
+import { OrderedSet } from '../../../../core/ordered-set.ts'
+import { type PrivateFields, privateFields } from '../../commands.ts'
+
+export const privateKind = 192
+
+/** key: auction id. `endedPosition` is copied from the auction once that is archived. */
+const privateRow = record('private fields', { fields: privateFields, endedPosition: added(count) })
+
+class PrivateRow extends Stored {
+  readonly id: AuctionId
+  readonly value: ValueOf<typeof privateRow>
+
+  constructor(id: AuctionId, value: ValueOf<typeof privateRow>) {
+    super()
+    this.id = id
+    this.value = value
+  }
+
+  get endedPosition(): number {
+    return this.value.endedPosition ?? 0
+  }
+
+  rowKind(): number {
+    return privateKind
+  }
+
+  rowKey(): string {
+    return this.id
+  }
+
+  rowValue(): readonly Plain[] {
+    return privateRow.encode(this.value)
+  }
+}
+
+/** Approximates the memory of a row and of each field in it, in characters. */
+const overhead = { row: 200, field: 40 }
+
+const measure = (fields: PrivateFields): number =>
+  fields.length === 0
+    ? 0
+    : fields.reduce(
+        (sum, [heading, text]) => sum + overhead.field + heading.length + text.length,
+        overhead.row,
+      )
+
+const endsBefore = (one: PrivateRow, other: PrivateRow): boolean =>
+  one.endedPosition < other.endedPosition || (one.endedPosition === other.endedPosition && one.id < other.id)
+
+export class PrivateRows {
+  private readonly byId = new Map<AuctionId, PrivateRow>()
+  /** The rows of archived auctions, in the order in which their history is removed. */
+  private readonly archived = new OrderedSet<PrivateRow>(endsBefore)
+  private readonly dropped: DroppedRows
+  private readonly changes: Changes
+  /** The size of all rows, in characters. */
+  length = 0
+
+  constructor(changes: Changes) {
+    this.changes = changes
+    this.dropped = new DroppedRows(changes)
+  }
+
+  get(id: AuctionId): PrivateFields {
+    return this.byId.get(id)?.value.fields ?? []
+  }
+
+  /** Replaces all fields. An empty list deletes the row. Pass `endedPosition` if the auction is archived. */
+  set(id: AuctionId, fields: PrivateFields, endedPosition?: number): void {
+    const old = this.byId.get(id)
+    if (old !== undefined) {
+      this.byId.delete(id)
+      this.archived.delete(old)
+      this.length -= measure(old.value.fields)
+      this.dropped.drop(old)
+    }
+    if (fields.length === 0) return
+    const row = this.dropped.revive(new PrivateRow(id, { fields, ...(endedPosition && { endedPosition }) }))
+    this.index(row)
+    this.changes.touch(row)
+  }
+
+  /** Deletes up to `limit` rows whose auctions ended at or before this position. */
+  removeUpTo(position: number, limit: number): void {
+    for (let left = limit; left > 0; left--) {
+      const first = this.archived.firstAfter(undefined)
+      if (first === undefined || first.endedPosition > position) return
+      this.set(first.id, [])
+    }
+  }
+
+  load(id: AuctionId, value: readonly unknown[]): void {
+    const row = new PrivateRow(id, privateRow.decode(value))
+    this.index(row)
+    this.changes.load(row)
+  }
+
+  rows(): PrivateRow[] {
+    return [...this.byId.values()].sort((one, other) => (one.id < other.id ? -1 : 1))
+  }
+
+  private index(row: PrivateRow): void {
+    this.byId.set(row.id, row)
+    if (row.endedPosition > 0) this.archived.add(row)
+    this.length += measure(row.value.fields)
+  }
+}
+
+/** Whether the auction has exactly these fields. `undefined` stands for a request that does not name them. */
+export function hasPrivate(
+  { privates }: DomainState,
+  id: AuctionId,
+  fields: PrivateFields | undefined,
+): boolean {
+  return fields === undefined || JSON.stringify(privates.get(id)) === JSON.stringify(fields)
+}
+
+/** Rejects fields that the group has no capacity for. The server has checked the size of each auction's fields. */
+export function refusePrivate(
+  { limits, privates }: DomainState,
+  id: AuctionId,
+  fields: PrivateFields | undefined,
+): Rejected | undefined {
+  const growth = fields === undefined ? 0 : measure(fields) - measure(privates.get(id))
+  return growth > 0 && privates.length + growth > limits.privateTotalMax
+    ? { ok: false, code: 'limit_exceeded', field: 'private' }
+    : undefined
+}
+
+/** Replaces the fields of an existing auction or draft, if the request names them. */
+export function editPrivate(state: DomainState, id: AuctionId, fields: PrivateFields | undefined): void {
+  if (fields === undefined || hasPrivate(state, id, fields)) return
+  const { auctions, privates, sales } = state
+  const isInState = auctions.inMemory(id) !== undefined || sales.draftOf(id) !== undefined
+  privates.set(id, fields, isInState ? undefined : auctions.get(id)?.endedPosition)
+}
+
+/** Runs at the end of each entry, after auctions have been archived and removed. */
+export function followArchive({ state }: ApplyContext): void {
+  const { auctions, limits, privates, retention } = state
+  if (privates.length === 0) return
+  for (const [id, { endedPosition }] of auctions.justArchived)
+    privates.set(id, privates.get(id), endedPosition)
+  privates.removeUpTo(retention.removed.position, limits.archivedRowsPerEntry)
+}

@@ -1,0 +1,203 @@
+/**
+ * Reads for the staff: previews of drafts, and the full terms of lots with their private fields.
+ *
+ * The server must check that its client is staff before it returns any of these.
+ * Source: docs/reference/spec.md DRAFT1, DRAFT6.
+ */
+
+import {
+  count,
+  flag,
+  id,
+  integer,
+  list,
+  message,
+  optional,
+  record,
+  type ValueOf,
+} from '../../../../../../lib/wire/codec.ts'
+import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../../protocol/lots.ts'
+import { defaultIncrements } from '../../../../../../protocol/money.ts'
+import type { DomainState } from '../../../../core/domain.ts'
+import { readOfGroup } from '../../../../core/read.ts'
+import { withCorrectedClass } from '../../../../office/billing/tax/classes.ts'
+import { placeholderOwner } from '../../archive.ts'
+import type { Auction } from '../../auction.ts'
+import { type AuctionTerms, auctionTerms, bySchedule, privateFields } from '../../commands.ts'
+import { currentTerms, isLocked } from '../../edits/plan-edit.ts'
+import { auctionStatus } from '../../events.ts'
+import { buildAuction } from '../../new-auction.ts'
+import { type AuctionView, auctionViewCodec } from '../../view.ts'
+import { viewOf } from '../../views.ts'
+import { visibleCount } from '../../visibility.ts'
+import { incrementsOfSale } from '../live/terms.ts'
+import { lotsPerPageMax, ofSale, pageOf } from '../reads.ts'
+import type { Sale } from '../sales.ts'
+import { closeAfter, followsSchedule } from '../schedule.ts'
+import { findSection, termsOfLot, termsOfSection } from '../sections/terms.ts'
+import { lotPageCodec } from '../view.ts'
+import { draftTerms, findDraftSale } from './draft-lots.ts'
+
+const staffTermsCodec = message('terms for staff', {
+  id: id<AuctionId>(),
+  sellerId: id<SubjectId>(),
+  terms: auctionTerms,
+  private: privateFields,
+  version: count,
+  status: auctionStatus,
+  hasBids: flag,
+})
+export type StaffTerms = ValueOf<typeof staffTermsCodec>
+
+/** Builds the auction that a draft would become now, without adding it to the state. */
+function buildPreview(state: DomainState, auctionId: AuctionId) {
+  const sale = findDraftSale(state, auctionId)
+  const draft = state.sales.draftOf(auctionId)
+  if (sale === undefined || draft === undefined) return undefined
+  const terms = draftTerms(sale, draft)
+  const owner = placeholderOwner('draft' as ServerId)
+  const auction = buildAuction(
+    state,
+    { auctionId, subject: sale.sellerId, terms },
+    owner,
+    state.group.lastAtMs,
+  )
+  return { auction, terms, version: draft.version }
+}
+
+/** Returns a function that previews lots of this sale. Call it in catalogue order: it walks the schedule only once. */
+function startPreviews(sale: Sale): (state: DomainState, auctionId: AuctionId) => AuctionView | undefined {
+  const ids = sale.firstDrafts(sale.drafts.size)
+  let next = 0
+  const slots = new Map<string | undefined, number>()
+  return (state, auctionId) => {
+    const preview = buildPreview(state, auctionId)
+    if (preview === undefined) return undefined
+    const { auction, version } = preview
+    for (let id: AuctionId | undefined; id !== auctionId && next < ids.length; next++) {
+      id = ids[next] as AuctionId
+      const terms = state.sales.draftOf(id)?.terms
+      const section = findSection(sale.terms, terms?.section)?.id
+      if (terms?.durationMs === bySchedule)
+        slots.set(section, closeAfter(termsOfSection(sale.terms, section), slots.get(section) ?? 0))
+    }
+    const slotMs = slots.get(auction.terms.section) ?? 0
+    if (followsSchedule(auction) && slotMs > 0 && sale.stage === 'draft') auction.closesAtMs = slotMs
+    return { ...viewOf(state, auction), version }
+  }
+}
+
+function describe(state: DomainState, auction: Auction, terms: AuctionTerms, version: number): StaffTerms {
+  const { id, status } = auction
+  const hasBids = isLocked(auction) || visibleCount(auction) > 0
+  return {
+    id,
+    sellerId: auction.terms.sellerId,
+    terms,
+    private: state.privates.get(id),
+    version,
+    status,
+    hasBids,
+  }
+}
+
+function describeDraft(state: DomainState, auctionId: AuctionId): StaffTerms | undefined {
+  const preview = buildPreview(state, auctionId)
+  return preview && describe(state, preview.auction, preview.terms, preview.version)
+}
+
+function describeAuction(state: DomainState, auction: Auction): StaffTerms {
+  const sale = auction.hasEnded ? state.sales.ofLot(auction) : undefined
+  const terms = withCorrectedClass(sale && state.books.get(sale.id), auction.id, currentTerms(auction))
+  const usual =
+    incrementsOfSale(termsOfLot(state, auction)) ??
+    state.house.settings.increments?.[terms.currency] ??
+    defaultIncrements(terms.currency)
+  const isUsual = JSON.stringify(usual) === JSON.stringify(terms.increments)
+  return describe(
+    state,
+    auction,
+    isUsual ? { ...terms, usesHouseIncrements: true } : terms,
+    auction.terms.version,
+  )
+}
+
+const ofAuction = record('auction', { auctionId: id<AuctionId>() })
+const ofPage = record('page of a sale', {
+  saleId: id<SaleId>(),
+  /** A lot's number. */
+  after: optional(id()),
+  limit: integer(1, lotsPerPageMax),
+})
+
+/** A page of lots in catalogue order. `fromDraft` returns `undefined` for a published lot. */
+function readPage<Entry>(
+  state: DomainState,
+  sale: Sale,
+  { after, limit }: ValueOf<typeof ofPage>,
+  fromDraft: (state: DomainState, id: AuctionId) => Entry | undefined,
+  fromAuction: (state: DomainState, auction: Auction) => Entry,
+): { readonly lots: readonly Entry[]; readonly next?: string } {
+  if (sale.stage === undefined) {
+    const { lots, next } = pageOf(state, sale, after, limit)
+    return { lots: lots.map((lot) => fromAuction(state, lot)), ...next }
+  }
+  const ids = sale.lotsAfter(after, limit)
+  const lots = ids.flatMap((id): Entry[] => {
+    const draft = fromDraft(state, id)
+    if (draft !== undefined) return [draft]
+    const auction = state.auctions.get(id)
+    return auction === undefined ? [] : [fromAuction(state, auction)]
+  })
+  const last = ids.length === limit ? lotOfId(ids.at(-1) as AuctionId) : undefined
+  return { lots, ...(last && { next: last.number }) }
+}
+
+/** The view that a draft lot will have. `undefined` if the lot is not a draft. */
+const preview = readOfGroup({
+  code: 192,
+  args: ofAuction,
+  answer: optional(auctionViewCodec),
+  scope: ({ auctionId }) => ({ auctionId }),
+  run({ state }, { auctionId }) {
+    const sale = findDraftSale(state, auctionId)
+    return sale && startPreviews(sale)(state, auctionId)
+  },
+})
+
+const previews = readOfGroup({
+  code: 193,
+  args: ofPage,
+  answer: optional(lotPageCodec),
+  scope: ofSale,
+  run({ state }, page) {
+    const sale = state.sales.get(page.saleId)
+    return sale && readPage(state, sale, page, startPreviews(sale), viewOf)
+  },
+})
+
+const staffTerms = readOfGroup({
+  code: 194,
+  args: ofAuction,
+  answer: optional(staffTermsCodec),
+  scope: ({ auctionId }) => ({ auctionId }),
+  run({ state }, { auctionId }) {
+    if (state.sales.draftOf(auctionId) !== undefined) return describeDraft(state, auctionId)
+    const auction = state.auctions.get(auctionId)
+    return auction && describeAuction(state, auction)
+  },
+})
+
+const catalogue = readOfGroup({
+  code: 195,
+  args: ofPage,
+  answer: optional(message('page of a catalogue', { lots: list(staffTermsCodec), next: optional(id()) })),
+  scope: ofSale,
+  run({ state }, page) {
+    const sale = state.sales.get(page.saleId)
+    return sale && readPage(state, sale, page, describeDraft, describeAuction)
+  },
+})
+
+export const draftReads = { catalogue, preview, previews, staffTerms }

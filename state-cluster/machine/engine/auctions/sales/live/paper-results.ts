@@ -1,0 +1,116 @@
+/**
+ * enter_paper_result: records who bought a lot while the sale ran on paper.
+ *
+ * A lot that has not ended is sold now. In one that has, the new purchase replaces the one that the bidding gave.
+ * Replies: auction · those of `manageLot` · amount_invalid · auction_closed (withdrawn) · bid_binding (not an English lot) ·
+ * those of named-buyer.ts · reserve_not_met · bid_too_low · state_changed (paid for, or relisted).
+ *
+ * Invariant: the decision reads no maximum or absentee bid.
+ * Source: docs/reference/spec.md LIVE9.
+ */
+
+import type { SubjectId } from '../../../../../../protocol/ids.ts'
+import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
+import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
+import { refuse, refuseByTime } from '../../../../core/refuse.ts'
+import { bookOf } from '../../../../office/billing/follow-auctions.ts'
+import { chargesFor, factsOfLot } from '../../../../office/billing/purchases.ts'
+import {
+  hasPayerConsent,
+  refuseOverLimit,
+  refuseState,
+  refuseUnits,
+} from '../../../../office/billing/resale/admission.ts'
+import { findWinningPurchase } from '../../../../office/billing/resale/offers.ts'
+import { resell, withdrawOvertaken } from '../../../../office/billing/resale/resell.ts'
+import { type Auction, isUnnamed } from '../../auction.ts'
+import { manageLot } from '../auctioneer.ts'
+import type { EnterPaperResult } from './commands.ts'
+import {
+  findHolder,
+  isBelowReserve,
+  noteReserve,
+  publishBelowReserve,
+  refusePrice,
+  sellToNamed,
+} from './named-buyer.ts'
+
+export function enterPaperResult(context: ApplyContext, command: EnterPaperResult): Reply {
+  const { amount, belowReserve, paddle } = command
+  return manageLot(context, command, (auction) => {
+    if (!isAmount(amount)) return refuse('amount_invalid')
+    if (auction.status === 'cancelled') return refuseByTime('auction_closed', auction)
+    if (auction.format.name !== 'english') return refuse('bid_binding')
+    const buyerId = findHolder(context.state, auction, paddle)
+    if (typeof buyerId !== 'string') return buyerId
+    if (isBelowReserve(auction, amount) && !belowReserve) return refuse('reserve_not_met')
+    return (auction.hasEnded ? replaceResult : endOnPaper)(context, auction, buyerId, command)
+  })
+}
+
+/** Rejects a result that does not beat what Martillo has recorded. `holderId` is absent if the room leads without a paddle. */
+function refuseLower(
+  { amount, overrides }: EnterPaperResult,
+  buyerId: SubjectId,
+  price: Amount | undefined,
+  holderId: SubjectId | undefined,
+): Rejected | undefined {
+  if (overrides || price === undefined || amount > price) return undefined
+  return amount === price && (holderId ?? buyerId) === buyerId ? undefined : refuse('bid_too_low')
+}
+
+function endOnPaper(
+  context: ApplyContext,
+  auction: Auction,
+  buyerId: SubjectId,
+  command: EnterPaperResult,
+): Rejected | undefined {
+  const { highBidder, price } = auction
+  const { amount } = command
+  const refusal =
+    refuseLower(command, buyerId, price, highBidder && !isUnnamed(highBidder) ? highBidder.id : undefined) ??
+    refusePrice(context.state, auction, buyerId, amount)
+  if (refusal !== undefined) return refusal
+  // Only a lot that has opened can be reopened, which is how a mistake is undone.
+  auction.opensAtMs = Math.min(auction.opensAtMs, context.atMs)
+  noteReserve(context, auction, amount, command)
+  sellToNamed(context, auction, buyerId, amount, true)
+  return undefined
+}
+
+function replaceResult(
+  context: ApplyContext,
+  auction: Auction,
+  bidderId: SubjectId,
+  command: EnterPaperResult,
+): Rejected | undefined {
+  if (!context.state.books.isReady) return refuseState('not_ready')
+  const { amount: price, reason = 'Entered from paper', subject: by } = command
+  const book = bookOf(context, auction)
+  const old = findWinningPurchase(book, auction.id)
+  // This buyer and price are already recorded, so nothing changes.
+  if (old?.bidderId === bidderId && old.price === price) return undefined
+  const lot = factsOfLot(auction)
+  const charges = chargesFor(book, lot, bidderId, price)
+  const refusal =
+    refuseLower(command, bidderId, old?.price, old?.bidderId) ??
+    refuseUnits(book, auction, 1, old?.id) ??
+    (charges === undefined ? refuse('amount_invalid') : undefined) ??
+    refuseOverLimit(book, bidderId, price - (old?.bidderId === bidderId ? old.price : 0), 'staff')
+  if (refusal !== undefined) return refusal
+  if (isBelowReserve(auction, price)) publishBelowReserve(context, command)
+  const hasConsent = hasPayerConsent(book, auction, { bidderId, price, by })
+  resell(context, book, {
+    lot,
+    via: 'paper',
+    bidderId,
+    price,
+    charges,
+    hasConsent,
+    replaces: old?.id,
+    by,
+    reason,
+  })
+  withdrawOvertaken(context, book, auction, by)
+  return undefined
+}

@@ -1,0 +1,127 @@
+/**
+ * The desk's reads. The server must check that its client is staff before it returns any of these.
+ *
+ * Invariant: no result depends on a maximum that a bidder left online.
+ * Source: docs/reference/spec.md LIVE8, LIVE10.
+ */
+
+import {
+  count,
+  id,
+  integer,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../../lib/wire/codec.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../../../protocol/ids.ts'
+import type { DomainState } from '../../../../core/domain.ts'
+import { readOfGroup } from '../../../../core/read.ts'
+import { findWinningPurchase } from '../../../../office/billing/resale/offers.ts'
+import { findBookOfLot } from '../../../../office/billing/resale/outcome.ts'
+import type { Auction } from '../../auction.ts'
+import { bidSource, writtenKind } from '../../lot-state.ts'
+import { auctionViewCodec } from '../../view.ts'
+import { viewOf } from '../../views.ts'
+import { disclosureOf } from '../joining.ts'
+import { lotsPerPageMax, ofSale, pageOf } from '../reads.ts'
+import type { Sale } from '../sales.ts'
+import { disclosure } from '../view.ts'
+import { isBelowReserve } from './named-buyer.ts'
+
+const holder = message('holder of a paddle', { paddle: count, bidderId: id<SubjectId>(), disclosure })
+
+const writtenBid = message('written bid', {
+  auctionId: id<AuctionId>(),
+  title: text(),
+  holder,
+  kind: writtenKind,
+  amount: optional(count),
+  by: id<SubjectId>(),
+  atMs: count,
+})
+export type WrittenBidView = ValueOf<typeof writtenBid>
+
+const deskCodec = message('desk', {
+  auction: auctionViewCodec,
+  reserve: optional(count),
+  current: optional(message('current bid', { amount: count, source: bidSource, holder: optional(holder) })),
+  writtenBids: list(writtenBid),
+  soldBelowReserve: optional(mark),
+})
+type Desk = ValueOf<typeof deskCodec>
+
+function describeHolder(sale: Sale, bidderId: SubjectId): ValueOf<typeof holder> | undefined {
+  const paddle = sale.paddleOf(bidderId)
+  return paddle && { paddle: paddle.number, bidderId, disclosure: disclosureOf(paddle) }
+}
+
+/** Lists a lot's written bids in order of entry. Row order would reveal who had left a maximum online earlier. */
+function listWritten(sale: Sale, { bidders, id: auctionId, terms: { title } }: Auction): WrittenBidView[] {
+  return bidders
+    .flatMap(({ id: bidderId, onLot }) => {
+      const holder = onLot?.written && describeHolder(sale, bidderId)
+      return holder && onLot?.written ? [{ auctionId, title, holder, ...onLot.written }] : []
+    })
+    .sort((one, other) => one.order - other.order)
+    .map(({ order: _, ...bid }) => bid)
+}
+
+/** Describes the lot's current purchase, or its leading bid if there is no purchase. */
+function findCurrent(state: DomainState, sale: Sale, auction: Auction): Desk['current'] {
+  const { highBidder, lot, price } = auction
+  const book = findBookOfLot(state, auction)
+  const purchase = book && findWinningPurchase(book, auction.id)
+  const [bidderId, amount] = purchase ? [purchase.bidderId, purchase.price] : [highBidder?.id, price]
+  if (bidderId === undefined || amount === undefined) return undefined
+  const isFromBidding = purchase?.via !== 'paper' && bidderId === highBidder?.id
+  const source = isFromBidding ? (lot?.source ?? (lot?.floorLeads ? 'room' : 'online')) : 'room'
+  const holder = describeHolder(sale, bidderId)
+  return { amount, source, ...(holder && { holder }) }
+}
+
+const desk = readOfGroup({
+  code: 320,
+  args: record('desk', { auctionId: id<AuctionId>() }),
+  answer: optional(deskCodec),
+  scope: ({ auctionId }) => ({ auctionId }),
+  run({ state }, { auctionId }): Desk | undefined {
+    const auction = state.auctions.get(auctionId)
+    const sale = auction && state.sales.ofLot(auction)
+    if (auction === undefined || sale === undefined) return undefined
+    const view = viewOf(state, auction)
+    const current = findCurrent(state, sale, auction)
+    const { reserve } = auction.terms
+    return {
+      auction: view,
+      ...(reserve !== undefined && { reserve }),
+      ...(current && { current }),
+      writtenBids: listWritten(sale, auction),
+      ...(view.hammerPrice !== undefined &&
+        isBelowReserve(auction, view.hammerPrice) && { soldBelowReserve: true }),
+    }
+  },
+})
+
+/** At most `limit` lots are examined. */
+const writtenBids = readOfGroup({
+  code: 321,
+  args: record('written bids', {
+    saleId: id<SaleId>(),
+    after: optional(id()),
+    limit: integer(1, lotsPerPageMax),
+  }),
+  answer: optional(message('page of written bids', { bids: list(writtenBid), next: optional(id()) })),
+  scope: ofSale,
+  run({ state }, { after, limit, saleId }) {
+    const sale = state.sales.get(saleId)
+    if (sale === undefined) return undefined
+    const { lots, next } = pageOf(state, sale, after, limit)
+    return { bids: lots.flatMap((lot) => listWritten(sale, lot)), ...next }
+  },
+})
+
+export const liveReads = { desk, writtenBids }

@@ -1,0 +1,142 @@
+/**
+ * enter_written_bid and withdraw_written_bid: a clerk keeps a paddle's written or telephone bid on a lot.
+ *
+ * Replies: auction · auction_not_found · not_the_seller · not_a_lot · auction_closed · state_changed (the bid has been placed) ·
+ * bid_binding (not an English lot), then each command's own rejections. Events: an audit event that names only the paddle.
+ * opening-bids.ts and execute-written-bid.ts place the bids. On an open lot, a written bid is placed immediately.
+ *
+ * Invariant: no reply depends on a maximum that a bidder left online, and no command changes one.
+ * Source: docs/reference/spec.md LIVE8.
+ */
+
+import type { SubjectId } from '../../../../../../protocol/ids.ts'
+import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
+import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
+import { refuse, refuseBid, refuseByTime, refuseMissing } from '../../../../core/refuse.ts'
+import { publishStaffAct } from '../../../../office/billing/resale/resell.ts'
+import type { Auction, Bidder } from '../../auction.ts'
+import { currentVersions } from '../../binding.ts'
+import { hasBid } from '../../last-bid.ts'
+import type { LotState } from '../../lot-state.ts'
+import { mayManage } from '../../managed.ts'
+import { askingBidAt } from '../../visibility.ts'
+import { noteClaims, refuseBeyondLimit } from '../admission.ts'
+import { findWrittenRow } from '../party.ts'
+import type { Sale } from '../sales.ts'
+import type { EnterWrittenBid, WithdrawWrittenBid } from './commands.ts'
+import { bidFromBook } from './execute-written-bid.ts'
+import { findHolder } from './named-buyer.ts'
+import { findOrAddBidder } from './names.ts'
+
+/**
+ * Runs the steps shared by entering and withdrawing a written bid: checks the caller and the lot, calls `change`,
+ * and records an audit event. `change` returns the bidder that it updated, or a rejection.
+ */
+function changeWritten(
+  context: ApplyContext,
+  command: EnterWrittenBid | WithdrawWrittenBid,
+  change: (auction: Auction, sale: Sale) => Bidder | Rejected,
+): Reply {
+  const { state } = context
+  const { auctionId, paddle } = command
+  const auction = state.auctions.get(auctionId)
+  if (auction === undefined) return refuseMissing(state, auctionId)
+  if (!mayManage(state, auction, command)) return refuse('not_the_seller')
+  const sale = state.sales.ofLot(auction)
+  if (sale === undefined) return refuse('not_a_lot')
+  if (auction.hasEnded) return refuseByTime('auction_closed', auction)
+  if (auction.status !== 'scheduled' && !state.group.has('corrections')) return refuse('state_changed')
+  if (auction.format.isSealed || auction.format.schedule !== undefined) return refuse('bid_binding')
+  const bidder = change(auction, sale)
+  if ('ok' in bidder) return bidder
+  noteClaims(state, auction, bidder)
+  state.changes.touch(auction)
+  state.changes.touch(bidder)
+  // A lot's own audit events are in the bundles of its bidders, who must not learn of this bid.
+  publishStaffAct(context, command, `${sale.id}/${paddle}`)
+  return { ok: true, type: 'auction', auctionId, seq: auction.seq }
+}
+
+/**
+ * Enters or replaces a paddle's written bid. Besides the codes of `changeWritten` and
+ * `findHolder`, rejects with amount_invalid, bid_too_low, would_lower, limit_exceeded or over_limit.
+ */
+export function enterWrittenBid(context: ApplyContext, command: EnterWrittenBid): Reply {
+  const { atMs, state } = context
+  const { amount, kind, mayLower, paddle, subject: by } = command
+  return changeWritten(context, command, (auction) => {
+    const bidderId = findHolder(state, auction, paddle)
+    if (typeof bidderId !== 'string') return bidderId
+    if (amount === undefined ? kind === 'written' : !isAmount(amount)) return refuse('amount_invalid')
+    // Only an auctioneer can start below the opening bid.
+    const least =
+      auction.terms.isLive && state.group.has('corrections')
+        ? Math.min(1, auction.terms.openingBid)
+        : auction.terms.openingBid
+    if (amount !== undefined && amount < least) return refuseBid('bid_too_low', auction, atMs)
+    const row = findWrittenRow(state, auction, bidderId)
+    const old = row?.onLot?.written
+    const isLower = (amount ?? 0) < (old?.amount ?? 0)
+    if (isLower && isPlaced(auction.bidderOf(bidderId))) return refuse('state_changed')
+    if (isLower && !mayLower) return refuse('would_lower')
+    const written = auction.bidders.filter(({ onLot }) => onLot?.written !== undefined)
+    const isFull =
+      written.length >= state.limits.absenteeBidsMax || auction.bidders.length >= state.limits.biddersMax
+    if (old === undefined && isFull) return refuse('limit_exceeded')
+    const beyond =
+      amount === undefined ? undefined : refuseBeyondLimit(state, auction, bidderId, amount, true)
+    if (beyond !== undefined) return beyond
+    const hasOpened = auction.status !== 'scheduled'
+    const refusal =
+      hasOpened && kind === 'written' ? placeNow(context, auction, bidderId, amount ?? 0) : undefined
+    if (refusal !== undefined) return refusal
+    const lot = auction.lot as LotState
+    // A lot that has a count of `left` places its absentee bids when it is reopened.
+    const left =
+      1 + (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (hasOpened && onLot?.written?.order) || 0)))
+    if (!hasOpened) auction.lot = { ...lot, left }
+    const bidder = row ?? findOrAddBidder(state, auction, bidderId)
+    const order = old !== undefined && old.amount === amount ? old.order : left
+    bidder.onLot = {
+      ...bidder.onLot,
+      written: { kind, ...(amount !== undefined && { amount }), order, by, atMs },
+    }
+    // The bidder's own maximum stays bound to the versions that the bidder saw.
+    if (bidder.order === 0 && !(hasOpened && hasBid(bidder))) bidder.binding = currentVersions(state, auction)
+    state.buyers.noteBid(bidderId)
+    return bidder
+  })
+}
+
+/** Whether a bidder leads by a bid that was placed for them. Only removing their bids takes that back. */
+function isPlaced(bidder: Bidder | undefined): boolean {
+  return (
+    bidder !== undefined && bidder === bidder.auction.highBidder && bidder.auction.lot?.source === 'absentee'
+  )
+}
+
+/** Places a written bid on an open lot, unless the auctioneer may still come down to it. */
+function placeNow(
+  context: ApplyContext,
+  auction: Auction,
+  bidderId: SubjectId,
+  amount: Amount,
+): Rejected | undefined {
+  const { price, terms } = auction
+  if (price !== undefined && amount <= price) return refuseBid('bid_too_low', auction, context.atMs)
+  const waits = terms.isLive && price === undefined && amount < askingBidAt(auction, context.atMs)
+  return waits ? undefined : bidFromBook(context, auction, bidderId, amount, 'max')
+}
+
+/** Removes a paddle's written bid from a lot. Rejects with `no_bid` if there is none. */
+export function withdrawWrittenBid(context: ApplyContext, command: WithdrawWrittenBid): Reply {
+  return changeWritten(context, command, (auction, sale) => {
+    const paddle = sale.paddleNumbered(command.paddle)
+    const bidder = paddle && findWrittenRow(context.state, auction, paddle.bidderId)
+    if (bidder?.onLot?.written === undefined) return refuse('no_bid')
+    if (isPlaced(bidder)) return refuse('state_changed')
+    const { written: _, ...rest } = bidder.onLot
+    bidder.onLot = rest
+    return bidder
+  })
+}

@@ -1,0 +1,90 @@
+/**
+ * Turns the absentee bids on a lot into bids when the lot opens.
+ *
+ * The bids are resolved together: they are placed from the lowest to the highest, and none has to reach the asking bid that
+ * the others produce. Each one therefore appears in the history, and the highest leads at the price that the second sets.
+ * Without the feature `first_run_fixes` they are ordinary bids, placed in the order in which they were left.
+ *
+ * Invariant: every absentee bidder is told whether it leads.
+ * Source: docs/reference/spec.md ABSENT3.
+ */
+import type { Amount } from '../../../../../protocol/money.ts'
+import type { ApplyContext } from '../../../core/domain.ts'
+import type { Auction, Bidder } from '../auction.ts'
+import { placeBid } from '../place-bid.ts'
+import { publishPrivate } from '../publish.ts'
+import { askingBidAt } from '../visibility.ts'
+import { absenteeRequestId } from './absentee-bids.ts'
+import { capToLimit, noteClaims } from './admission.ts'
+
+interface AbsenteeBid {
+  readonly bidder: Bidder
+  readonly amount: Amount
+}
+
+/**
+ * The higher of the bidder's own maximum and its written bid, or the earlier if they are equal. With `mayWait`, a cover
+ * bid and a written bid below the opening bid wait for the clerk (live/execute-written-bid.ts).
+ */
+function pickAbsenteeBid(bidder: Bidder, mayWait: boolean): (AbsenteeBid & { readonly order: number })[] {
+  const { amount, kind, order = 0 } = bidder.onLot?.written ?? {}
+  const waits = mayWait && (kind === 'telephone' || (amount ?? 0) < bidder.auction.terms.openingBid)
+  return [
+    { bidder, amount: bidder.maxBid, order: bidder.order },
+    { bidder, amount: amount ?? 0, order: amount === undefined || waits ? 0 : order },
+  ]
+    .filter((bid) => bid.order > 0)
+    .sort((x, y) => y.amount - x.amount || x.order - y.order)
+    .slice(0, 1)
+}
+
+/** Call after `auction_opened` or `lot_reopened`. */
+export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void {
+  const { id: auctionId, lot, terms } = auction
+  if (lot?.left === undefined) return
+  const { atMs, state } = context
+  const bids = auction.bidders
+    .flatMap((bidder) => pickAbsenteeBid(bidder, state.group.has('corrections')))
+    .sort((x, y) => x.order - y.order)
+  const bidders = bids.map(({ bidder }) => bidder)
+  // Count a retraction, because the rows will no longer show every accepted request.
+  auction.lot = { retractions: lot.retractions + 1 }
+  state.changes.touch(auction)
+  for (const bidder of auction.bidders) {
+    bidder.maxBid = 0
+    bidder.order = 0
+    bidder.requestA = 0
+    bidder.requestB = 0
+    state.changes.touch(bidder)
+  }
+  noteClaims(state, auction, ...bidders)
+  const isTogether = state.group.has('first_run_fixes')
+  for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids) {
+    const requestId = absenteeRequestId(bidder.alias)
+    const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
+    if (placeBid(context, bid, isTogether ? 'absentee' : 'bidder').ok) continue
+    publishPrivate(context, 'outbid', bidder, auction.price ?? terms.openingBid, askingBidAt(auction, atMs))
+  }
+  const { highBidder, price } = auction
+  if (highBidder !== undefined && price !== undefined)
+    publishPrivate(context, 'leading', highBidder, price, askingBidAt(auction, atMs))
+}
+
+/**
+ * Caps each bid at its bidder's limit and sorts the bids, lowest first. Among bids that count as the same amount, the one
+ * placed first keeps the lead. On a ladder, different amounts can count as the same rung, so the higher amount goes first.
+ * The sort is stable, which keeps equal amounts in the order in which they were left.
+ */
+function arrangeBids(
+  { atMs, state }: ApplyContext,
+  auction: Auction,
+  bids: readonly AbsenteeBid[],
+): readonly AbsenteeBid[] {
+  return bids
+    .map(({ amount: maximum, bidder }) => {
+      const amount = capToLimit(state, auction, bidder.id, maximum)
+      const alone = auction.format.decideBid(auction, { bidder, amount, kind: 'max', atMs })
+      return { bidder, amount, counted: alone.isAccepted ? alone.maxBid : 0 }
+    })
+    .sort((x, y) => x.counted - y.counted || y.amount - x.amount)
+}

@@ -1,0 +1,139 @@
+/**
+ * reopen_lot: undoes the end of a lot, which opens again with its previous bids.
+ *
+ * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction ·
+ * auction_not_found · not_the_seller · not_a_lot · state_changed (it has not ended, is paid for or was relisted) · bid_binding (sealed and
+ * Dutch formats) · sale_moved_on (it is archived or, without the feature `corrections`, not the last to end) ·
+ * over_limit (for the bidder who would lead again) · limit_exceeded, checked in this order.
+ * Events: lot_reopened, lot_changed; private leading and outbid; sale_undone if it was sold; an audit event.
+ * Outbox entries: REOPENED_AUCTION.
+ *
+ * Invariant: everybody who was told of the end is told that it is void, and the hammer price is no longer
+ * owed.
+ * Source: docs/reference/spec.md CLERK7 to CLERK9.
+ */
+
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
+import { refuse } from '../../../core/refuse.ts'
+import { voidReopened } from '../../../office/billing/follow-auctions.ts'
+import { refuseSettled, refuseState } from '../../../office/billing/resale/admission.ts'
+import { findBookOfLot, findChangedPrice } from '../../../office/billing/resale/outcome.ts'
+import { findRelease } from '../../../office/copies/moves.ts'
+import { regroupReopened } from '../../../office/links/regroup-bids.ts'
+import { type Auction, aliasOf } from '../auction.ts'
+import { standingBidders } from '../lifecycle.ts'
+import { chargedOn, notify, publishPrivate, stamp } from '../publish.ts'
+import { askingBidAt, offeredBuyNow } from '../visibility.ts'
+import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
+import { manageLot } from './auctioneer.ts'
+import type { ReopenLot } from './commands.ts'
+import { tellSale } from './follow-lot.ts'
+import { findRestoredLead, restoreBidding } from './live/named-buyer.ts'
+import { placeAbsenteeBids } from './opening-bids.ts'
+import type { Sale } from './sales.ts'
+import { closeAfterRestart, makeRoom } from './schedule.ts'
+
+/** `closesAtMs` is set when a whole sale reopens. It replaces the close that the lot would get from its terms. */
+export function reopenLot(context: ApplyContext, command: ReopenLot, closesAtMs?: number): Reply {
+  return manageLot(context, command, (auction) => {
+    const { atMs, state } = context
+    const sale = state.sales.ofLot(auction) as Sale
+    const refusal = refuseToReopen(context, auction, sale, closesAtMs !== undefined)
+    if (refusal !== undefined) return refusal
+    // The previous owner may have left the cluster since.
+    const owner = state.servers.ownerFor(auction.owner.id, atMs)
+    if (owner === undefined) return refuse('limit_exceeded')
+    const isMoved = owner.id !== auction.owner.id
+    auction.epoch = Math.max(auction.epoch + (isMoved ? 1 : 0), state.house.timelineEpoch)
+    auction.owner = owner
+    if (isMoved) context.gain(owner.id)
+    takeBackEnd(context, auction, sale, command.subject, closesAtMs)
+    regroupReopened(context, auction, command)
+    return undefined
+  })
+}
+
+function refuseToReopen(
+  { state }: ApplyContext,
+  auction: Auction,
+  sale: Sale,
+  isOneOfMany: boolean,
+): Rejected | undefined {
+  const { format, id } = auction
+  if (!auction.hasEnded) return refuse('state_changed')
+  if (format.isSealed || format.schedule !== undefined) return refuse('bid_binding')
+  const isLast = sale.lastOver !== undefined && sale.lastOver === lotOfId(id)?.number
+  const isAnyLot = state.group.has('corrections')
+  if (!(isLast || isAnyLot) || state.auctions.inMemory(id) === undefined) return refuse('sale_moved_on')
+  const book = findBookOfLot(state, auction)
+  if (book && findRelease(book, auction)) return refuseState('released')
+  // A saved card may be charged at the hammer, so a payment does not stop the clerk from undoing the latest one.
+  const settled = book && (isOneOfMany || !isLast) ? refuseSettled(book, auction) : undefined
+  if (settled !== undefined) return settled
+  const { leader, maxBid, price = 0 } = findRestoredLead(auction)
+  const paddle = leader && sale.paddleOf(leader.id)
+  if (paddle === undefined) return undefined
+  const lead = { maxBid, price }
+  const undone = findChangedPrice(state, auction, paddle.bidderId)
+  return exceedsLimitOnRestore(state, paddle, auction, lead, undone) ? refuse('over_limit') : undefined
+}
+
+function takeBackEnd(
+  context: ApplyContext,
+  auction: Auction,
+  sale: Sale,
+  by: SubjectId,
+  closesAtMs: number | undefined,
+): void {
+  const { atMs, state } = context
+  const wasNamed = restoreBidding(state, auction)
+  const { bidders, endedPosition, hammerPrice, highBidder, lot, price, terms, winner } = auction
+  state.retention.reopened(endedPosition)
+  state.changes.touch(state.retention)
+  auction.hammerPrice = undefined
+  auction.winner = undefined
+  // The lot may have been withdrawn before it opened.
+  if (state.group.has('corrections')) auction.opensAtMs = Math.min(auction.opensAtMs, atMs)
+  auction.closesAtMs = closesAtMs ?? closeAfterRestart(context, auction)
+  makeRoom(context, auction)
+  auction.lot = { ...lot, retractions: (lot?.retractions ?? 0) + 1 }
+  state.auctions.reopen(auction)
+  sale.lastOver = undefined
+  state.changes.touch(sale)
+  noteClaims(state, auction, ...bidders)
+
+  const askingBid = askingBidAt(auction, atMs)
+  const buyNow = offeredBuyNow(auction)
+  context.publish({
+    type: 'lot_reopened',
+    ...stamp(context, auction),
+    closesAt: auction.closesAtMs,
+    askingBid,
+    ...(buyNow !== undefined && { buyNow }),
+    ...(wasNamed && {
+      restored: {
+        ...(price !== undefined && { price }),
+        ...(highBidder && { highBidder: aliasOf(highBidder) }),
+      },
+    }),
+  })
+  tellSale(context, auction, sale)
+  for (const bidder of standingBidders(auction))
+    publishPrivate(context, bidder === highBidder ? 'leading' : 'outbid', bidder, price ?? 0, askingBid)
+  if (!voidReopened(context, auction, by) && winner !== undefined && hammerPrice !== undefined) {
+    const paddle = sale.paddleOf(winner.id)
+    if (paddle !== undefined) {
+      paddle.won -= hammerPrice
+      state.changes.touch(paddle)
+    }
+    const { epoch, id: auctionId, seq } = auction
+    const { currency, sellerId } = terms
+    const of = { auctionId, seq, epoch, atMs, sellerId, winnerId: winner.id, currency }
+    context.publish({ type: 'sale_undone', ...of, hammerPrice, ...chargedOn(context, auction, hammerPrice) })
+  }
+  notify(context, 'REOPENED_AUCTION', auction)
+  // A lot that was cancelled just before it opened still has its absentee bids.
+  placeAbsenteeBids(context, auction)
+}

@@ -1,0 +1,74 @@
+/**
+ * control_sale: extends, pauses, resumes, closes or reopens every lot of a sale.
+ *
+ * Replies: sale_progress · sale_not_found · not_the_seller · state_changed (`field` says why) · not_paused · terms_invalid ·
+ * limit_exceeded, checked in this order. Events: act_done; those of each lot's change; sale_edited after the last lot.
+ *
+ * Source: docs/reference/spec.md WHOLE1 to WHOLE5.
+ */
+import type { ApplyContext, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
+import { isWithin } from '../../../../core/limits.ts'
+import { refuse } from '../../../../core/refuse.ts'
+import { publishSaleAct } from '../sale-acts.ts'
+import type { Sale } from '../sales.ts'
+import { findSection, noSection, termsOfSection } from '../sections/terms.ts'
+import type { ControlSale } from './commands.ts'
+import { startTask } from './run-task.ts'
+
+export function controlSale(context: ApplyContext, command: ControlSale): Reply {
+  const { atMs, state } = context
+  const { action, endedWithinMs = 0, saleId, section, spanMs = 0 } = command
+  const sale = state.sales.getFor(saleId, command)
+  if (sale === undefined) return refuse('sale_not_found')
+  const refusal = refuseControl(context, sale, command)
+  if (refusal !== undefined) return refusal
+  const { pausedAtMs = atMs } = sale
+  sale.version++
+  if (action !== 'extend' && section === undefined) sale.pausedAtMs = action === 'pause' ? atMs : undefined
+  publishSaleAct(context, `${action}_sale`, command)
+  const times =
+    action === 'resume'
+      ? { spanMs: Math.max(0, atMs - pausedAtMs), sinceMs: pausedAtMs }
+      : { spanMs, sinceMs: Math.max(0, atMs - endedWithinMs) }
+  return startTask(context, sale, action, command, { ...times, ...(section !== undefined && { section }) })
+}
+
+const refuseState = (field: string): Rejected => ({ ok: false, code: 'state_changed', field })
+
+function refuseControl(
+  { atMs, state: { limits } }: ApplyContext,
+  sale: Sale,
+  command: ControlSale,
+): Rejected | undefined {
+  const { action, section, spanMs = 0, version = sale.version } = command
+  const isPaused = sale.pausedAtMs !== undefined
+  if (!sale.hasStaff(command)) return refuse('not_the_seller')
+  if (sale.stage !== undefined) return refuseState('unpublished')
+  if (version !== sale.version) return refuseState('version')
+  if (sale.isBusy) return refuseState('busy')
+  const isKnown = section === noSection || findSection(sale.terms, section) !== undefined
+  if (section !== undefined && (!isKnown || action === 'pause' || action === 'resume'))
+    return { ok: false, code: 'terms_invalid', field: 'section' }
+  if (isPaused && (action === 'pause' || action === 'reopen')) return refuseState('paused')
+  if (!isPaused && action === 'resume') return refuse('not_paused')
+  if (action !== 'extend' && action !== 'reopen') return undefined
+  if (!isWithin(spanMs, 1, limits.extendMsMax)) return refuse('terms_invalid')
+  const latestMs = Math.max(atMs, termsOfSection(sale.terms, section).closesAtMs ?? 0) + spanMs
+  return latestMs > limits.opensAtMsMax ? refuse('limit_exceeded') : undefined
+}
+
+export const controlSaleRequest: RequestRules<ControlSale> = {
+  content: ({ action, endedWithinMs, saleId, section, spanMs, version }) => [
+    saleId,
+    action,
+    spanMs ?? null,
+    endedWithinMs ?? null,
+    version ?? null,
+    ...(section === undefined ? [] : [section]),
+  ],
+  isOwnRow: false,
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  // Every accepted command raises the version.
+  wasNeverAccepted: ({ sales }, { saleId, version = 1 }) => sales.get(saleId)?.version === version,
+}

@@ -1,0 +1,58 @@
+/**
+ * Carries an edit of a published sale over to its extended lots, waiting paddles and purchases.
+ *
+ * Source: docs/reference/spec.md SCHEDULE4, RATES1 to RATES3.
+ */
+import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
+import { headerOfSale } from '../../../../office/billing/book.ts'
+import { approveIfReady } from '../../../../office/billing/cards/saved-cards.ts'
+import { ratesCorrected } from '../../../../office/billing/rates/agreed-rates.ts'
+import type { Auction } from '../../auction.ts'
+import { isPastClose } from '../../lifecycle.ts'
+import type { SaleTerms } from '../commands.ts'
+import type { Sale } from '../sales.ts'
+import { followsSchedule } from '../schedule.ts'
+import { termsOfSection } from '../sections/terms.ts'
+import { postponeLot } from './change-lots.ts'
+import { startTask } from './run-task.ts'
+import type { SaleTask } from './task.ts'
+
+/** Whether this field, by its name in the protocol, can change without harm to the bids so far. */
+export function isCorrectable({ group }: DomainState, field: string): boolean {
+  if (!group.has('corrections')) return false
+  return field === 'charges'
+    ? group.has('invoices')
+    : ['needsApproval', 'limit', 'requiresCard'].includes(field)
+}
+
+interface Edit {
+  readonly before: SaleTerms
+  readonly fields: readonly string[]
+  readonly lots: readonly Auction[]
+  readonly sender: SaleTask['sender']
+}
+
+/** Call once the sale has its new terms and versions. */
+export function followEdit(context: ApplyContext, sale: Sale, { before, fields, lots, sender }: Edit): void {
+  const { atMs, state } = context
+  if (!state.group.has('corrections')) return
+  if (fields.includes('closesAt') || fields.includes('sections'))
+    for (const lot of lots) {
+      const [fromMs, toMs] = [before, sale.terms].map(
+        (one) => termsOfSection(one, lot.terms.section).closesAtMs,
+      )
+      if (fromMs === undefined) continue
+      const wasExtended = lot.extensions > lot.softExtensions && lot.closesAtMs > fromMs
+      if (wasExtended && !followsSchedule(lot) && !isPastClose(lot, atMs))
+        postponeLot(context, lot, lot.closesAtMs + (toMs ?? fromMs) - fromMs)
+    }
+  if (fields.includes('requiresCard') || fields.includes('needsApproval'))
+    for (const paddle of sale.paddles) approveIfReady(state, paddle)
+  if (!fields.includes('charges') || !isCorrectable(state, 'charges')) return
+  const book = state.books.open(sale.id, () => headerOfSale(sale))
+  book.write(context, ratesCorrected, {
+    conditionsVersion: sale.conditionsVersion - 1,
+    before: before.charges,
+  })
+  startTask(context, sale, 'reprice', sender)
+}

@@ -1,0 +1,60 @@
+/**
+ * withdraw_bid: withdraws a sealed bid before the close, or an absentee bid before its lot opens. After a correction, the
+ * leader may also withdraw the part of its maximum that is beyond the price.
+ *
+ * Input: bidder, auction, and a price where it has several bids. Replies: bid · auction_not_found · own_auction · auction_not_open or auction_closed ·
+ * bid_binding (others have seen the bid, or its rank) · no_bid, checked in this order. Events and outbox entries: none.
+ *
+ * Invariant: a bid is binding once others have seen it, or once its bidder has learned a rank from it.
+ * Source: docs/reference/spec.md SEALED3, RANK2, PROOF4.
+ */
+import type { Amount } from '../../../../protocol/money.ts'
+import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { refuse, refuseMissing } from '../../core/refuse.ts'
+import type { Bidder } from './auction.ts'
+import { findCorrected } from './binding.ts'
+import type { WithdrawBid } from './commands.ts'
+import { isPastClose } from './lifecycle.ts'
+import { acceptedReply, refuseUnlessBiddable } from './place-bid.ts'
+import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
+import { noteClaims } from './sales/admission.ts'
+import { findOwnRow } from './sales/party.ts'
+import { takeBack } from './sealed-bids.ts'
+import { askingBidAt, isBeyond } from './visibility.ts'
+
+export function withdrawBid(context: ApplyContext, { amount, auctionId, subject }: WithdrawBid): Reply {
+  const auction = context.state.auctions.get(auctionId)
+  if (auction === undefined) return refuseMissing(context.state, auctionId)
+  const bidder = findOwnRow(context.state, auction, subject)
+  if (takesAbsenteeBids(auction)) return withdrawAbsenteeBid(context, auction, bidder)
+  // Neither a pause nor the loss of a paddle takes away the right that a correction gives.
+  const isReleased =
+    bidder !== undefined &&
+    findCorrected(context.state, bidder)?.mayWithdraw === true &&
+    !isPastClose(auction, context.atMs)
+  if (isReleased && !auction.format.isSealed)
+    return amount === undefined || amount === bidder.maxBid
+      ? withdrawMaximum(context, bidder)
+      : refuse('no_bid')
+  const refusal = isReleased ? undefined : refuseUnlessBiddable(context, auction, subject)
+  if (refusal !== undefined) return refusal
+  if (!auction.format.isSealed || auction.format.ranking !== undefined) return refuse('bid_binding')
+  return (bidder && takeBack(context, bidder, amount)) ?? refuse('no_bid')
+}
+
+/** Cuts the leader's maximum to the price. Nothing that others can see changes. */
+function withdrawMaximum({ atMs, state }: ApplyContext, bidder: Bidder): Reply {
+  const { auction } = bidder
+  const { lot, seq } = auction
+  const price = auction.price as Amount
+  bidder.maxBid = price
+  bidder.withdrawals = [...(bidder.withdrawals ?? []), seq]
+  state.changes.touch(bidder)
+  // Retracting the bidder's last bid must not bring back an earlier maximum beyond this price.
+  if (lot?.last?.alias === bidder.alias && lot.last.maxSeq > 0 && isBeyond(auction, lot.last.maxBid, price)) {
+    auction.lot = { ...lot, last: { ...lot.last, maxBid: price } }
+    state.changes.touch(auction)
+  }
+  noteClaims(state, auction, bidder)
+  return acceptedReply(auction, { bidder, seq: bidder.maxSeq, price, askingBid: askingBidAt(auction, atMs) })
+}

@@ -1,0 +1,482 @@
+/**
+ * Registered buyers and their indexes. Every change to a record goes through `Buyers`, which keeps the
+ * indexes in step.
+ *
+ * A buyer is indexed under exactly its interests. It is "idle" while it has not bid and is not marked as
+ * kept, and only idle buyers may be evicted or expire.
+ * Source: docs/reference/spec.md BUYER1, BUYER2, BUYER5 to BUYER14.
+ */
+
+import {
+  added,
+  count,
+  flag,
+  id,
+  list,
+  mark,
+  optional,
+  type Plain,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { fail } from '../../core/assert.ts'
+import { type Changes, Stored } from '../../core/changes.ts'
+import { OrderedSet } from '../../core/ordered-set.ts'
+import { lane } from '../../core/plain.ts'
+import {
+  type Contact,
+  type ContactChange,
+  contactCodec,
+  dropEmpty,
+  type RetainedDetails,
+  retainedCodec,
+} from './contact.ts'
+import { AddressIndex, formatEndedKey, WatchIndex } from './directory.ts'
+import { type Endpoint, endpointCodec } from './endpoint.ts'
+import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
+import type { Mailboxes } from './mailboxes.ts'
+import { changeSeat, type Seat, seatCodec } from './seats.ts'
+import type { Tags } from './tags.ts'
+
+export const buyerKind = 32
+/** A record remembers its invitations to this many sales. */
+const invitationsMax = 20
+
+/** The row's key is the buyer's id. */
+const row = record('buyer', {
+  /** An empty name marks a removed buyer. */
+  name: text(),
+  interests: list(text()),
+  endpoint: optional(text()),
+  requestA: lane,
+  requestB: lane,
+  seenMs: count,
+  hasBid: flag,
+  madeMs: count,
+  endpoints: added(list(endpointCodec)),
+  contact: added(contactCodec),
+  isKept: added(mark),
+  tokensValidAfterMs: added(count),
+  watching: added(list(id<AuctionId>())),
+  addedBy: added(id<SubjectId>()),
+  retained: added(retainedCodec),
+  mailHistory: added(mailHistoryCodec),
+  seats: added(list(seatCodec)),
+  merged: added(record('merge', { intoId: id<SubjectId>(), atMs: count, serial: count })),
+  lastSignIn: added(record('sign-in', { atMs: count, attemptId: id() })),
+  invitations: added(list(invitationCodec)),
+  bouncedAtMs: added(count),
+})
+
+export class Buyer extends Stored {
+  readonly id: SubjectId
+  name: string
+  interests: readonly string[]
+  endpoint: string | undefined
+  /** Additional webhooks, sorted by id. Undefined if there are none. */
+  endpoints: readonly Endpoint[] | undefined = undefined
+  /** The two halves of the key of the latest registration request (register-buyer.ts). */
+  requestA = 0
+  requestB = 0
+  /**
+   * When another subject registered this buyer. A retry of that request succeeds only for a limited time. 0
+   * means never, or long ago.
+   */
+  madeMs = 0
+  /** When the buyer last registered or renewed its registration. */
+  seenMs = 0
+  /** Whether the buyer has an accepted bid, in this group or one that `note_bidder` reported. */
+  hasBid = false
+  contact: Contact | undefined = undefined
+  /** If set, the buyer is never evicted and never expires, even without a bid. */
+  isKept: true | undefined = undefined
+  /** Tokens issued at or before this time are invalid. */
+  tokensValidAfterMs: number | undefined = undefined
+  /** Watched lots, the oldest entry first. Never empty. */
+  watching: readonly AuctionId[] | undefined = undefined
+  /** The staff member who added this person. */
+  addedBy: SubjectId | undefined = undefined
+  retained: RetainedDetails | undefined = undefined
+  mailHistory: MailHistory | undefined = undefined
+  seats: readonly Seat[] | undefined = undefined
+  /** Set on an alias, which counts as removed. `serial` is its place in `Buyers.aliases`. */
+  merged: ValueOf<typeof row>['merged'] = undefined
+  /** The latest sign-in with a code or an invitation. It uses up all earlier invitations. */
+  lastSignIn: ValueOf<typeof row>['lastSignIn'] = undefined
+  invitations: readonly Invitation[] | undefined = undefined
+  /** When the mail server refused the current address for good. */
+  bouncedAtMs: number | undefined = undefined
+
+  constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
+    super()
+    this.id = id
+    this.name = name
+    this.interests = interests
+    this.endpoint = endpoint
+  }
+
+  rowKind(): number {
+    return buyerKind
+  }
+
+  rowKey(): string {
+    return this.id
+  }
+
+  /** Whether the buyer was removed. Its id stays reserved, because it has bid or is kept. */
+  get isRemoved(): boolean {
+    return this.name === ''
+  }
+
+  /** Whether the buyer may be evicted or expire. */
+  get isIdle(): boolean {
+    return !this.hasBid && this.isKept === undefined
+  }
+
+  /** `undefined` stands for a command that names no token. */
+  hasEndedToken(issuedAtMs: number | undefined): boolean {
+    return issuedAtMs !== undefined && issuedAtMs <= (this.tokensValidAfterMs ?? -1)
+  }
+
+  /** The sort key in the index of idle buyers: by last activity, then by id. */
+  get idleKey(): string {
+    return `${String(this.seenMs).padStart(16, '0')}${this.id}`
+  }
+
+  rowValue(): readonly Plain[] {
+    return row.encode(this as ValueOf<typeof row>)
+  }
+}
+
+/** Decodes a buyer from a saved row. Throws `CodecError`. */
+export function buyerOf(id: SubjectId, value: readonly unknown[]): Buyer {
+  const { endpoint, interests, name, ...rest } = row.decode(value)
+  return Object.assign(new Buyer(id, name, interests, endpoint), rest)
+}
+
+type Facts = Pick<Buyer, 'name' | 'interests' | 'endpoint'>
+
+export class Buyers {
+  readonly ids = new OrderedSet<SubjectId>()
+  readonly addresses = new AddressIndex<Buyer>()
+  readonly watches = new WatchIndex()
+  /** Buyers with `tokensValidAfterMs`, by `formatEndedKey`. */
+  readonly ended = new OrderedSet<string>()
+  /** Buyers with retained details. */
+  readonly retained = new OrderedSet<SubjectId>()
+  /** Merged records, in the order of their merges. */
+  readonly aliases: Buyer[] = []
+  /** The aliases that point directly at a record, in that order too. */
+  private readonly aliasesById = new Map<SubjectId, Buyer[]>()
+  private readonly byId = new Map<SubjectId, Buyer>()
+  /** Idle buyers, by `idleKey`. */
+  private readonly idle = new OrderedSet<string>()
+  /** Removed buyers whose removal may not be saved yet. */
+  private readonly gone = new Map<SubjectId, Buyer>()
+  private goneMax = 64
+  private readonly changes: Changes
+  private readonly tags: Tags
+  private readonly mailboxes: Mailboxes
+
+  constructor(changes: Changes, tags: Tags, mailboxes: Mailboxes) {
+    this.mailboxes = mailboxes
+    this.changes = changes
+    this.tags = tags
+  }
+
+  get size(): number {
+    return this.byId.size
+  }
+
+  get(id: SubjectId): Buyer | undefined {
+    return this.byId.get(id)
+  }
+
+  /** Like `get`, but an alias leads to its person, and a removed buyer is not found. */
+  getPresent(id: SubjectId): Buyer | undefined {
+    const buyer = this.byId.get(this.resolve(id))
+    return buyer?.isRemoved === true ? undefined : buyer
+  }
+
+  /** The id that stands for this record's person. */
+  resolve(id: SubjectId): SubjectId {
+    const intoId = this.byId.get(id)?.merged?.intoId
+    return intoId === undefined ? id : this.resolve(intoId)
+  }
+
+  /** All records of a person, with the one that is no alias first. Empty for an unknown id. */
+  listFamily(id: SubjectId): Buyer[] {
+    const person = this.byId.get(this.resolve(id))
+    const family = person === undefined ? [] : [person]
+    for (const one of family) family.push(...(this.aliasesById.get(one.id) ?? []))
+    return family
+  }
+
+  /** `alias` must be kept and removed. */
+  makeAlias(alias: Buyer, into: Buyer, atMs: number): void {
+    alias.merged = { intoId: into.id, atMs, serial: this.aliases.length }
+    this.indexAlias(alias)
+    this.changes.touch(alias)
+  }
+
+  noteInvitation(buyer: Buyer, invitation: Invitation): void {
+    const others = (buyer.invitations ?? []).filter(({ saleId }) => saleId !== invitation.saleId)
+    buyer.invitations = [...others, invitation].slice(-invitationsMax)
+    this.changes.touch(buyer)
+  }
+
+  /** Adds a buyer. If one with the same id was removed and that is not saved yet, its object is reused. */
+  add(id: SubjectId, { name, interests, endpoint }: Facts, atMs: number): Buyer {
+    const buyer = this.gone.get(id) ?? new Buyer(id, name, interests, endpoint)
+    this.gone.delete(id)
+    const fresh = { seenMs: atMs, hasBid: false, madeMs: 0, endpoints: undefined }
+    Object.assign(buyer, { name, interests, endpoint, ...fresh })
+    this.index(buyer)
+    this.changes.touch(buyer)
+    return buyer
+  }
+
+  load(buyer: Buyer): void {
+    this.index(buyer)
+    this.changes.load(buyer)
+  }
+
+  /** Replaces a buyer's name, interests and webhook, and records activity at `atMs`. */
+  replace(buyer: Buyer, { name, interests, endpoint }: Facts, atMs: number): void {
+    for (const tag of buyer.interests) this.tags.removeBuyer(tag, buyer.id)
+    buyer.name = name
+    buyer.interests = interests
+    buyer.endpoint = endpoint
+    for (const tag of interests) this.tags.addBuyer(tag, buyer.id)
+    this.idle.delete(buyer.idleKey)
+    buyer.seenMs = atMs
+    if (buyer.isIdle) this.idle.add(buyer.idleKey)
+    this.changes.touch(buyer)
+  }
+
+  /** Replaces a buyer's additional webhooks. They must be sorted by id. */
+  setEndpoints(buyer: Buyer, endpoints: readonly Endpoint[]): void {
+    buyer.endpoints = endpoints.length === 0 ? undefined : endpoints
+    this.changes.touch(buyer)
+  }
+
+  rename(buyer: Buyer, name: string): void {
+    buyer.name = name
+    this.changes.touch(buyer)
+  }
+
+  /** A different address starts unverified, and no pending code reaches it. */
+  changeContact(buyer: Buyer, { email, language, phone, postalAddress }: ContactChange): void {
+    const before = buyer.contact ?? {}
+    this.updateContact(buyer, {
+      phone: phone ?? before.phone,
+      postalAddress: postalAddress ?? before.postalAddress,
+      language: language ?? before.language,
+    })
+    if (email === undefined || email === (before.email ?? '')) return
+    this.releaseAddress(buyer)
+    if (email === '') return
+    this.updateContact(buyer, {
+      email,
+      emailStatus: 'unverified',
+      claim: this.addresses.lastClaim(email) + 1,
+    })
+    this.addresses.add(buyer)
+  }
+
+  seat(buyer: Buyer, change: Seat): void {
+    buyer.seats = changeSeat(buyer.seats ?? [], change)
+    this.changes.touch(buyer)
+  }
+
+  setEmailStatus(buyer: Buyer, emailStatus: 'vouched' | 'verified'): void {
+    this.updateContact(buyer, { emailStatus })
+  }
+
+  /** Records that staff know this person. A verified address stays verified. */
+  vouch(buyer: Buyer): void {
+    if (buyer.contact?.emailStatus === 'unverified') this.setEmailStatus(buyer, 'vouched')
+    this.keep(buyer)
+  }
+
+  setMailOptOut(buyer: Buyer, isOptedOut: boolean): void {
+    this.updateContact(buyer, { mailOptOut: isOptedOut || undefined })
+  }
+
+  keep(buyer: Buyer): void {
+    this.idle.delete(buyer.idleKey)
+    buyer.isKept = true
+    this.changes.touch(buyer)
+  }
+
+  /** Also keeps the buyer, because the ended tokens would work again if the record were forgotten. */
+  endTokens(buyer: Buyer, untilMs: number): void {
+    this.setTokensValidAfter(buyer, Math.max(buyer.tokensValidAfterMs ?? 0, untilMs))
+    this.keep(buyer)
+  }
+
+  private setTokensValidAfter(buyer: Buyer, untilMs: number): void {
+    this.ended.delete(formatEndedKey(buyer.tokensValidAfterMs ?? 0, buyer.id))
+    buyer.tokensValidAfterMs = untilMs
+    this.ended.add(formatEndedKey(untilMs, buyer.id))
+  }
+
+  retain(buyer: Buyer, details: RetainedDetails | undefined): void {
+    if (details === buyer.retained) return
+    buyer.retained = details
+    if (details === undefined) this.retained.delete(buyer.id)
+    else this.retained.add(buyer.id)
+    this.keep(buyer)
+  }
+
+  watch(buyer: Buyer, auctionId: AuctionId): void {
+    if (this.watches.has(auctionId, buyer.id)) return
+    this.watches.add(auctionId, buyer.id)
+    buyer.watching = [...(buyer.watching ?? []), auctionId]
+    this.changes.touch(buyer)
+  }
+
+  unwatch(buyer: Buyer, auctionId: AuctionId): void {
+    this.watches.delete(auctionId, buyer.id)
+    const rest = buyer.watching?.filter((one) => one !== auctionId)
+    buyer.watching = rest?.length === 0 ? undefined : rest
+    this.changes.touch(buyer)
+  }
+
+  private updateContact(buyer: Buyer, fields: { [Name in keyof Contact]: Contact[Name] | undefined }): void {
+    const contact = dropEmpty<Contact>({ ...buyer.contact, ...fields })
+    buyer.contact = Object.keys(contact).length === 0 ? undefined : contact
+    this.changes.touch(buyer)
+  }
+
+  private releaseAddress(buyer: Buyer): void {
+    const email = buyer.contact?.email
+    if (email === undefined) return
+    // Addresses from merged records go with the main one, which is the person's way to remove them.
+    if (buyer.merged === undefined)
+      for (const alias of this.listFamily(buyer.id).slice(1)) this.releaseAddress(alias)
+    buyer.bouncedAtMs = undefined
+    buyer.invitations = undefined
+    this.addresses.delete(buyer)
+    this.mailboxes.limitClaims(email, this.addresses.lastClaim(email))
+    this.updateContact(buyer, { email: undefined, emailStatus: undefined, claim: undefined })
+  }
+
+  /** Records that this subject has an accepted bid. */
+  noteBid(id: SubjectId): void {
+    const buyer = this.byId.get(id)
+    if (buyer === undefined || buyer.hasBid) return
+    this.idle.delete(buyer.idleKey)
+    buyer.hasBid = true
+    this.changes.touch(buyer)
+  }
+
+  /**
+   * Erases a buyer's data. Unless the buyer is idle, its id stays reserved so that nobody else can get it.
+   */
+  remove(buyer: Buyer): void {
+    this.releaseAddress(buyer)
+    for (const auctionId of buyer.watching ?? []) this.watches.delete(auctionId, buyer.id)
+    Object.assign(buyer, {
+      contact: undefined,
+      watching: undefined,
+      mailHistory: undefined,
+      seats: undefined,
+      addedBy: undefined,
+      invitations: undefined,
+    })
+    if (!buyer.isIdle) {
+      this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)
+      buyer.endpoints = undefined
+      buyer.requestA = 0
+      buyer.requestB = 0
+      return
+    }
+    for (const tag of buyer.interests) this.tags.removeBuyer(tag, buyer.id)
+    this.idle.delete(buyer.idleKey)
+    this.byId.delete(buyer.id)
+    this.ids.delete(buyer.id)
+    buyer.requestA = 0
+    buyer.requestB = 0
+    this.changes.drop(buyer)
+    this.keepGone(buyer)
+  }
+
+  /**
+   * Remembers a removed buyer until the removal is saved. The map is pruned whenever it has doubled, for
+   * amortised O(1) cost.
+   */
+  private keepGone(buyer: Buyer): void {
+    this.gone.set(buyer.id, buyer)
+    if (this.gone.size < this.goneMax) return
+    for (const [id, one] of this.gone) if (!this.changes.isUnsaved(one)) this.gone.delete(id)
+    this.goneMax = Math.max(64, 2 * this.gone.size)
+  }
+
+  /**
+   * Yields the idle buyers last seen at or before `untilMs`, oldest first. Do not remove buyers during the
+   * iteration.
+   */
+  *idleSince(untilMs: number): Generator<Buyer> {
+    for (let key = this.idle.firstAfter(undefined); key !== undefined; key = this.idle.firstAfter(key)) {
+      const buyer = this.byId.get(key.slice(16) as SubjectId) ?? fail('an idle buyer is registered', { key })
+      if (buyer.seenMs > untilMs) return
+      yield buyer
+    }
+  }
+
+  /**
+   * Adjusts the stored times after cluster time was shifted from `fromMs` to `toMs`, so that ages stay the
+   * same. A `madeMs` older than `windowMs` is cleared.
+   */
+  shift(fromMs: number, toMs: number, windowMs: number): void {
+    for (const buyer of this.byId.values()) {
+      this.idle.delete(buyer.idleKey)
+      buyer.seenMs = Math.max(0, toMs - Math.max(0, fromMs - buyer.seenMs))
+      if (buyer.isIdle) this.idle.add(buyer.idleKey)
+      buyer.endpoints = buyer.endpoints?.map((one) => ({
+        ...one,
+        formerUntilMs: Math.max(0, toMs + one.formerUntilMs - fromMs),
+      }))
+      // A time ahead of the clock would end tokens that are yet to be issued.
+      if (buyer.tokensValidAfterMs !== undefined)
+        this.setTokensValidAfter(buyer, Math.min(buyer.tokensValidAfterMs, toMs))
+      buyer.merged &&= { ...buyer.merged, atMs: Math.min(buyer.merged.atMs, toMs) }
+      buyer.lastSignIn &&= { ...buyer.lastSignIn, atMs: Math.min(buyer.lastSignIn.atMs, toMs) }
+      this.changes.touch(buyer)
+      if (buyer.madeMs === 0) continue
+      const ageMs = Math.max(0, fromMs - buyer.madeMs)
+      buyer.madeMs = ageMs > windowMs ? 0 : Math.max(1, toMs - ageMs)
+    }
+  }
+
+  sorted(): Buyer[] {
+    return [...this.byId.values()].sort((x, y) => (x.id < y.id ? -1 : 1))
+  }
+
+  private indexAlias(alias: Buyer): void {
+    if (alias.merged === undefined) return
+    const { intoId, serial } = alias.merged
+    const all = [...(this.aliasesById.get(intoId) ?? []), alias]
+    this.aliases[serial] = alias
+    this.aliasesById.set(
+      intoId,
+      all.sort((a, b) => (a.merged?.serial ?? 0) - (b.merged?.serial ?? 0)),
+    )
+  }
+
+  private index(buyer: Buyer): void {
+    this.indexAlias(buyer)
+    this.byId.set(buyer.id, buyer)
+    for (const tag of buyer.interests) this.tags.addBuyer(tag, buyer.id)
+    if (buyer.isIdle) this.idle.add(buyer.idleKey)
+    this.ids.add(buyer.id)
+    this.addresses.add(buyer)
+    for (const auctionId of buyer.watching ?? []) this.watches.add(auctionId, buyer.id)
+    if (buyer.tokensValidAfterMs !== undefined)
+      this.ended.add(formatEndedKey(buyer.tokensValidAfterMs, buyer.id))
+    if (buyer.retained !== undefined) this.retained.add(buyer.id)
+  }
+}

@@ -1,0 +1,37 @@
+/** The read with which servers follow `tokensValidAfterMs` of all buyers, so that checking a token needs no read. */
+import { added, count, id, list, message, optional, pair, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { mergeAfter } from '../../core/ordered-set.ts'
+import { readOfGroup } from '../../core/read.ts'
+import { formatEndedKey, timeDigits } from './directory.ts'
+
+const endedPerRead = 2_000
+
+/**
+ * Buyers whose tokens were ended at or after `fromMs`, in order of that time. Continue with `next` as `after` until it is
+ * absent. Tokens are never ended before the entry's timestamp, so a later read from `asOfMs` finds all that are new.
+ */
+export const endedTokens = readOfGroup({
+  code: 38,
+  args: record('ended tokens', { fromMs: count, after: optional(text(160)) }),
+  answer: message('page of ended tokens', {
+    ended: list(pair(id<SubjectId>(), count)),
+    next: optional(text()),
+    asOfMs: count,
+    /** The number of aliases, if there are any, so that servers need not poll them separately. */
+    aliasCount: added(count),
+  }),
+  scope: () => 'first',
+  run({ state }, { after, fromMs }) {
+    const keys = mergeAfter([state.buyers.ended], after ?? formatEndedKey(fromMs), endedPerRead)
+    const next = keys[endedPerRead - 1]
+    return {
+      ended: keys.map(
+        (key) => [key.slice(timeDigits) as SubjectId, Number(key.slice(0, timeDigits))] as const,
+      ),
+      ...(next !== undefined && { next }),
+      asOfMs: state.group.lastAtMs,
+      ...(state.buyers.aliases.length > 0 && { aliasCount: state.buyers.aliases.length }),
+    }
+  },
+})

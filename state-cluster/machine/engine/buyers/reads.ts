@@ -1,0 +1,38 @@
+/**
+ * The reads of buyers. They go to the first group, and do not find removed buyers.
+ *
+ * Source: docs/reference/spec.md BUYER1, LINK1.
+ */
+
+import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { limits } from '../../core/limits.ts'
+import { readLimit, readOfGroup } from '../../core/read.ts'
+import { identityReads } from '../../office/identity/reads.ts'
+import { mailReads } from './mail-reads.ts'
+import { peopleReads } from './people.ts'
+import { buyerView, buyerViewCodec, interestedBuyers as interestedIn } from './view.ts'
+
+const buyer = readOfGroup({
+  code: 32,
+  args: record('buyer', { buyerId: id<SubjectId>() }),
+  answer: optional(buyerViewCodec),
+  scope: () => 'first',
+  run: ({ state }, { buyerId }) => buyerView(state, buyerId),
+})
+
+/** A page of the buyers who are interested in any of the tags, sorted by id. */
+const interestedBuyers = readOfGroup({
+  code: 33,
+  args: record('interested buyers', {
+    /** At most one auction's worth of tags, because each tag is checked for every buyer found. */
+    tags: list(text(), limits.tagsPerAuctionMax),
+    after: optional(id<SubjectId>()),
+    limit: readLimit,
+  }),
+  answer: list(buyerViewCodec),
+  scope: () => 'first',
+  run: ({ state }, { after, limit, tags }) => interestedIn(state, tags, after, limit),
+})
+
+export const buyerReads = { buyer, interestedBuyers, ...peopleReads, ...mailReads, ...identityReads }

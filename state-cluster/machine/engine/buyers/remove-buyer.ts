@@ -1,0 +1,44 @@
+/**
+ * remove_buyer and finish_erasure: forget a buyer's name, contact details, interests, watch list and webhooks.
+ *
+ * Replies: done, also for an unknown buyer. Events and outbox entries: none. The server decides who may ask.
+ *
+ * Invariant: bids stay as they are; the id of a buyer that has bid or is kept is never given to another.
+ * Source: docs/reference/spec.md BUYER7, BUYER14.
+ */
+
+import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { nameKey } from '../../office/billing/consignors/register.ts'
+import type { FinishErasure, RemoveBuyer } from './commands.ts'
+import { dropEmpty, type RetainedDetails } from './contact.ts'
+
+/** Limits the work of one command. */
+const duplicatesPerRemoval = 100
+
+export function removeBuyer({ state: { buyers, group } }: ApplyContext, command: RemoveBuyer): Reply {
+  const buyer = buyers.get(buyers.resolve(command.buyerId))
+  if (buyer === undefined) return { ok: true, type: 'done' }
+  if (command.retainsDetails === undefined) buyers.retain(buyer, undefined)
+  else if (!buyer.isRemoved && buyer.retained === undefined) {
+    // Details retained earlier stay, so a debtor cannot replace them by registering again.
+    const { email, phone, postalAddress } = buyer.contact ?? {}
+    buyers.retain(buyer, dropEmpty<RetainedDetails>({ name: buyer.name, email, phone, postalAddress }))
+  }
+  if (buyer.contact?.emailStatus === 'verified') {
+    // The proven owner of the address is leaving, so it also goes from registrations that were never used.
+    const claimants = buyers.addresses.claimants(buyer.contact.email ?? '').slice(0, duplicatesPerRemoval)
+    // A record under another name is somebody else who shares the address.
+    const isOwn = (name: string): boolean =>
+      !group.has('one_account') || nameKey(name) === nameKey(buyer.name)
+    for (const other of claimants)
+      if (other.isIdle && isOwn(other.name)) buyers.changeContact(other, { email: '' })
+  }
+  if (!buyer.isRemoved) buyers.remove(buyer)
+  return { ok: true, type: 'done' }
+}
+
+export function finishErasure({ state: { buyers } }: ApplyContext, { buyerId }: FinishErasure): Reply {
+  const buyer = buyers.get(buyerId)
+  if (buyer !== undefined) buyers.retain(buyer, undefined)
+  return { ok: true, type: 'done' }
+}

@@ -1,0 +1,67 @@
+/**
+ * configure_house: changes the deployment-wide settings and switches features on.
+ *
+ * Input: all settings, feature numbers, and optionally the expected settings version. Replies: done ·
+ * terms_invalid (a setting is out of range) · state_changed (the version differs), in this order. Events:
+ * act_done.
+ * Throws `InvariantError` for a feature that this build does not know, because the replica would diverge from
+ * the others if it continued.
+ *
+ * Invariant: a feature that is on stays on.
+ * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE9.
+ */
+import { houseIncrementsFault } from '../../../../protocol/money.ts'
+import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { requireKnown } from '../../core/features.ts'
+import { isWithin, type Limits, limits } from '../../core/limits.ts'
+import { hashPlain, hexOf } from '../../core/plain.ts'
+import { refuse } from '../../core/refuse.ts'
+import { deriveSome } from '../../office/billing/derive.ts'
+import { publishOperatorAct } from './acts.ts'
+import { type ConfigureHouse, type HouseSettings, houseSettings } from './commands.ts'
+import { archiveAfterMsDefault } from './house.ts'
+
+/** Which setting is out of range, and what it must be; `undefined` when all are within. */
+export function settingsFault(settings: HouseSettings, within: Limits = limits): string | undefined {
+  for (const name of ['outageExtensionMinMs', 'outageThresholdMs'] as const)
+    if (!isWithin(settings[name], 1, within.outageMsMax))
+      return `${name} must be whole milliseconds from 1 to ${within.outageMsMax}`
+  const { archiveAfterMs } = settings
+  if (archiveAfterMs !== undefined && !isWithin(archiveAfterMs, 1, within.archiveAfterMsMax))
+    return `archiveAfterMs must be whole milliseconds from 1 to ${within.archiveAfterMsMax}`
+  const historyFault = historyForFault(settings, within)
+  if (historyFault !== undefined) return historyFault
+  const fault = settings.increments === undefined ? undefined : houseIncrementsFault(settings.increments)
+  return fault === undefined ? undefined : `increments must be tables by currency: ${fault}`
+}
+
+function historyForFault(
+  { archiveAfterMs = archiveAfterMsDefault, historyForMs }: HouseSettings,
+  { historyForMsMax, historyForMsMin }: Limits,
+): string | undefined {
+  if (historyForMs === undefined) return undefined
+  if (!isWithin(historyForMs, historyForMsMin, historyForMsMax))
+    return `historyForMs must be whole milliseconds from ${historyForMsMin} to ${historyForMsMax}`
+  if (historyForMs >= archiveAfterMs) return undefined
+  return `historyForMs must be at least archiveAfterMs, which is ${archiveAfterMs}: an auction leaves memory first`
+}
+
+/** The version of the settings, which is a hash of their content. */
+export function settingsVersion(settings: HouseSettings): string {
+  return hexOf(hashPlain(0, houseSettings.encode(settings)))
+}
+
+export function configureHouse(context: ApplyContext, command: ConfigureHouse): Reply {
+  const { changes, group, house, limits: within } = context.state
+  const { by, settings, features, expected } = command
+  requireKnown(features)
+  if (settingsFault(settings, within) !== undefined) return refuse('terms_invalid')
+  if (expected !== undefined && expected !== settingsVersion(house.settings)) return refuse('state_changed')
+  house.settings = settings
+  changes.touch(house)
+  group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
+  // With few earlier sales, the books are ready as soon as they are switched on.
+  deriveSome(context)
+  publishOperatorAct(context, { act: command.type }, by)
+  return { ok: true, type: 'done' }
+}

@@ -1,0 +1,21 @@
+/**
+ * Reads one group's copy of the deployment-wide state, which contains no secrets.
+ *
+ * Source: docs/reference/spec.md HOUSE1, LINK1.
+ */
+
+import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
+import type { GroupId } from '../../../../protocol/ids.ts'
+import { readOfGroup } from '../../core/read.ts'
+import { houseView, houseViewCodec } from './view.ts'
+
+/** Settings and features that the operator decides. */
+const house = readOfGroup({
+  code: 16,
+  args: record('house', { groupId: count as Codec<GroupId> }),
+  answer: houseViewCodec,
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state }) => houseView(state),
+})
+
+export const houseReads = { house }

@@ -1,0 +1,46 @@
+/**
+ * The domain of incidents: commands that threw and were set aside. replica/containment.ts decides what is set aside.
+ *
+ * Source: docs/reference/spec.md INCIDENT1 to INCIDENT4.
+ */
+import type { Domain } from '../../core/domain.ts'
+import * as commands from './commands.ts'
+import { Incidents, incidentsKind } from './incidents.ts'
+import { resolveIncident } from './resolve-incident.ts'
+import { setAside } from './set-aside.ts'
+
+declare module '../../core/domain.ts' {
+  interface StateParts {
+    readonly incidents: Incidents
+  }
+  interface RejectionTypes {
+    readonly set_aside: true
+  }
+}
+
+const feature = () => 'incidents' as const
+
+export const incidents: Domain = {
+  name: 'incidents',
+  firstCode: 352,
+  commands: [
+    { ...commands.setAside, run: setAside, feature },
+    { ...commands.resolveIncident, run: resolveIncident, feature, mayRepeat: true },
+  ],
+  replies: [],
+  // Closing the incident lets a late copy of the request run.
+  rejections: { set_aside: { code: 352, mayTurn: true } },
+  parts: () => ({ incidents: new Incidents() }),
+  rowKinds: [incidentsKind],
+  *rows(state) {
+    if (state.incidents.flags !== 0) yield state.incidents
+  },
+  loader: (state) => ({
+    load({ value }) {
+      state.incidents.load(value)
+      state.changes.load(state.incidents)
+      return true
+    },
+    finish: () => [],
+  }),
+}

@@ -1,0 +1,82 @@
+/**
+ * conduct: an owner's heartbeat, which opens and closes its auctions that are due.
+ *
+ * Input: server and its epoch. Replies: conducted · stale_epoch. Events: auction_extended (outage),
+ * auction_opened, auction_sold or auction_passed, private won and lost. Outbox entries: those of the closes.
+ * One heartbeat handles one batch of auctions, and the reply says whether more are due. A Dutch auction is
+ * due at every price step. A heartbeat also takes one step of a sale that is being published, and one of a sale's task.
+ *
+ * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
+ * even if that takes several heartbeats.
+ * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3.
+ */
+
+import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { refuse } from '../../core/refuse.ts'
+import { close, open } from '../auctions/lifecycle.ts'
+import { lastPriceAtMs, moveClockOn } from '../auctions/price-clock.ts'
+import { continuePublishing } from '../auctions/sales/drafts/publish-sale.ts'
+import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
+import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
+import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
+import type { Conduct } from './commands.ts'
+import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
+import type { Server } from './servers.ts'
+
+export function conduct(context: ApplyContext, command: Conduct): Reply {
+  const { books, changes, group, openAccounts, servers } = context.state
+  const server = servers.get(command.serverId)
+  if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
+  const gapMs = context.atMs - server.lastConductedMs
+  measureOutage(context, server)
+  server.lastConductedMs = context.atMs
+  changes.touch(server)
+
+  const tasks = continueTasks(context)
+  // A lot must not close while it waits for the step that extends or pauses it.
+  const isMovingLots = tasks.some(({ action }) => action !== 'close' && action !== 'reprice')
+  const batch = new Batch(context)
+  extendForOutage(context, server, batch)
+  if (server.outageGapMs === 0 && !isMovingLots) {
+    openScheduled(context, server, batch)
+    closeDue(context, server, batch)
+  }
+  const hasPublished = continuePublishing(context, server.id)
+  const nextDueMs = server.nextDueMs()
+  const isDeriving = books.isReady
+    ? !openAccounts.progress.isComplete && group.has('customer_accounts')
+    : group.has('invoices')
+  const more =
+    hasPublished || tasks.length > 0 || isDeriving || server.outageGapMs > 0 || nextDueMs <= context.atMs
+  setPulseTimeout(context, server, gapMs)
+  const reply = { ok: true, type: 'conducted', more, atMs: context.atMs } as const
+  return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
+}
+
+/** An auction that opens late by more than the outage threshold, or too late to run, gets its whole duration (OPEN3). */
+function openScheduled(context: ApplyContext, server: Server, batch: Batch): void {
+  const { settings } = context.state.house
+  for (;;) {
+    const auction = server.openings.peek()
+    if (auction === undefined || auction.opensAtMs > context.atMs || !batch.take(auction)) return
+    const isLate = context.atMs - auction.opensAtMs > settings.outageThresholdMs
+    const needsUntilMs = context.state.group.has('dutch_floor')
+      ? lastPriceAtMs(auction, context.atMs)
+      : context.atMs
+    if (isLate || auction.closesAtMs <= needsUntilMs) {
+      auction.closesAtMs = closeAfterRestart(context, auction)
+      makeRoom(context, auction)
+    }
+    open(context, auction)
+    placeAbsenteeBids(context, auction)
+  }
+}
+
+function closeDue(context: ApplyContext, server: Server, batch: Batch): void {
+  for (;;) {
+    const auction = server.running.peek()
+    if (auction === undefined || server.running.peekDueMs() > context.atMs || !batch.take(auction)) return
+    if (auction.closesAtMs <= context.atMs) close(context, auction)
+    else moveClockOn(context, auction)
+  }
+}

@@ -1,0 +1,103 @@
+/**
+ * The owners domain: the servers that open and close auctions on time, and the monitor that watches them.
+ *
+ * Invariant: each epoch and lease token is issued once, so a command from a former holder can be rejected.
+ * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9.
+ */
+import type { ServerId } from '../../../../protocol/ids.ts'
+import type { ApplyContext, Domain } from '../../core/domain.ts'
+import { acknowledgePositions } from './acknowledge-positions.ts'
+import { acquireMonitorLease } from './acquire-monitor-lease.ts'
+import * as commands from './commands.ts'
+import { conduct } from './conduct.ts'
+import { enlistServer } from './enlist-server.ts'
+import { Epochs, epochsKind } from './epochs.ts'
+import { leaseKind, MonitorLease } from './monitor-lease.ts'
+import { reassign } from './reassign.ts'
+import { releaseServer } from './release-server.ts'
+import { Servers, serverKind, serverOf } from './servers.ts'
+
+declare module '../../core/domain.ts' {
+  interface StateParts {
+    readonly servers: Servers
+    readonly lease: MonitorLease
+    readonly epochs: Epochs
+  }
+}
+
+export const owners: Domain = {
+  name: 'owners',
+  firstCode: 48,
+  commands: [
+    { ...commands.conduct, run: conduct, mayRepeat: true },
+    { ...commands.enlistServer, run: enlistServer },
+    { ...commands.releaseServer, run: releaseServer, mayRepeat: true },
+    { ...commands.acknowledgePositions, run: acknowledgePositions, mayRepeat: true },
+    { ...commands.acquireMonitorLease, run: acquireMonitorLease, mayRepeat: true },
+    { ...commands.reassign, run: reassign, mayRepeat: true },
+  ],
+  replies: [commands.serverEnlisted, commands.conducted, commands.lease, commands.reassigned],
+  parts({ changes, limits }) {
+    const epochs = new Epochs()
+    return { epochs, servers: new Servers(changes, epochs, limits), lease: new MonitorLease() }
+  },
+  rowKinds: [serverKind, leaseKind, epochsKind],
+  *rows({ epochs, lease, servers }) {
+    if (epochs.flags !== 0) yield epochs
+    if (lease.token > 0) yield lease
+    yield* servers.sorted()
+  },
+  loader: ({ changes, epochs, lease, servers }) => ({
+    load({ key, kind, value }) {
+      if (kind === serverKind) servers.load(serverOf(key as ServerId, value))
+      else if (kind === leaseKind) {
+        lease.load(value)
+        changes.load(lease)
+      } else {
+        epochs.load(value)
+        changes.load(epochs)
+      }
+      return true
+    },
+    finish: () => [],
+  }),
+  endEntry: ({ state: { outbox, servers } }) => servers.dropIdle((id) => outbox.lengthOf(id)),
+  shiftClock,
+  highestEpoch: ({ epochs, lease, servers }) =>
+    servers.sorted().reduce((most, { epoch }) => Math.max(most, epoch), Math.max(epochs.gone, lease.token)),
+  beginTimeline,
+  violations: ({ outbox, servers }) =>
+    servers
+      .sorted()
+      .filter(({ id, isLive, load }) => !isLive && load === 0 && outbox.lengthOf(id) === 0)
+      .map(({ id }) => `${id} is not live, has no work, and has a row`),
+}
+
+/** A clock shift does not count as an outage, and the lease keeps its remaining time. */
+function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
+  const { changes, lease, limits, servers } = state
+  for (const server of servers.sorted()) {
+    server.lastConductedMs = toMs
+    server.outageGapMs = 0
+    server.outageHorizonMs = 0
+    changes.touch(server)
+  }
+  if (lease.token === 0) return
+  lease.untilMs = toMs + Math.min(limits.leaseMsMax, Math.max(0, lease.untilMs - fromMs))
+  changes.touch(lease)
+}
+
+/** Fences all servers and frees the monitor's lease. */
+function beginTimeline({ atMs, state }: ApplyContext, firstEpoch: number): void {
+  const { changes, epochs, lease, servers } = state
+  epochs.gone = firstEpoch
+  changes.touch(epochs)
+  for (const server of servers.sorted()) {
+    server.epoch = firstEpoch
+    changes.touch(server)
+  }
+  if (lease.token === 0) return
+  lease.token = Math.max(lease.token, firstEpoch)
+  lease.untilMs = Math.min(lease.untilMs, atMs)
+  changes.touch(lease)
+}

@@ -1,0 +1,22 @@
+/**
+ * Reads a group's servers, sorted by id, and its monitor's lease.
+ *
+ * Source: docs/reference/spec.md OWNER1, LINK1.
+ */
+
+import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
+import type { GroupId } from '../../../../protocol/ids.ts'
+import { readOfGroup } from '../../core/read.ts'
+import { ownersView, ownersViewCodec } from './view.ts'
+
+const groupId = count as Codec<GroupId>
+
+const owners = readOfGroup({
+  code: 48,
+  args: record('owners', { groupId }),
+  answer: ownersViewCodec,
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state }) => ownersView(state),
+})
+
+export const ownerReads = { owners }

@@ -1,0 +1,52 @@
+/**
+ * The view of a group's servers and its monitor's lease.
+ *
+ * Source: docs/reference/spec.md OWNER1, MONITOR1.
+ */
+
+import { count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
+import type { DomainState } from '../../core/domain.ts'
+import { serverStanding } from './servers.ts'
+
+/** A server as an owner of auctions of one group. */
+const ownerView = message('owner', {
+  serverId: id<ServerId>(),
+  epoch: count,
+  standing: serverStanding,
+  /** The timestamp of its last heartbeat (epoch ms). */
+  lastConductedMs: count,
+  /** Auctions that have not ended. */
+  auctions: count,
+  /** Outbox entries that it has not published yet. */
+  outboxEntries: count,
+})
+export type OwnerView = ValueOf<typeof ownerView>
+
+/** Who owns a group's auctions, and who acts as its monitor. */
+export const ownersViewCodec = message('owners', {
+  /** The timestamp of the last applied entry. */
+  atMs: count,
+  /** In order of id. */
+  servers: list(ownerView),
+  /** Absent: no monitor has asked yet. */
+  lease: optional(message('lease', { monitorId: id(), token: count, untilMs: count })),
+})
+export type OwnersView = ValueOf<typeof ownersViewCodec>
+
+/** All servers of the group and its monitor's lease. O(servers). */
+export function ownersView({ group, lease, outbox, servers }: DomainState): OwnersView {
+  const { monitorId, token, untilMs } = lease
+  return {
+    atMs: group.lastAtMs,
+    servers: servers.sorted().map((server) => ({
+      serverId: server.id,
+      epoch: server.epoch,
+      standing: server.standing,
+      lastConductedMs: server.lastConductedMs,
+      auctions: server.load,
+      outboxEntries: outbox.lengthOf(server.id),
+    })),
+    ...(token === 0 ? {} : { lease: { monitorId, token, untilMs } }),
+  }
+}

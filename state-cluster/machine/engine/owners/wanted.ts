@@ -1,0 +1,17 @@
+/**
+ * Skips per-bid notifications that the recipient has no way to receive. Other kinds are always queued.
+ *
+ * Source: docs/reference/spec.md OUTBOX8.
+ */
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { mayReceiveMail } from '../../../../protocol/mail.ts'
+import type { DomainState, OutboxKind } from '../../core/domain.ts'
+import type { Owner } from '../auctions/auction.ts'
+
+export function isWanted(state: DomainState, kind: OutboxKind, owner: Owner, recipient: SubjectId): boolean {
+  if (!owner.webhooksOnly || !state.outbox.isReplaceable(kind)) return true
+  const buyer = state.buyers.get(recipient)
+  // Only commands of the feature `people` give a buyer an address.
+  if (kind === 'OUTBID' && mayReceiveMail(buyer?.contact, kind)) return true
+  return buyer?.endpoint !== undefined || buyer?.endpoints !== undefined
+}

@@ -1,0 +1,39 @@
+/**
+ * The traces domain, which links a notification to the client request that caused it.
+ *
+ * A `mark_trace` command precedes each traced command, whose outbox entries then carry its trace context. One
+ * trace therefore spans from the client's request to the webhook. The processes record the spans. The domain
+ * has no rows, and no rule or reply depends on it.
+ *
+ * Source: docs/reference/spec.md TRACE3; W3C Trace Context, "traceparent".
+ */
+import { corrupt, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
+import type { ApplyContext, Domain, Reply } from '../../core/domain.ts'
+
+/** `00-` trace id `-` span id `-` flags */
+const contextLength = 55
+
+const markTrace = variant('mark_trace', 160, { trace: text(contextLength) })
+type MarkTrace = VariantOf<typeof markTrace>
+
+declare module '../../core/domain.ts' {
+  interface CommandTypes {
+    readonly mark_trace: MarkTrace
+  }
+}
+
+function run(context: ApplyContext, { trace }: MarkTrace): Reply {
+  context.followNext(trace)
+  return { ok: true, type: 'done' }
+}
+
+export const traces: Domain = {
+  name: 'traces',
+  firstCode: 160,
+  commands: [{ ...markTrace, run, feature: () => 'traces', mayRepeat: true }],
+  replies: [],
+  parts: () => ({}),
+  rowKinds: [],
+  rows: () => [],
+  loader: () => ({ load: () => corrupt('rows: none of traces'), finish: () => [] }),
+}

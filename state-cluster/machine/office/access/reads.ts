@@ -1,0 +1,94 @@
+/** The reads of the access domain. */
+import { count, flag, id, list, message, optional, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import { type Read, readOfGroup } from '../../core/read.ts'
+import { isLedBy } from '../../engine/auctions/sales/sales.ts'
+import { listAccounts } from '../billing/consignors/accounts.ts'
+import { findConsignor } from '../billing/consignors/commission.ts'
+import { bookId, ofBook } from '../billing/ids.ts'
+import { linkCutoffs, signInLink, staffMember, staffNames } from './access.ts'
+import { bookFigures } from './figures.ts'
+
+const invitedStaff = readOfGroup({
+  code: 208,
+  args: record('staff', {}),
+  answer: list(staffMember),
+  scope: () => 'first',
+  run: ({ state }) => state.access.staff,
+})
+
+/** Whether a person has a paddle in a sale that this seller does not lead, or leads a sale themselves. */
+const isInOtherSales: Read<{ readonly personId: SubjectId; readonly sellerId: SubjectId }, boolean> = {
+  code: 209,
+  args: record('other sales', { personId: id<SubjectId>(), sellerId: id<SubjectId>() }),
+  answer: flag,
+  scope: () => 'all',
+  run: (sources, { personId, sellerId }) =>
+    sources
+      .flatMap(({ state: { sales } }) => sales.after(undefined, sales.size))
+      .some(
+        (sale) =>
+          isLedBy(sale, personId) || (sale.paddleOf(personId) !== undefined && !isLedBy(sale, sellerId)),
+      ),
+}
+
+const unusedLink = readOfGroup({
+  code: 214,
+  args: record('unused link', { hash: text(64) }),
+  answer: optional(signInLink),
+  scope: () => 'first',
+  run: ({ state }, { hash }) => state.access.links.find((link) => link.hash === hash),
+})
+
+const formerStaff = readOfGroup({
+  code: 210,
+  args: record('former staff', {}),
+  answer: staffNames,
+  scope: () => 'first',
+  run: ({ state }) => state.access.former,
+})
+
+const endedLinks = readOfGroup({
+  code: 211,
+  args: record('ended links', { afterMs: count }),
+  answer: linkCutoffs,
+  scope: () => 'first',
+  run: (
+    {
+      state: {
+        access: { cutoffs },
+      },
+    },
+    { afterMs },
+  ) => cutoffs.slice(cutoffs.findLastIndex(([, ms]) => ms <= afterMs) + 1),
+})
+
+const lotsPerRead = 500
+
+/** The consignors whom a book's accounts and lots name, draft lots included. */
+const namedConsignors = readOfGroup({
+  code: 212,
+  args: record('named consignors', { bookId, after: optional(text(16)) }),
+  answer: message('named consignors', { ids: list(id<SubjectId>()), next: optional(text()) }),
+  scope: ofBook,
+  run({ state }, { after, bookId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { ids: [] }
+    const lots = book.sale?.lotsAfter(after, lotsPerRead) ?? []
+    const ids = new Set(lots.flatMap((lot) => findConsignor(state, book, lot)?.id ?? []))
+    if (after === undefined) for (const { consignorId } of listAccounts(book)) ids.add(consignorId)
+    const next = lotOfId(lots[lotsPerRead - 1] ?? '')?.number
+    return { ids: [...ids], ...(next && { next }) }
+  },
+})
+
+export const accessReads = {
+  invitedStaff,
+  isInOtherSales,
+  formerStaff,
+  unusedLink,
+  endedLinks,
+  namedConsignors,
+  bookFigures,
+}

@@ -1,0 +1,236 @@
+/**
+ * begin_charge and record_attempt: the record that keeps anybody from asking for the same money twice.
+ *
+ * | command | replies | events |
+ * |---|---|---|
+ * | begin_charge | charge_decided | attempt_recorded |
+ * | record_attempt | done | attempt_recorded |
+ *
+ * Source: docs/reference/spec.md CARD1 to CARD3, CARD8.
+ */
+
+import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
+import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
+import { type Amount, addCapped } from '../../../../../protocol/money.ts'
+import { isPractice } from '../../../../../protocol/practice.ts'
+import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { queueMailEntry } from '../../../engine/buyers/mail.ts'
+import { listSharers } from '../../links/shared-bills.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
+import { withAnyBook } from '../book-commands.ts'
+import { type Invoice, listPooledInvoices } from '../invoices/invoice.ts'
+import type { BeginCharge, ChargeDecided, RecordAttempt } from './commands.ts'
+import { dueFor, findParking, lotOf } from './cover.ts'
+import { type AttemptRecorded, attemptRecorded } from './events.ts'
+import { type Attempt, cardsOf, hasLeft, isUndecided, type Payment } from './records.ts'
+import { compact, invoiceFor, purchasesFor, viewAttempt } from './views.ts'
+
+/** A resumption is written at most this often, so that retries do not fill the book. */
+const resumeEveryMs = 60_000
+
+interface Debt {
+  readonly payerId: SubjectId
+  readonly amount: Amount
+  readonly invoice: Invoice | undefined
+  /** Includes void purchases. */
+  readonly purchases: readonly Purchase[]
+}
+
+export function beginCharge(context: ApplyContext, command: BeginCharge): Reply {
+  return withAnyBook(context, command, (book) => {
+    const { attempt, outcome } = decide(context, book, command)
+    return {
+      ok: true,
+      type: 'charge_decided',
+      outcome,
+      ...(attempt && { attempt: viewAttempt(book, attempt) }),
+    }
+  })
+}
+
+/** The invoices on one bill: those of the payer's party, as far as credit moves between them. */
+export const listBilledInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
+  listPooledInvoices(book, payerId).filter(({ issued }) =>
+    listSharers(book, payerId).includes(issued.payerId),
+  )
+
+const listOpenInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
+  listBilledInvoices(book, payerId).filter(
+    ({ balance, issued }) => balance > 0 && issued.payeeId === undefined,
+  )
+
+export const sumOpenInvoices = (book: Book, payerId: SubjectId): Amount =>
+  listOpenInvoices(book, payerId).reduce((sum, { balance }) => addCapped(sum, balance), 0)
+
+function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void' | 'paid' {
+  const invoice = invoiceFor(book, command)
+  const purchase = book.purchase(command.purchaseId ?? '')
+  const payerId = (purchase ?? invoice?.issued)?.payerId
+  if (payerId === undefined || isPractice(book.id)) return 'not_found'
+  if (purchase ? !isLive(purchase) : invoice?.status === 'credited') return 'void'
+  const amount = purchase ? dueFor(book, purchase) : (invoice as Invoice).balance
+  if (amount > 0 && command.isWholeBill) {
+    const purchases = listOpenInvoices(book, payerId).flatMap(({ id }) =>
+      purchasesFor(book, { invoiceId: id }),
+    )
+    return { payerId, amount: sumOpenInvoices(book, payerId), invoice, purchases }
+  }
+  return amount > 0 ? { payerId, amount, invoice, purchases: purchasesFor(book, command) } : 'paid'
+}
+
+function decide(
+  context: ApplyContext,
+  book: Book,
+  command: BeginCharge,
+): { readonly outcome: ChargeDecided['outcome']; readonly attempt?: Attempt } {
+  const { by, hasLooked, isWholeBill, kind, provider, purchaseId } = command
+  const { atMs, state } = context
+  const debt = findDebt(book, command)
+  if (typeof debt === 'string') return { outcome: debt }
+  const { amount, invoice, payerId, purchases } = debt
+  const { attempts = [], payments = [] } = cardsOf(book).byPayer.get(payerId) ?? {}
+  context.searched(attempts.length + payments.length + book.purchasesOf(payerId).length)
+  const live = purchases.filter(isLive)
+  if (findParking(book, live) !== undefined) return { outcome: 'parked' }
+  if (provider === 'stripe' && !hasLooked && timelineOf(state.house.timelineEpoch) !== 0)
+    return { outcome: 'look_first' }
+
+  const target = purchaseId === undefined ? { invoiceId: invoice?.id } : { purchaseId }
+  const isSameTarget = ({ last }: Attempt): boolean =>
+    last.purchaseId === target.purchaseId && last.invoiceId === target.invoiceId
+  const rivals = [
+    ...findRivals(book, attempts, debt, purchaseId === undefined),
+    ...attempts.filter((one) => isUndecided(one) && (isWholeBill || one.last.isWholeBill)),
+  ]
+  const own = rivals.find(isSameTarget)
+  if (own !== undefined && canResume(own.last, command, amount)) {
+    if (atMs - own.last.atMs >= resumeEveryMs) updateAttempt(context, book, own, {})
+    return { outcome: 'resumed', attempt: own }
+  }
+  const rival = own ?? rivals[0]
+  if (rival !== undefined) return { outcome: 'in_progress', attempt: rival }
+
+  const lots = new Set(live.map(lotOf))
+  if (payments.some((one) => isBeingRefunded(one) && [...one.lots].some((lot) => lots.has(lot))))
+    return { outcome: 'in_progress' }
+  if (kind === 'charge' && payments.some((one) => wasTakenBack(one, debt))) return { outcome: 'taken_back' }
+
+  // A buyer who saves a card for a sale agrees to charges of that card, which only Stripe invoices use.
+  const usesSavedCard = provider === 'stripe' && purchaseId === undefined
+  const hasCard = usesSavedCard && state.cardPayers.cardOf(book.id, payerId) !== undefined
+  const hasConsent = hasCard || (live.length > 0 && live.every((one) => one.hasConsent))
+  const isAllowed = kind === 'checkout' || (hasConsent && (hasCard || !usesSavedCard))
+  const status = isAllowed ? 'begun' : hasConsent ? 'no_card' : 'no_consent'
+  if (status !== 'begun' && attempts.findLast(isSameTarget)?.last.status === status)
+    return { outcome: status }
+  const id = state.books.newId(book, 'c')
+  const payByMs = isAllowed ? undefined : findDeadline(context, attempts, target)
+  const fields = { id, payerId, provider, kind, status, amount, currency: book.header.currency } as const
+  book.append(context, attemptRecorded, { ...fields, ...compact({ ...target, by, payByMs, isWholeBill }) })
+  if (status === 'no_card' && invoice !== undefined) mailInvoice(context, invoice)
+  return isAllowed
+    ? { outcome: 'begun', attempt: cardsOf(book).attempts.get(id) as Attempt }
+    : { outcome: status }
+}
+
+const canResume = (last: AttemptRecorded, { kind, provider }: BeginCharge, amount: Amount): boolean =>
+  last.status === 'begun' && last.kind === kind && last.provider === provider && last.amount === amount
+
+/** The undecided attempts that may pay this debt: those for one of its lots, and those that leave too little of its invoice. */
+function findRivals(
+  book: Book,
+  attempts: readonly Attempt[],
+  debt: Debt,
+  isWholeInvoice: boolean,
+): Attempt[] {
+  const { amount, invoice, purchases } = debt
+  const lots = new Set(purchases.map(lotOf))
+  const undecided = attempts.filter(isUndecided)
+  const onInvoice = undecided.filter(
+    ({ last }) => invoice !== undefined && invoiceFor(book, last) === invoice,
+  )
+  const claimed = onInvoice.reduce((sum, { last }) => sum + last.amount, amount)
+  const onLots = undecided.filter(({ last }) => purchasesFor(book, last).some((one) => lots.has(lotOf(one))))
+  return isWholeInvoice || claimed > (invoice?.balance ?? amount) ? [...onLots, ...onInvoice] : onLots
+}
+
+const isBeingRefunded = ({ returns }: Payment): boolean =>
+  returns.some(({ last }) => last.status === 'requested')
+
+/**
+ * Whether a refund or dispute took back a payment for this debt. A later sale of the same lot is a new debt,
+ * and does not count.
+ */
+function wasTakenBack(
+  { invoiceId, lots, recorded, returns }: Payment,
+  { invoice, purchases }: Debt,
+): boolean {
+  const isForInvoice =
+    recorded.purchaseId === undefined && invoiceId !== undefined && invoiceId === invoice?.id
+  return returns.some(
+    ({ begunAtMs, last }) =>
+      last.wasOwed &&
+      hasLeft(last.status) &&
+      (isForInvoice ||
+        purchases.some((one) => isLive(one) && lots.has(lotOf(one)) && one.soldAtMs <= begunAtMs)),
+  )
+}
+
+/** Returns the deadline for paying after a card problem. A retry does not extend it. */
+function findDeadline(
+  { atMs }: ApplyContext,
+  attempts: readonly Attempt[],
+  {
+    invoiceId,
+    purchaseId,
+  }: { readonly invoiceId?: string | undefined; readonly purchaseId?: string | undefined },
+): number {
+  const earlier = attempts.find(
+    ({ last }) =>
+      last.payByMs !== undefined && last.invoiceId === invoiceId && last.purchaseId === purchaseId,
+  )
+  return earlier?.last.payByMs ?? atMs + payWithinMs
+}
+
+export function updateAttempt(
+  context: ApplyContext,
+  book: Book,
+  { last }: Attempt,
+  change: Partial<AttemptRecorded>,
+): void {
+  book.append(context, attemptRecorded, { ...last, ...change })
+  cardsOf(book)
+}
+
+/** The invoice's e-mail is written at delivery, so it then states the card problem, the deadline and the link. */
+function mailInvoice(context: ApplyContext, { id, issued }: Invoice): void {
+  const through = context.state.servers.leastLoaded()?.id
+  if (through !== undefined)
+    queueMailEntry(context, { kind: 'INVOICE', recipient: issued.payerId, about: id, through })
+}
+
+export function recordAttempt(context: ApplyContext, command: RecordAttempt): Reply {
+  const { attemptId, pageId, reason, reference, status } = command
+  return withAnyBook(context, command, (book) => {
+    const { attempts, byPayer } = cardsOf(book)
+    const attempt = attempts.get(attemptId)
+    const done = { ok: true, type: 'done' } as const
+    if (attempt === undefined) return done
+    const { last } = attempt
+    // An attempt that was given up may turn out to be alive, and must then keep others out again.
+    const isRevived = last.status === 'cancelled' && status === 'pending' && last.reference === undefined
+    if (!isUndecided(attempt) && !isRevived) return done
+    const isProblem = status === 'declined' || status === 'needs_buyer' || status === 'no_card'
+    const payByMs =
+      command.payByMs ??
+      (isProblem ? findDeadline(context, byPayer.get(last.payerId)?.attempts ?? [], last) : undefined)
+    const change = compact({ status, pageId, reason, reference, payByMs })
+    const isNews = Object.entries(change).some(([name, value]) => last[name as keyof typeof change] !== value)
+    if (isNews) updateAttempt(context, book, attempt, change)
+    const invoice = invoiceFor(book, last)
+    // Another provider's refusal is final, so there is nothing to ask of the buyer.
+    if (isProblem && last.provider === 'stripe' && invoice !== undefined && invoice.balance > 0)
+      mailInvoice(context, invoice)
+    return done
+  })
+}

@@ -1,0 +1,117 @@
+/**
+ * begin_refund and record_return: refunds and disputes of provider payments.
+ *
+ * Both reply return_decided. Events: return_recorded, and payment_recorded if the payment is on an invoice.
+ * Source: docs/reference/spec.md CARD6.
+ */
+import { amountMax } from '../../../../../protocol/money.ts'
+import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import type { Book } from '../book.ts'
+import { withAnyBook } from '../book-commands.ts'
+import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
+import { recallCredit, settleAccount, writePayment } from '../invoices/settle.ts'
+import type { BeginRefund, RecordReturn, ReturnDecided } from './commands.ts'
+import { spareOf } from './cover.ts'
+import { type ReturnRecorded, returnRecorded } from './events.ts'
+import { applyPrepayments } from './pay.ts'
+import { cardsOf, hasLeft, type Payment, type Return } from './records.ts'
+import { compact, viewReturn } from './views.ts'
+
+const decided = (outcome: ReturnDecided['outcome'], record?: Return): Reply => ({
+  ...{ ok: true, type: 'return_decided', outcome },
+  ...(record && { record: viewReturn(record) }),
+})
+
+function findPayment(book: Book, name: string): Payment | undefined {
+  const { byReference, payments } = cardsOf(book)
+  return payments.get(name) ?? byReference.get(name)?.[0]
+}
+
+const invoiceOfPayment = (book: Book, { invoiceId }: Payment): Invoice | undefined =>
+  invoicesOf(book).byId.get(invoiceId ?? '')
+
+export function beginRefund(context: ApplyContext, command: BeginRefund): Reply {
+  const { balance, by, reason, request } = command
+  return withAnyBook(context, command, (book) => {
+    const payment = findPayment(book, command.payment)
+    if (payment === undefined) return decided('not_found')
+    const known = payment.returns.find(({ last }) => last.request === request)
+    if (known !== undefined) return decided('repeated', known)
+    const invoice = invoiceOfPayment(book, payment)
+    if (balance !== undefined && balance !== invoice?.balance) return decided('balance_changed')
+    const amount = command.amount ?? spareOf(book, payment)
+    if (amount === 0) return decided('nothing')
+    // A reissued invoice has passed its money on, and takes it back for the refund.
+    const held = invoice && invoice.held + (invoice.replacedBy?.held ?? 0)
+    if (amount > Math.min(payment.net, held ?? amount)) return decided('too_much')
+    const refund = compact({ amount, status: 'requested', request, reason, by })
+    return decided('recorded', writeReturn(context, book, payment, undefined, refund))
+  })
+}
+
+/** Reports arrive in any order, so a status never goes back to an earlier one. */
+const order = { requested: 0, pending: 1, succeeded: 2, failed: 3, open: 1, lost: 2, won: 3 } as const
+const kindOf = (status: ReturnRecorded['status']): ReturnRecorded['kind'] =>
+  status === 'open' || status === 'won' || status === 'lost' ? 'dispute' : 'refund'
+
+export function recordReturn(context: ApplyContext, command: RecordReturn): Reply {
+  const { amount, dueAtMs, reason, reference, refundId, status } = command
+  return withAnyBook(context, command, (book) => {
+    const payment = findPayment(book, command.payment)
+    if (payment === undefined) return decided('not_found')
+    const ofKind = payment.returns.filter(({ last }) => last.kind === kindOf(status))
+    // A request that was given up, and that the provider carried out after all, is a further refund.
+    const isRequest = ({ last }: Return): boolean =>
+      last.id === refundId &&
+      (reference === undefined ||
+        (last.reference === undefined && (last.status !== 'failed' || status === 'failed')))
+    const known =
+      ofKind.find(({ last }) => reference !== undefined && last.reference === reference) ??
+      ofKind.find(isRequest)
+    if (known === undefined && reference === undefined) return decided('not_found')
+    if (known !== undefined && order[status] <= order[known.last.status]) return decided('repeated', known)
+    const change = compact({ amount: known?.last.amount ?? amount, status, reference, reason, dueAtMs })
+    return decided('recorded', writeReturn(context, book, payment, known, change))
+  })
+}
+
+type Change = Pick<ReturnRecorded, 'amount' | 'status'> & Partial<ReturnRecorded>
+
+export function writeReturn(
+  context: ApplyContext,
+  book: Book,
+  payment: Payment,
+  known: Return | undefined,
+  change: Change,
+): Return {
+  const { amount, status } = change
+  const { currency, id: paymentId, livemode, method, payerId, provider, purchaseId } = payment.recorded
+  const moved = (hasLeft(status) ? amount : 0) - (known && hasLeft(known.last.status) ? amount : 0)
+  const first = known?.last ?? {
+    ...compact({ payerId, provider, currency, method, paymentId, purchaseId, livemode }),
+    ...(amount > spareOf(book, payment) && { wasOwed: true as const }),
+    id: context.state.books.newId(book, 'r'),
+    kind: kindOf(status),
+  }
+  const fields = { ...first, ...compact({ invoiceId: payment.invoiceId }), ...change, moved }
+  const { by, id: source, reason } = book.append(context, returnRecorded, fields)
+  const returned = cardsOf(book).returns.get(source) as Return
+  const invoice = invoiceOfPayment(book, payment)
+  if (invoice === undefined) applyPrepayments(context, book, payerId)
+  else if (moved !== 0 && amount <= amountMax - largestSumRaisedBy(invoice, moved)) {
+    if (moved > 0) recallCredit(context, book, invoice, amount - invoice.held)
+    const undoes = moved < 0 && returned.isOnInvoice ? true : undefined
+    const kind = moved > 0 ? 'refund' : 'payment'
+    // Buyers see the reason for a refund on their invoice, but not the provider's words.
+    const shown = by !== undefined && moved > 0 ? reason : undefined
+    writePayment(context, book, invoice, compact({ kind, amount, method, source, undoes, by, reason: shown }))
+    settleAccount(context, book, invoice.issued.payerId)
+    cardsOf(book)
+  }
+  return returned
+}
+
+/** A refund raises the refunded sum and the balance, and a failed refund raises the money held. All must stay exact. */
+function largestSumRaisedBy({ balance, held, refunded }: Invoice, moved: number): number {
+  return moved > 0 ? Math.max(refunded, balance) : held
+}

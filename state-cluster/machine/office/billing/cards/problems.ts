@@ -1,0 +1,232 @@
+/**
+ * Finds a payer's payment problems, and runs resolve_problem. A problem is not stored: it follows from the book, so it ends when
+ * its cause ends.
+ *
+ * Replies: done · sale_not_found · state_changed (there is no such problem) · terms_invalid (the action does not fit) ·
+ * invoice_not_found. Events: problem_resolved, and those of the action. Source: docs/reference/spec.md CARD7, CARD8.
+ */
+import type { ResolutionAction } from '../../../../../protocol/billing/card-terms.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ApplyContext, BookEvent, DomainState, Reply } from '../../../core/domain.ts'
+import { refuse } from '../../../core/refuse.ts'
+import { type Book, isLive } from '../book.ts'
+import { withAnyBook } from '../book-commands.ts'
+import { invoicesOf } from '../invoices/invoice.ts'
+import { formatNumber } from '../invoices/series.ts'
+import { settleAccount } from '../invoices/settle.ts'
+import { holderIn } from '../view.ts'
+import { updateAttempt } from './charge.ts'
+import type { ResolveProblem } from './commands.ts'
+import { livePurchasesOf, mayBeFor, spareOf } from './cover.ts'
+import { problemResolved } from './events.ts'
+import { writeReturn } from './give-back.ts'
+import { applyPrepayments, putOnInvoice } from './pay.ts'
+import { cardsOf, heldOf, isUndecided, type Payment, type Return } from './records.ts'
+import type { PaymentProblemView } from './view.ts'
+import {
+  cardStatusOf,
+  compact,
+  findOverpayment,
+  invoiceFor,
+  isStillOwed,
+  latestAttempts,
+  viewAbout,
+} from './views.ts'
+
+type Problem = Omit<PaymentProblemView, 'paddle' | 'disclosure' | 'invoiceNumber'>
+
+const returning = ({ recorded }: Payment): ResolutionAction[] =>
+  recorded.provider === 'stripe' ? ['refund', 'refunded', 'dismiss'] : ['refunded', 'dismiss']
+
+/** Yields a payer's payment problems, including those that staff have dismissed. */
+function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
+  const { attempts = [], payments = [] } = cardsOf(book).byPayer.get(payerId) ?? {}
+  const latest = new Set(latestAttempts(attempts))
+  for (const attempt of attempts) {
+    const { last } = attempt
+    const isStuck = isUndecided(attempt) && (last.kind === 'charge' || last.status === 'pending')
+    if (!isStuck && !(latest.has(attempt) && isStillOwed(book, last))) continue
+    const details = compact({
+      invoiceId: invoiceFor(book, last)?.id,
+      reason: last.reason,
+      payByMs: last.payByMs,
+    })
+    yield {
+      ...viewAbout(last, attempt.begunAtMs),
+      ...details,
+      kind: cardStatusOf(last),
+      actions: ['dismiss'],
+    }
+  }
+  for (const payment of payments) {
+    const { isUnmatched, recorded, returns } = payment
+    const amount = heldOf(payment) > 0 ? spareOf(book, payment) : 0
+    if (amount > 0) {
+      const isParking = isUnmatched && book.purchases.some((one) => isLive(one) && mayBeFor(payment, one))
+      const lots = [...payment.lots].filter((lot) => lot !== '=' && lot !== '*')
+      yield {
+        ...viewAbout(recorded, recorded.atMs),
+        ...compact({ amount, lots: lots.length > 0 ? lots.slice(0, 100) : undefined }),
+        kind: isParking ? 'parked' : isUnmatched ? 'unmatched' : 'overpaid',
+        actions:
+          isUnmatched || amount === payment.net ? ['apply', ...returning(payment)] : returning(payment),
+      }
+    }
+    for (const returned of returns) yield* findOfReturn(book, returned)
+  }
+  for (const invoice of invoicesOf(book).byPayer.get(payerId)?.invoices ?? []) {
+    const { amount, payment } = findOverpayment(book, invoice) ?? {}
+    if (payment === undefined || amount === undefined) continue
+    const about = {
+      ...viewAbout(payment.recorded, payment.recorded.atMs),
+      id: invoice.id,
+      invoiceId: invoice.id,
+    }
+    yield { ...about, payerId, amount, kind: 'overpaid', actions: returning(payment) }
+  }
+}
+
+function findOfReturn(book: Book, returned: Return): Problem[] {
+  const { begunAtMs, last, payment } = returned
+  const { dueAtMs: payByMs, reason, status } = last
+  const about = {
+    ...viewAbout(last, begunAtMs),
+    ...compact({ reason, payByMs, invoiceId: payment.invoiceId, reference: payment.recorded.reference }),
+  }
+  if (status === 'open' || status === 'lost') return [{ ...about, kind: 'dispute', actions: ['dismiss'] }]
+  if (status === 'requested') return [{ ...about, kind: 'refund_pending', actions: ['refunded', 'dismiss'] }]
+  if (status !== 'failed') return []
+  const invoice = invoicesOf(book).byId.get(payment.invoiceId ?? '')
+  const wasRetried =
+    payment.returns.findLast((one) => one.last.kind === 'refund') !== returned ||
+    invoice?.acts.some(
+      (act) =>
+        act.type === 'payment_recorded' &&
+        !invoice.undone.has(act.id) &&
+        act.kind === 'refund' &&
+        !act.source &&
+        act.method !== 'credit' &&
+        act.atMs > last.atMs,
+    )
+  return wasRetried ? [] : [{ ...about, kind: 'refund_failed', actions: returning(payment) }]
+}
+
+/** A dismissed problem comes back if its amount grows. A dismissed attempt that was undecided has been cancelled. */
+function* findProblems(book: Book, payerId: SubjectId): Iterable<Problem> {
+  const { dismissals } = cardsOf(book)
+  for (const problem of findAll(book, payerId))
+    if (problem.kind === 'pending' || problem.amount > (dismissals.get(problem.id)?.amount ?? 0))
+      yield problem
+}
+
+export function viewProblems(book: Book, payerId: SubjectId): PaymentProblemView[] {
+  return [...findProblems(book, payerId)].map((problem) => {
+    const invoice = invoicesOf(book).byId.get(problem.invoiceId ?? '')
+    const livemode = cardsOf(book).byReference.get(problem.reference ?? '')?.[0]?.recorded.livemode
+    return {
+      ...problem,
+      ...compact({ livemode }),
+      ...holderIn(book, payerId),
+      ...(invoice && { invoiceNumber: formatNumber(invoice.issued) }),
+    }
+  })
+}
+
+function needsWatching(book: Book, payerId: SubjectId): boolean {
+  const { attempts = [], payments = [] } = cardsOf(book).byPayer.get(payerId) ?? {}
+  return (
+    attempts.some(isUndecided) ||
+    payments.some(({ returns }) =>
+      returns.some(({ last }) => last.status === 'pending' || last.status === 'requested'),
+    ) ||
+    !findProblems(book, payerId)[Symbol.iterator]().next().done
+  )
+}
+
+/** Marks the payers who need attention after the events of an entry, and unmarks the others. */
+export function watchPayers({ books, cardPayers }: DomainState, events: readonly BookEvent[]): void {
+  const seen = new Set<string>()
+  for (const event of events) {
+    const book = books.getAny(event.bookId)
+    if (!book.hasProviderEvents) continue
+    const { payerId } =
+      event.type === 'purchase_voided'
+        ? (book.purchase(event.purchaseId) ?? {})
+        : (event as { payerId?: SubjectId })
+    const key = `${book.id}/${payerId}`
+    if (payerId === undefined || seen.has(key)) continue
+    seen.add(key)
+    cardPayers.set(book.id, payerId, { isWatched: needsWatching(book, payerId) })
+  }
+}
+
+function findProblem(book: Book, id: string): Problem | undefined {
+  const { attempts, payments, returns } = cardsOf(book)
+  const { payerId } =
+    (attempts.get(id) ?? returns.get(id))?.last ??
+    payments.get(id)?.recorded ??
+    invoicesOf(book).byId.get(id)?.issued ??
+    {}
+  return payerId && [...findProblems(book, payerId)].find((one) => one.id === id)
+}
+
+export function resolveProblem(context: ApplyContext, command: ResolveProblem): Reply {
+  const { action, note: reason, operator, problemId: id, subject: by } = command
+  return withAnyBook(context, command, (book) => {
+    if (!operator && !context.state.books.get(book.id)?.hasStaff(command)) return refuse('sale_not_found')
+    const problem = findProblem(book, id)
+    if (problem === undefined) return refuse('state_changed')
+    if (!problem.actions.includes(action)) return refuse('terms_invalid')
+    const { amount, currency, invoiceId, payerId, provider, purchaseId } = problem
+    const about = { id, payerId, provider, currency, amount, invoiceId, purchaseId }
+    const note = (): void => {
+      book.append(context, problemResolved, compact({ ...about, action, reason, by }))
+      cardsOf(book)
+    }
+    const { attempts, byInvoice, payments, returns } = cardsOf(book)
+    const [attempt, returned] = [attempts.get(id), returns.get(id)]
+    if (action === 'apply') return apply(context, book, payments.get(id) as Payment, command, note)
+    if (attempt !== undefined && isUndecided(attempt))
+      updateAttempt(context, book, attempt, { status: 'cancelled' })
+    else if (returned?.last.status === 'requested') {
+      const status = action === 'refunded' ? 'succeeded' : 'failed'
+      writeReturn(context, book, returned.payment, returned, { amount, status })
+    } else if (action !== 'dismiss') {
+      const payment =
+        returned?.payment ?? payments.get(id) ?? byInvoice.get(id)?.findLast(({ net }) => net > 0)
+      if (payment === undefined || payment.net <= 0) return refuse('terms_invalid')
+      const status = action === 'refund' ? 'requested' : 'succeeded'
+      writeReturn(context, book, payment, undefined, { amount: Math.min(amount, payment.net), status, by })
+    }
+    note()
+    return { ok: true, type: 'done' }
+  })
+}
+
+function apply(
+  context: ApplyContext,
+  book: Book,
+  payment: Payment,
+  { invoiceId }: ResolveProblem,
+  note: () => void,
+): Reply {
+  const { currency, payerId } = payment.recorded
+  const { byId, byPayer } = invoicesOf(book)
+  const hasLot =
+    invoiceId === undefined &&
+    !payment.lots.has('*') &&
+    payment.lots.size > 0 &&
+    livePurchasesOf(book, payerId).some((one) => one.currency === currency && mayBeFor(payment, one))
+  const invoice =
+    invoiceId === undefined
+      ? byPayer.get(payerId)?.invoices.find(({ balance }) => balance > 0)
+      : byId.get(invoiceId)
+  if (!hasLot && invoice?.issued.currency !== currency) return refuse('invoice_not_found')
+  note()
+  if (hasLot) applyPrepayments(context, book, payerId)
+  else if (invoice !== undefined) {
+    putOnInvoice(context, book, payment, invoice)
+    settleAccount(context, book, invoice.issued.payerId)
+  }
+  return { ok: true, type: 'done' }
+}

@@ -1,0 +1,78 @@
+/**
+ * Changes the consignor or the commission of purchases that are already recorded. The buyer's side never changes.
+ *
+ * link_consignors links purchases whose consignor was entered after the hammer. With `reprice`, it also applies that
+ * consignor's current terms. Replies: done · consignors_partly_linked (send it again) · sale_not_found. Events:
+ * commission_terms_applied, commission_set.
+ *
+ * Source: docs/reference/spec.md CONSIGN2, CONSIGN3.
+ */
+import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { ApplyContext, DomainState, Reply } from '../../../core/domain.ts'
+import type { PrivateFields } from '../../../engine/auctions/commands.ts'
+import { isMarketplaceBook } from '../../marketplace/platform-fee.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
+import { withBook } from '../book-commands.ts'
+import { bookIdOfAuction } from '../ids.ts'
+import { setCommission } from '../purchases.ts'
+import { taxCommission } from '../tax/commission-tax.ts'
+import type { LinkConsignors } from './commands.ts'
+import { applyTerms, findConsignor, hasRoomFor } from './commission.ts'
+import { readConsignorText } from './own-lots.ts'
+import { type Consignor, computeCommission } from './register.ts'
+
+const changesPerCommand = 200
+
+/** Whether a purchase can have a consignor. One from a reverse auction cannot, because there the owner is the payer. */
+export const isConsignable = (purchase: Purchase): boolean =>
+  isLive(purchase) && purchase.payerId === purchase.bidderId
+
+/** The consignor to whom a purchase without one can be linked now. */
+export function findLateConsignor(state: DomainState, book: Book, purchase: Purchase): Consignor | undefined {
+  if (purchase.consignorId !== undefined || !isConsignable(purchase)) return undefined
+  const consignor = findConsignor(state, book, purchase.auctionId)
+  return consignor && hasRoomFor(book, consignor.id, purchase.price) ? consignor : undefined
+}
+
+export function linkConsignors(context: ApplyContext, command: LinkConsignors): Reply {
+  const { state } = context
+  const repriced = command.reprice && state.consignors.get(command.reprice)
+  return withBook(context, command, (book) => {
+    context.searched(book.purchases.length)
+    let changes = 0
+    for (const purchase of book.purchases) {
+      const isStale =
+        repriced !== undefined &&
+        !isMarketplaceBook(state, book) &&
+        purchase.consignorId === repriced.id &&
+        isLive(purchase) &&
+        purchase.commission !==
+          taxCommission(state, book, purchase, computeCommission(repriced.terms, purchase.price)).commission
+      const consignor = isStale ? repriced : findLateConsignor(state, book, purchase)
+      if (consignor === undefined) continue
+      if (++changes > changesPerCommand) return { ok: true, type: 'consignors_partly_linked' }
+      setCommission(context, book, purchase, applyTerms(context, book, consignor, purchase.price))
+    }
+    return { ok: true, type: 'done' }
+  })
+}
+
+/** Moves a lot's purchases to the consignor that its edited private fields name. `before` is what they were. */
+export function followConsignorEdit(
+  context: ApplyContext,
+  auctionId: AuctionId,
+  before: PrivateFields,
+): void {
+  const { state } = context
+  if (!state.books.isReady || readConsignorText(before) === readConsignorText(state.privates.get(auctionId)))
+    return
+  const book = state.books.get(bookIdOfAuction(auctionId))
+  if (book === undefined) return
+  const consignor = findConsignor(state, book, auctionId)
+  for (const purchase of book.purchasesOfLot(auctionId).filter(isConsignable)) {
+    if (purchase.consignorId === consignor?.id) continue
+    if (consignor !== undefined && hasRoomFor(book, consignor.id, purchase.price))
+      setCommission(context, book, purchase, applyTerms(context, book, consignor, purchase.price))
+    else if (purchase.consignorId !== undefined) setCommission(context, book, purchase, { commission: 0 })
+  }
+}

@@ -1,0 +1,273 @@
+/**
+ * Reads of the register and of statements. The server decides who may see the results, none of which is public.
+ *
+ * Source: docs/reference/spec.md CONSIGN1 to CONSIGN7.
+ */
+import {
+  added,
+  type Codec,
+  count,
+  flag,
+  id,
+  integer,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, GroupId, SubjectId } from '../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import type { DomainState } from '../../../core/domain.ts'
+import { readOfGroup } from '../../../core/read.ts'
+import { chargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
+import { placedEvent } from '../../../events.ts'
+import { type Book, isLive } from '../book.ts'
+import { hasTestPayment } from '../cards/cover.ts'
+import { hooks } from '../hooks.ts'
+import { bookId, ofBook, recordId } from '../ids.ts'
+import { formatNumber } from '../invoices/series.ts'
+import { readResales } from '../resale/offers.ts'
+import {
+  type ConsignorAccount,
+  consignorId,
+  expenseShape,
+  findAccount,
+  listAccounts,
+  listSold,
+  payoutShape,
+  settlementShape,
+  takeSnapshot,
+} from './accounts.ts'
+import { matchLot } from './commission.ts'
+import { findLateConsignor, isConsignable } from './link.ts'
+import { readConsignorText } from './own-lots.ts'
+import { commissionTerms, consignorRecord } from './register.ts'
+import { findRevision, revisionView } from './revisions.ts'
+
+/** A read returns after about this many lots or events, so that it does not delay bids. */
+const itemsPerRead = 500
+const signed = integer(Number.MIN_SAFE_INTEGER)
+const ofLot = { auctionId: id<AuctionId>(), lot: optional(text()), title: text() }
+
+const consignorPage = readOfGroup({
+  code: 288,
+  args: record('page of consignors', {
+    groupId: count as Codec<GroupId>,
+    after: optional(consignorId),
+    limit: integer(0, 1_000),
+  }),
+  answer: message('page of consignors', { revision: count, consignors: list(consignorRecord) }),
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state: { consignors } }, { after, limit }) => ({
+    revision: consignors.revision,
+    consignors: consignors.after(after, limit),
+  }),
+})
+
+/** Unknown ids are left out. */
+const consignors = readOfGroup({
+  code: 289,
+  args: record('consignors', { ids: list(consignorId, 10_000) }),
+  answer: list(consignorRecord),
+  scope: () => 'first',
+  run: ({ state }, { ids }) => ids.flatMap((one) => state.consignors.get(one) ?? []),
+})
+
+const accountCodec = message('account of a consignor', {
+  consignorId,
+  terms: optional(commissionTerms),
+  lots: list(
+    message('sold lot', {
+      ...ofLot,
+      purchaseId: recordId,
+      price: count,
+      commission: count,
+      isPaid: flag,
+      tax: added(chargedTax),
+      isMarginScheme: added(mark),
+    }),
+  ),
+  expenses: list(message('expense', { ...expenseShape, atMs: count, tax: added(chargedTax) })),
+  payouts: list(message('payout', { ...payoutShape, atMs: count })),
+  settlement: optional(message('settlement', { ...settlementShape, atMs: count })),
+  sold: count,
+  commission: count,
+  expenseTotal: count,
+  due: signed,
+  paidOut: signed,
+  balance: signed,
+  tax: added(count),
+  number: added(text()),
+  revision: added(revisionView),
+})
+export type ConsignorAccountView = ValueOf<typeof accountCodec>
+
+function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountView {
+  const { balance, commission, consignorId, due, expenseTotal, paidOut, settlement, sold, terms } = account
+  const lots = listSold(book, account).map((purchase) => {
+    const { auctionId, commission, id: purchaseId, lot, price, title } = purchase
+    return {
+      auctionId,
+      ...(lot && { lot }),
+      title,
+      purchaseId,
+      price,
+      commission,
+      ...(purchase.commissionTax && !purchase.commissionTax.isIncluded && { tax: purchase.commissionTax }),
+      ...(purchase.chargeClass?.marginScheme && { isMarginScheme: true as const }),
+      isPaid: hooks.isPaid?.(book, purchase) === true && !hasTestPayment(book, purchase),
+    }
+  })
+  const revision = findRevision(book, [...account.snapshots, takeSnapshot(book, account)])
+  return {
+    ...{ consignorId, lots, sold, commission, expenseTotal, due, paidOut, balance },
+    expenses: [...account.expenses.values()],
+    payouts: [...account.payouts],
+    ...(terms && { terms }),
+    ...(settlement && { settlement }),
+    ...(account.tax > 0 && { tax: account.tax }),
+    ...(account.number && { number: formatNumber(account.number) }),
+    ...(revision && { revision }),
+  }
+}
+
+/** One consignor's account, even if it is empty, or a page of all accounts after the first `after`. */
+const consignorAccounts = readOfGroup({
+  code: 290,
+  args: record('accounts of consignors', { bookId, consignorId: optional(consignorId), after: count }),
+  answer: message('accounts of consignors', { accounts: list(accountCodec), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, consignorId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { accounts: [] }
+    if (consignorId !== undefined) return { accounts: [viewAccount(book, findAccount(book, consignorId))] }
+    const accounts: ConsignorAccountView[] = []
+    let items = 0
+    for (const account of [...listAccounts(book)].slice(after)) {
+      if (items >= itemsPerRead) return { accounts, next: after + accounts.length }
+      accounts.push(viewAccount(book, account))
+      items += 1 + account.purchaseIds.size + account.expenses.size + account.payouts.length
+    }
+    return { accounts }
+  },
+})
+
+/** A lot that names a consignor, and is in no account. `matches` has at most two of those whom `text` could mean. */
+const namingLot = message('lot that names a consignor', {
+  ...ofLot,
+  text: text(),
+  matches: list(consignorId),
+  isSold: flag,
+})
+export type NamingLot = ValueOf<typeof namingLot>
+
+function describeLot(
+  state: DomainState,
+  book: Book,
+  auctionId: AuctionId,
+): Omit<NamingLot, 'title' | 'isSold'> | undefined {
+  const text = readConsignorText(state.privates.get(auctionId))
+  if (text === undefined) return undefined
+  const lot = auctionId === book.id ? undefined : lotOfId(auctionId)?.number
+  const matches = matchLot(state, book, auctionId)
+    .slice(0, 2)
+    .map((one) => one.id)
+  return { auctionId, ...(lot && { lot }), text, matches }
+}
+
+/** The purchases without a consignor whose lots name one, after the first `after`. `canLink`: `link_consignors` has work. */
+const unlinkedPurchases = readOfGroup({
+  code: 291,
+  args: record('unlinked purchases', { bookId, after: count }),
+  answer: message('unlinked purchases', {
+    lots: list(namingLot),
+    canLink: flag,
+    next: optional(count),
+    /** The numbers of the sold lots that name no consignor at all. */
+    unnamed: added(list(text())),
+  }),
+  scope: ofBook,
+  run({ state }, { after, bookId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { lots: [], canLink: false }
+    const next = after + 4 * itemsPerRead
+    const unlinked = book.purchases
+      .slice(after, next)
+      .filter((one) => one.consignorId === undefined && isConsignable(one))
+    return {
+      lots: unlinked.flatMap(({ auctionId, title }) => {
+        const lot = describeLot(state, book, auctionId)
+        return lot === undefined ? [] : [{ ...lot, title, isSold: true }]
+      }),
+      unnamed: unlinked.flatMap(({ auctionId, lot }) =>
+        lot && readConsignorText(state.privates.get(auctionId)) === undefined ? lot : [],
+      ),
+      canLink: unlinked.some((one) => findLateConsignor(state, book, one) !== undefined),
+      ...(next < book.purchases.length && { next }),
+    }
+  },
+})
+
+/** Among a page of a book's lots: those that name a consignor and were neither sold nor relisted, and how many have not ended. */
+const unsoldLots = readOfGroup({
+  code: 292,
+  args: record('unsold lots', { bookId, consignorId: optional(id<SubjectId>()), after: optional(text(16)) }),
+  answer: message('unsold lots', { lots: list(namingLot), open: count, next: optional(text()) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, consignorId }) {
+    const { auctions, books, sales } = state
+    const book = books.get(bookId)
+    if (book === undefined) return { lots: [], open: 0 }
+    // An unsold lot may have to be read from the archive, so these pages are shorter.
+    const limit = itemsPerRead / 5
+    const ids =
+      book.header.kind === 'auction' ? [bookId as AuctionId] : (book.sale?.lotsAfter(after, limit) ?? [])
+    const lots = ids.flatMap((auctionId) => {
+      const lot =
+        book.purchasesOfLot(auctionId).some(isLive) || readResales(book).relistings.has(auctionId)
+          ? undefined
+          : describeLot(state, book, auctionId)
+      if (lot === undefined || (consignorId !== undefined && !lot.matches.includes(consignorId))) return []
+      const title = (sales.draftOf(auctionId) ?? auctions.get(auctionId))?.terms.title ?? ''
+      return [{ ...lot, title, isSold: false }]
+    })
+    const open = ids.filter(
+      (one) => sales.draftOf(one) !== undefined || auctions.inMemory(one)?.hasEnded === false,
+    ).length
+    const next = ids.length === limit ? lotOfId(ids.at(-1) ?? '')?.number : undefined
+    return { lots, open, ...(next && { next }) }
+  },
+})
+
+/** Among a page of a book's events after a position: a consignor's settlements and live purchases, for proofs. */
+const statementEvents = readOfGroup({
+  code: 293,
+  args: record('events of a statement', { bookId, consignorId, after: count }),
+  answer: message('events of a statement', { events: list(placedEvent), next: optional(count) }),
+  scope: ofBook,
+  run({ state: { books, past } }, { after, bookId, consignorId }) {
+    const book = books.get(bookId)
+    if (book === undefined) return { events: [] }
+    const { purchaseIds } = findAccount(book, consignorId)
+    const page = past.eventsAfter('billing', bookId, after, itemsPerRead)
+    const events = page.filter(
+      ({ event }) =>
+        (event.type === 'purchase_recorded' && purchaseIds.has(event.id)) ||
+        (event.type === 'statement_settled' && event.consignorId === consignorId),
+    )
+    const next = page.length === itemsPerRead ? page.at(-1)?.position : undefined
+    return { events, ...(next !== undefined && { next }) }
+  },
+})
+
+export const consignorReads = {
+  consignorAccounts,
+  consignorPage,
+  consignors,
+  statementEvents,
+  unlinkedPurchases,
+  unsoldLots,
+}

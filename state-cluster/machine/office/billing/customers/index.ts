@@ -1,0 +1,32 @@
+/**
+ * The domain of customers' accounts: the index of open balances, and the legs of transfers between books.
+ *
+ * Source: docs/reference/spec.md CUSTOMER1 to CUSTOMER6.
+ */
+import type { Domain } from '../../../core/domain.ts'
+import * as legs from './legs.ts'
+import { markKind, OpenAccounts, progressKind } from './open-accounts.ts'
+import { postLeg, undoLeg } from './post-leg.ts'
+
+const rules = { feature: () => 'customer_accounts' as const, mayRepeat: true } as const
+
+export const customers: Domain = {
+  name: 'customers',
+  firstCode: 720,
+  commands: [
+    { ...legs.postLeg, run: postLeg, ...rules },
+    { ...legs.undoLeg, run: undoLeg, ...rules },
+  ],
+  replies: [],
+  events: { billing: [legs.legDecided] },
+  parts: ({ changes }) => ({ openAccounts: new OpenAccounts(changes) }),
+  rowKinds: [progressKind, markKind],
+  rows: ({ openAccounts }) => openAccounts.rows(),
+  loader: ({ openAccounts }) => ({
+    load({ kind, value }) {
+      openAccounts.load(kind, value)
+      return true
+    },
+    finish: () => [],
+  }),
+}

@@ -1,0 +1,119 @@
+/**
+ * post_leg and undo_leg. Both are safe to repeat.
+ *
+ * | command | replies | events |
+ * |---|---|---|
+ * | post_leg | done · sale_not_found · balance_changed | leg_decided, payment_recorded, payout_recorded |
+ * | undo_leg | done · sale_not_found · limit_exceeded | payment_undone, payout_undone, payment_recorded |
+ *
+ * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
+ */
+import type { RequestId } from '../../../../../protocol/ids.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
+import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { refuse } from '../../../core/refuse.ts'
+import type { Book } from '../book.ts'
+import { withBook } from '../book-commands.ts'
+import { compact } from '../cards/views.ts'
+import { findAccount, payoutRecorded, payoutUndone } from '../consignors/accounts.ts'
+import { canUndoPayout } from '../consignors/statements.ts'
+import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
+import { settleAccount } from '../invoices/settle.ts'
+import { listPayable, splitPayment, writeTender } from '../invoices/tenders.ts'
+import { canUndoPayments, takeBackPayments } from '../invoices/undo.ts'
+import { findLeg, legDecided, type PostLeg, type UndoLeg } from './legs.ts'
+import { isInAccounts } from './position.ts'
+
+const done: Reply = { ok: true, type: 'done' }
+
+export function postLeg(context: ApplyContext, command: PostLeg): Reply {
+  return withBook(context, command, (book) => {
+    if (!isInAccounts(book)) return refuse('sale_not_found')
+    const post = command.side === 'invoices' ? postToInvoices : postToStatement
+    if (findLeg(book, command) === undefined) post(context, book, command)
+    return findLeg(book, command)?.decided.isPosted ? done : refuse('balance_changed')
+  })
+}
+
+function decide(context: ApplyContext, book: Book, { by, leg, transferId }: PostLeg, records: number): void {
+  book.write(context, legDecided, { transferId, leg, by, isPosted: records > 0, records })
+}
+
+/** Takes credit from the overpaid invoices, oldest first. Empty if they have too little. */
+function splitCredit(invoices: readonly Invoice[], amount: number): ReadonlyMap<Invoice, number> {
+  const split = new Map<Invoice, number>()
+  let rest = amount
+  for (const invoice of invoices) {
+    const part = Math.min(rest, -invoice.balance)
+    if (part <= 0) continue
+    split.set(invoice, part)
+    rest -= part
+  }
+  return rest === 0 ? split : new Map()
+}
+
+function postToInvoices(context: ApplyContext, book: Book, command: PostLeg): void {
+  const { amount, by, direction, method, personId, received, reference, transferId } = command
+  const invoices = listPayable(book, personId)
+  const owed = invoices.reduce((sum, { balance }) => sum + balance, 0)
+  const planned = direction === 'pay' ? splitPayment(invoices, amount, true) : splitCredit(invoices, amount)
+  const split = 'ok' in planned || (command.balance ?? owed) !== owed ? new Map<Invoice, number>() : planned
+  decide(context, book, command, split.size)
+  if (split.size === 0) return
+  const kind = direction === 'pay' ? ('payment' as const) : ('refund' as const)
+  writeTender(
+    context,
+    book,
+    split,
+    compact({ kind, method, reference, received, by, request: transferId as RequestId }),
+  )
+  settleAccount(context, book, personId)
+}
+
+function postToStatement(context: ApplyContext, book: Book, command: PostLeg): void {
+  const { amount, by, direction, method, personId: consignorId, received, reference = '' } = command
+  const { books, limits } = context.state
+  const { balance, paidOut, payouts, sold } = findAccount(book, consignorId)
+  const isPossible =
+    amount <= (direction === 'draw' ? balance : Math.min(-balance, amountMax - sold + paidOut)) &&
+    (command.balance ?? -balance) === -balance &&
+    payouts.length < limits.statementEntriesMax
+  decide(context, book, command, Number(isPossible))
+  if (!isPossible) return
+  const kind = direction === 'draw' ? 'payout' : 'repayment'
+  const id = books.newId(book, 'y')
+  book.write(context, payoutRecorded, {
+    id,
+    consignorId,
+    by,
+    kind,
+    amount,
+    method,
+    reference,
+    ...(received && { received }),
+  })
+}
+
+export function undoLeg(context: ApplyContext, command: UndoLeg): Reply {
+  const { by, cause, reason } = command
+  return withBook(context, command, (book) => {
+    const records = findLeg(book, command)?.records ?? []
+    const [first] = records
+    if (first?.type === 'payout_recorded') {
+      const account = findAccount(book, first.consignorId)
+      if (!account.payouts.some(({ id }) => id === first.id)) return done
+      if (!canUndoPayout(account, first)) return refuse('limit_exceeded')
+      book.write(context, payoutUndone, { ...first, by, reason })
+    } else if (first !== undefined && !invoicesOf(book).byId.get(first.invoiceId)?.undone.has(first.id)) {
+      if (!canUndoPayments(book, first.payerId)) return refuse('limit_exceeded')
+      takeBackPayments(
+        context,
+        book,
+        records.filter((one) => one.type === 'payment_recorded'),
+        { by, cause, reason },
+      )
+      settleAccount(context, book, first.payerId)
+    }
+    return done
+  })
+}

@@ -1,0 +1,227 @@
+/**
+ * The reads of a sale's appeals and items, of its pledges, and of its lots' part in its progress.
+ *
+ * Source: docs/reference/spec.md GIVE6.
+ */
+
+import {
+  count,
+  flag,
+  id,
+  list,
+  message,
+  optional,
+  record,
+  text,
+  type ValueOf,
+  word,
+} from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import { addCapped } from '../../../../../protocol/money.ts'
+import { readOfGroup } from '../../../core/read.ts'
+import { visibleCount, visibleReserve } from '../../../engine/auctions/visibility.ts'
+import { listSharers } from '../../links/shared-bills.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
+import { disclosure } from '../events.ts'
+import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
+import { bookId, ofBook, recordId } from '../ids.ts'
+import { invoicesOf } from '../invoices/invoice.ts'
+import { holderIn } from '../view.ts'
+import { appealShape, itemShape, perPerson } from './events.ts'
+import { givingOf, isSpent, type Pledge } from './giving.ts'
+
+/** Pledges or lots that one read looks at. */
+const itemsPerPage = 500
+
+const givingView = message('giving', {
+  donations: optional(flag),
+  goal: count,
+  donated: count,
+  donors: count,
+  ordered: count,
+  appeals: list(message('appeal', { id: recordId, ...appealShape, raised: count, pledges: count })),
+  items: list(message('item', { id: recordId, ...itemShape, sold: count, perPerson })),
+})
+export type GivingView = ValueOf<typeof givingView>
+
+/** Leaves out what only the book needs of an event. */
+function pickTerms<Event extends { type: string; bookId: string; atMs: number; by: SubjectId }>(
+  event: Event,
+) {
+  const { type: _type, bookId: _bookId, atMs: _atMs, by: _by, ...terms } = event
+  return terms
+}
+
+const giving = readOfGroup({
+  code: 336,
+  args: record('giving', { bookId }),
+  answer: optional(givingView),
+  scope: ofBook,
+  run({ state }, { bookId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return undefined
+    const all = givingOf(book)
+    const { donations, donors, goal, totals } = all
+    return {
+      ...(donations !== undefined && { donations }),
+      ...{ goal, donated: totals.donation.amount, donors: donors.size, ordered: totals.item.amount },
+      appeals: [...all.appeals.values()].map((appeal) => {
+        const { amount: raised, count: pledges } = all.tallyOf(appeal.id)
+        return { ...pickTerms(appeal), raised, pledges }
+      }),
+      items: [...all.items.values()].map((item) => ({
+        ...pickTerms(item),
+        sold: all.tallyOf(item.id).count,
+      })),
+    }
+  },
+})
+
+const pledgeKind = word({ donation: 1, item: 2 })
+
+export const pledgeView = message('pledge', {
+  id: recordId,
+  kind: pledgeKind,
+  description: text(),
+  offeringId: optional(recordId),
+  quantity: optional(count),
+  amount: count,
+  tax: count,
+  total: count,
+  bidderId: id<SubjectId>(),
+  paddle: optional(count),
+  disclosure,
+  by: optional(id<SubjectId>()),
+  at: count,
+  status: word({ pledged: 1, invoiced: 2, cancelled: 3, waiting: 4 }),
+  invoiceId: optional(recordId),
+})
+export type PledgeView = ValueOf<typeof pledgeView>
+
+function viewPledge(book: Book, { line, status }: Pledge): PledgeView {
+  const {
+    atMs: at,
+    by,
+    description,
+    id,
+    kind,
+    offeringId,
+    payerId: bidderId,
+    price,
+    quantity,
+    tax,
+    total,
+  } = line
+  const invoiceId = invoicesOf(book).placements.get(id)?.invoice.id
+  return {
+    ...{ id, description, amount: price, tax, total, bidderId, at },
+    ...holderIn(book, bidderId),
+    kind: kind === 'item' ? kind : 'donation',
+    status:
+      status !== 'live' || isSpent(line) ? 'cancelled' : invoiceId === undefined ? 'pledged' : 'invoiced',
+    ...(offeringId !== undefined && { offeringId }),
+    ...(quantity !== undefined && { quantity }),
+    ...(by !== undefined && { by }),
+    ...(invoiceId !== undefined && { invoiceId }),
+  }
+}
+
+/** For a held pledge that has not been approved. */
+export function viewHeldPledge(book: Book, held: HeldPledge): PledgeView {
+  const view = viewPledge(book, {
+    line: { ...held, type: 'invoice_line_added', taxBasisPoints: 0 },
+    status: 'cancelled',
+  })
+  return heldPledgesOf(book).waiting.has(held.id) ? { ...view, status: 'waiting' } : view
+}
+
+const pledge = readOfGroup({
+  code: 337,
+  args: record('pledge', { bookId, id: recordId }),
+  answer: optional(pledgeView),
+  scope: ofBook,
+  run({ state }, { bookId, id }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return undefined
+    const [found, held] = [givingOf(book).byId.get(id), heldPledgesOf(book).byId.get(id)]
+    return found ? viewPledge(book, found) : held && viewHeldPledge(book, held)
+  },
+})
+
+/** In order of entry, without those that were replaced. A page that is empty can still have a `next`. */
+const pledges = readOfGroup({
+  code: 338,
+  args: record('pledges', {
+    bookId,
+    kind: optional(pledgeKind),
+    payerId: optional(id<SubjectId>()),
+    after: count,
+  }),
+  answer: message('pledges', { pledges: list(pledgeView), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, kind, payerId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { pledges: [] }
+    const all =
+      payerId === undefined
+        ? givingOf(book).pledges
+        : listSharers(book, payerId).flatMap((one) => givingOf(book).byPayer.get(one) ?? [])
+    const next = after + itemsPerPage
+    const page = all
+      .slice(after, next)
+      .filter(({ line, status }) => status !== 'replaced' && (kind ?? line.kind) === line.kind)
+    return { pledges: page.map((one) => viewPledge(book, one)), ...(next < all.length && { next }) }
+  },
+})
+
+const lotWithoutBids = message('lot without bids', {
+  id: id<AuctionId>(),
+  lot: text(),
+  title: text(),
+  openingBid: count,
+})
+export type LotWithoutBids = ValueOf<typeof lotWithoutBids>
+
+/** The hammer price, less the credits and discounts on it. */
+function findNetPrice(book: Book, { id, price }: Purchase): number {
+  const placed = invoicesOf(book).placements.get(id)
+  return placed?.invoice.leftOf(placed.position).price ?? price
+}
+
+/** Uses only what a lot's public view shows. Sealed lots, and lots that have not opened, count neither way. */
+const lotProgress = readOfGroup({
+  code: 339,
+  args: record('progress of lots', { bookId, after: optional(id()) }),
+  answer: message('progress of lots', {
+    bids: count,
+    lots: count,
+    withoutBids: list(lotWithoutBids),
+    next: optional(id()),
+  }),
+  scope: ofBook,
+  run({ state }, { after, bookId }) {
+    const book = state.books.get(bookId)
+    const ids = book?.sale?.lotsAfter(after, itemsPerPage) ?? []
+    const numberOf = (auctionId: AuctionId): string => lotOfId(auctionId)?.number ?? ''
+    const withoutBids: LotWithoutBids[] = []
+    let bids = 0
+    for (const id of ids) {
+      for (const purchase of book?.purchasesOfLot(id) ?? [])
+        if (isLive(purchase) && purchase.payerId === purchase.bidderId)
+          bids = addCapped(bids, findNetPrice(book as Book, purchase))
+      const lot = state.auctions.inMemory(id)
+      if (lot === undefined || lot.hasEnded || lot.status === 'scheduled') continue
+      if (lot.format.isSealed || lot.format.direction === 'falling') continue
+      const { openingBid, title } = lot.terms
+      if (lot.price === undefined || visibleCount(lot) === 0)
+        withoutBids.push({ id, lot: numberOf(id), title, openingBid })
+      else if (visibleReserve(lot) !== 'not_met') bids = addCapped(bids, lot.price)
+    }
+    const last = ids[itemsPerPage - 1]
+    const lots = ids.filter((id) => state.sales.draftOf(id) === undefined).length
+    return { bids, lots, withoutBids, ...(last && { next: numberOf(last) }) }
+  },
+})
+
+export const givingReads = { giving, lotProgress, pledge, pledges }

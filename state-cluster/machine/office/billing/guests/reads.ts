@@ -1,0 +1,86 @@
+/** The reads of arrivals, of what waits for staff, and of a guest's own bill. */
+
+import { count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { readOfGroup } from '../../../core/read.ts'
+import { findPayerId, listSharers } from '../../links/shared-bills.ts'
+import { listBilledInvoices, sumOpenInvoices } from '../cards/charge.ts'
+import { givingOf } from '../giving/giving.ts'
+import { pledgeView, viewHeldPledge } from '../giving/reads.ts'
+import { bookId, ofBook } from '../ids.ts'
+import { accountView } from '../invoices/view.ts'
+import { viewAccount, viewInvoice } from '../invoices/views.ts'
+import { listArrivals } from './arrivals.ts'
+import { findUnpaidCover } from './card-fee.ts'
+import { heldPledgesOf } from './held-pledges.ts'
+
+const person = id<SubjectId>()
+const waitingShown = 100
+
+const arrivals = readOfGroup({
+  code: 576,
+  args: record('arrivals', { bookId }),
+  answer: list(message('arrival', { guestId: person, atMs: count })),
+  scope: ofBook,
+  run({ state }, { bookId }) {
+    const book = state.books.get(bookId)
+    return book === undefined ? [] : listArrivals(book)
+  },
+})
+
+/** The oldest pledges that wait for staff. */
+const waitingPledges = readOfGroup({
+  code: 577,
+  args: record('waiting pledges', { bookId, payerId: optional(person) }),
+  answer: list(pledgeView),
+  scope: ofBook,
+  run({ state }, { bookId, payerId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return []
+    const { byPayer, waiting } = heldPledgesOf(book)
+    const held =
+      payerId === undefined
+        ? [...waiting.values()]
+        : listSharers(book, payerId).flatMap((one) => byPayer.get(one) ?? [])
+    return held
+      .filter(({ id }) => waiting.has(id))
+      .slice(0, waitingShown)
+      .map((one) => viewHeldPledge(book, one))
+  },
+})
+
+/** Only for the guest, because `mayWinMore` counts hidden bids. */
+const ownBill = readOfGroup({
+  code: 578,
+  args: record('own bill', { bookId, guestId: person }),
+  answer: optional(
+    message('own bill', { account: accountView, unpaidCover: count, mayWinMore: flag, asksForGifts: flag }),
+  ),
+  scope: ofBook,
+  run({ state }, { bookId, guestId }) {
+    const book = state.books.get(bookId)
+    const paddle = book?.paddleOf(guestId)?.main
+    const account = book && viewAccount(state, book, findPayerId(book, guestId))
+    if (book === undefined || account === undefined) return undefined
+    const { appeals, donations = appeals.size > 0 || book.sale?.terms.mode === 'silent' } = givingOf(book)
+    const unpaidCover = (paddle && findUnpaidCover(book, paddle.bidderId)?.total) ?? 0
+    const invoices = listBilledInvoices(book, account.bidderId).map((one) => viewInvoice(state, book, one))
+    return {
+      account: { ...account, invoices },
+      unpaidCover,
+      mayWinMore: paddle?.party.some(({ claimed }) => claimed > 0) === true,
+      asksForGifts: donations,
+    }
+  },
+})
+
+/** The amount of one card payment for all of a payer's invoices. */
+const openInvoicesTotal = readOfGroup({
+  code: 579,
+  args: record('total of open invoices', { bookId, payerId: person }),
+  answer: count,
+  scope: ofBook,
+  run: ({ state }, { bookId, payerId }) => sumOpenInvoices(state.books.getAny(bookId), payerId),
+})
+
+export const guestReads = { arrivals, openInvoicesTotal, ownBill, waitingPledges }

@@ -1,0 +1,59 @@
+/**
+ * The billing domain: the books, and the purchases in them. Its sub-domains add their own events to the same books.
+ *
+ * Source: docs/reference/spec.md PURCHASE1 to PURCHASE7.
+ */
+
+import type { Domain } from '../../core/domain.ts'
+import { Books, booksKind } from './books.ts'
+import { watchPayers } from './cards/problems.ts'
+import { indexOpenAccounts } from './customers/follow.ts'
+import { deriveSome } from './derive.ts'
+import * as events from './events.ts'
+import { announceSectionWins } from './letters/section-wins.ts'
+import { mailReceipts } from './letters/send.ts'
+import { resendCorrected } from './sent-documents.ts'
+
+export const billing: Domain = {
+  name: 'billing',
+  firstCode: 240,
+  commands: [],
+  replies: [],
+  streams: {
+    billing: { code: 240, key: 'bookId', audience: 'house' },
+    booksOf: { code: 241, key: 'bidderId', audience: 'house' },
+    billingFeed: { code: 242, audience: 'house' },
+  },
+  events: {
+    billing: [events.bookDescribed, events.purchaseRecorded, events.purchaseVoided, events.commissionSet],
+    booksOf: [events.bookJoined],
+    billingFeed: [events.booksChanged],
+  },
+  parts: (state) => ({ books: new Books(state) }),
+  rowKinds: [booksKind],
+  rows: ({ books: { row } }) => (row.flags === 0 ? [] : [row]),
+  loader: ({ books: { row }, changes }) => ({
+    load({ value }) {
+      row.load(value)
+      changes.load(row)
+      return true
+    },
+    finish: () => [],
+  }),
+  beginEntry(context) {
+    context.state.books.beginEntry()
+    deriveSome(context)
+  },
+  // Nothing may be written to a book after this, so sub-domains must not write in their own `endEntry`.
+  endEntry(context) {
+    const { state } = context
+    announceSectionWins(context)
+    if (state.books.written.length > 0) {
+      watchPayers(state, state.books.written)
+      resendCorrected(context)
+      if (state.group.has('whole_gala')) mailReceipts(context)
+    }
+    indexOpenAccounts(state)
+    state.books.endEntry(context)
+  },
+}

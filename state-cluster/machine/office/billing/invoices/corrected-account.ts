@@ -1,0 +1,34 @@
+/** What the e-mail about a credit note must know of the rest of the account. Source: docs/reference/spec.md INVOICE17. */
+import { amountMax } from '../../../../../protocol/money.ts'
+import type { DomainState } from '../../../core/domain.ts'
+import { findPayerId } from '../../links/shared-bills.ts'
+import type { Book } from '../book.ts'
+import { isWithPayer } from '../sent-documents.ts'
+import { type Account, invoicesOf } from './invoice.ts'
+import { sumOf } from './settle.ts'
+import type { PayerAccountView } from './view.ts'
+
+/** Issuing the next invoice changes nothing here, so a message is true whether it is written before or after that. */
+export function viewCorrections(
+  state: DomainState,
+  book: Book,
+  { family, payerId }: Account,
+): Pick<PayerAccountView, 'corrected'> {
+  if (!state.group.has('whole_gala')) return {}
+  const invoices = family.flatMap((account) => account.invoices)
+  const told = invoices.filter((invoice) => invoice.credited > 0 && isWithPayer(state, book, invoice))
+  if (told.length === 0) return {}
+  const waiting = family.flatMap((account) => account.waiting())
+  const owed = invoices.reduce((sum, { balance }) => sum + balance, Math.max(0, sumOf(waiting, 'total')))
+  // After a link, the charges continue on the partner's bill.
+  const billed = invoicesOf(book).byPayer.get(findPayerId(book, payerId))?.family ?? family
+  const replaced = new Set(
+    billed
+      .flatMap((account) => [...account.waiting(), ...account.invoices.flatMap(({ lines }) => lines)])
+      .map(({ replaces }) => replaces),
+  )
+  const continuedIds = told
+    .filter(({ lines }) => lines.some(({ id }) => replaced.has(id)))
+    .map(({ id }) => id)
+  return { corrected: { refundDue: Math.min(amountMax, Math.max(0, -owed)), continuedIds } }
+}

@@ -1,0 +1,217 @@
+/**
+ * The reads of invoices, of payers' accounts and of the till.
+ *
+ * A page stops after a limited number of lines, so that no read holds up bids.
+ */
+import { count, flag, id, integer, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { readOfGroup } from '../../../core/read.ts'
+import { listSharers } from '../../links/shared-bills.ts'
+import { cardsOf, movesNoMoney } from '../cards/records.ts'
+import { bookId, ofBook, recordId } from '../ids.ts'
+import { payersPerIssue } from './commands.ts'
+import { type Account, invoicesOf } from './invoice.ts'
+import { draftOf } from './issue.ts'
+import {
+  accountView,
+  type InvoiceView,
+  invoiceStatus,
+  invoiceView,
+  lineView,
+  payerView,
+  takingView,
+} from './view.ts'
+import { viewAccount, viewInvoice, viewLine, viewPayer } from './views.ts'
+
+const person = id<SubjectId>()
+const pageLimit = integer(1, 1_000)
+/** A page of invoices ends once it has this many lines and payments. */
+const linesPerPage = 1_000
+/** Invoices, accounts or payments that one read looks at. */
+const itemsPerScan = 10_000
+
+/** `upTo` is the id of a payment or a credit note, and gives the invoice as it was just after that. */
+const invoice = readOfGroup({
+  code: 256,
+  args: record('invoice', { bookId, invoiceId: recordId, upTo: optional(recordId) }),
+  answer: optional(invoiceView),
+  scope: ofBook,
+  run({ state }, { bookId, invoiceId, upTo }) {
+    const book = state.books.get(bookId)
+    const found = book && invoicesOf(book).byId.get(invoiceId)
+    return book && found && viewInvoice(state, book, found, upTo)
+  },
+})
+
+/** In order of issue. `party` keeps the invoices that this person pays or is paid by. */
+const invoices = readOfGroup({
+  code: 257,
+  args: record('invoices', {
+    bookId,
+    payerId: optional(person),
+    party: optional(person),
+    status: optional(invoiceStatus),
+    after: count,
+    limit: pageLimit,
+  }),
+  answer: message('invoices', { invoices: list(invoiceView), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, limit, party, payerId, status }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { invoices: [] }
+    const { all, byPayer } = invoicesOf(book)
+    const candidates =
+      payerId === undefined
+        ? all.slice(after, after + itemsPerScan + 1)
+        : listSharers(book, payerId)
+            .flatMap((one) => byPayer.get(one)?.invoices ?? [])
+            .filter(({ place }) => place > after)
+            .sort((x, y) => x.place - y.place)
+    const page: InvoiceView[] = []
+    let size = 0
+    for (const [at, one] of candidates.entries()) {
+      if (at === itemsPerScan) return { invoices: page, next: one.place - 1 }
+      const isParty =
+        party === undefined ||
+        listSharers(book, party).includes(one.issued.payerId) ||
+        party === one.issued.payeeId
+      if (!isParty || (status !== undefined && one.status !== status)) continue
+      if (page.length === limit || size >= linesPerPage) return { invoices: page, next: one.place - 1 }
+      page.push(viewInvoice(state, book, one))
+      size += 2 + one.lines.length + one.acts.length
+    }
+    return { invoices: page }
+  },
+})
+
+const canInvoice = (account: Account): boolean => account.hasUninvoiced && draftOf(account) !== undefined
+const isUnsettled = (account: Account): boolean =>
+  account.invoices.some(({ balance }) => balance !== 0) || canInvoice(account)
+
+/** The payers who have something to invoice. `withOpen` adds those with a balance. `payerId` asks about one payer. */
+const waitingPayers = readOfGroup({
+  code: 258,
+  args: record('waiting payers', {
+    bookId,
+    payerId: optional(person),
+    withOpen: flag,
+    after: count,
+    limit: pageLimit,
+  }),
+  answer: message('waiting payers', { payerIds: list(person), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, limit, payerId, withOpen }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { payerIds: [] }
+    const { accounts, byPayer } = invoicesOf(book)
+    const candidates =
+      payerId === undefined
+        ? accounts.slice(after, after + itemsPerScan + 1)
+        : listSharers(book, payerId).map((one) => byPayer.get(one))
+    const payerIds: SubjectId[] = []
+    for (const [at, account] of candidates.entries()) {
+      if (payerIds.length === limit || at === itemsPerScan) return { payerIds, next: after + at }
+      if (account && (withOpen ? isUnsettled(account) : canInvoice(account))) payerIds.push(account.payerId)
+    }
+    return { payerIds }
+  },
+})
+
+/** People who have neither a paddle nor an account in the book are left out. */
+const payerAccounts = readOfGroup({
+  code: 259,
+  args: record('accounts of payers', { bookId, payerIds: list(person, 100) }),
+  answer: list(accountView),
+  scope: ofBook,
+  run({ state }, { bookId, payerIds }) {
+    const book = state.books.get(bookId)
+    return book === undefined ? [] : payerIds.flatMap((payerId) => viewAccount(state, book, payerId) ?? [])
+  },
+})
+
+/** The suppliers of reverse auctions whom the book's seller owes something that is not invoiced. */
+const waitingSuppliers = readOfGroup({
+  code: 263,
+  args: record('waiting suppliers', { bookId }),
+  answer: list(person),
+  scope: ofBook,
+  run({ state }, { bookId }) {
+    const book = state.books.get(bookId)
+    const account = book && invoicesOf(book).byPayer.get(book.header.sellerId)
+    return [...(account?.purchases.keys() ?? [])].filter((id) => id !== undefined).slice(0, payersPerIssue)
+  },
+})
+
+const invoiceLine = readOfGroup({
+  code: 260,
+  args: record('invoice line', { bookId, lineId: recordId }),
+  answer: optional(lineView),
+  scope: ofBook,
+  run({ state }, { bookId, lineId }) {
+    const book = state.books.get(bookId)
+    const line = book && invoicesOf(book).lines.get(lineId)
+    return line && viewLine(line)
+  },
+})
+
+/** Payments and refunds that still count, with fromMs <= time of receipt < toMs. A page may be empty without being the last. */
+const takings = readOfGroup({
+  code: 261,
+  args: record('takings', { bookId, fromMs: count, toMs: count, after: count }),
+  answer: message('takings', { takings: list(takingView), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, fromMs, toMs }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { takings: [] }
+    const { byId, payments } = invoicesOf(book)
+    const { movements } = cardsOf(book)
+    const next = after + itemsPerScan
+    // A provider's money counts when it moves, which may be before its invoice exists.
+    const byHand = payments
+      .slice(after, next)
+      .filter(({ id, invoiceId, source }) => source === undefined && !byId.get(invoiceId)?.undone.has(id))
+      .map((one) => (one.received ? { ...one, atMs: one.received.atMs } : one))
+    const reported = movements
+      .slice(after, next)
+      .filter((one) => !movesNoMoney(one) && one.currency === book.header.currency)
+      .map((one) => ({
+        ...one,
+        kind: 'moved' in one && one.moved > 0 ? ('refund' as const) : ('payment' as const),
+      }))
+    return {
+      takings: [...byHand, ...reported]
+        .filter(({ atMs }) => atMs >= fromMs && atMs < toMs)
+        .map(({ amount, by, kind, method }) => ({ amount, kind, method, ...(by && { by }) })),
+      ...(next < Math.max(payments.length, movements.length) && { next }),
+    }
+  },
+})
+
+/** Every payer of a book with their paddle number, for a search that must work after the sale was removed. */
+const bookPayers = readOfGroup({
+  code: 262,
+  args: record('payers of a book', { bookId, after: count }),
+  answer: message('payers of a book', { payers: list(payerView), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { payers: [] }
+    const { accounts } = invoicesOf(book)
+    const next = after + linesPerPage
+    return {
+      payers: accounts.slice(after, next).map(({ payerId }) => viewPayer(book, payerId)),
+      ...(next < accounts.length && { next }),
+    }
+  },
+})
+
+export const invoiceReads = {
+  bookPayers,
+  invoice,
+  invoiceLine,
+  invoices,
+  payerAccounts,
+  takings,
+  waitingPayers,
+  waitingSuppliers,
+}

@@ -1,0 +1,153 @@
+/**
+ * Assigns each credit and discount to the lines that it reduces, so that no line gives back more than it cost.
+ *
+ * Source: docs/reference/spec.md INVOICE14, INVOICE15.
+ */
+import type { LinePart } from '../../../../../protocol/billing/invoice-terms.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ApplyContext } from '../../../core/domain.ts'
+import type { Book } from '../book.ts'
+import { type InvoiceLineAdded, type LineReduced, lineReduced } from './events.ts'
+import { type Invoice, invoicesOf, isDiscount, type Line } from './invoice.ts'
+import {
+  addShares,
+  addTax,
+  capShare,
+  noShare,
+  pickPart,
+  type Share,
+  sumGross,
+  sumNet,
+  takeFromLine,
+} from './shares.ts'
+
+export type Reduction = Share & Pick<LineReduced, 'position' | 'isTaxed'>
+
+/** The positions that can be reduced, in the order in which an amount without a line uses them: donations come last. */
+function listReducible({ cancelled, lines }: Invoice): number[] {
+  const live = lines.flatMap((line, at) => (cancelled.has(at) || isDiscount(line) ? [] : [at]))
+  const isGift = (line?: Line): boolean => line?.type === 'invoice_line_added' && line.kind === 'donation'
+  return [...live.filter((at) => !isGift(lines[at])), ...live.filter((at) => isGift(lines[at]))]
+}
+
+/** Divides an amount that includes tax. `undefined` if the line, or its part, has less left. */
+export function planCredit(
+  invoice: Invoice,
+  amount: number,
+  only?: number,
+  part?: LinePart,
+): Reduction[] | undefined {
+  const reductions: Reduction[] = []
+  let rest = amount
+  for (const position of listReducible(invoice).filter((at) => at === (only ?? at))) {
+    const left = invoice.leftOf(position)
+    const available =
+      part === undefined ? left : addTax(invoice.lines[position] as Line, left, pickPart(left, part))
+    const share = takeFromLine(invoice.lines[position] as Line, available, rest)
+    if (sumGross(share) > 0) reductions.push({ ...share, position, isTaxed: true })
+    rest -= sumGross(share)
+    if (rest === 0) return reductions
+  }
+  return undefined
+}
+
+export function writeReductions(
+  context: ApplyContext,
+  book: Book,
+  { id: invoiceId, lines }: Invoice,
+  sourceId: string,
+  reductions: readonly Reduction[],
+): void {
+  for (const one of reductions)
+    book.write(context, lineReduced, {
+      ...one,
+      invoiceId,
+      sourceId,
+      lineId: (lines[one.position] as Line).id,
+    })
+  invoicesOf(book)
+}
+
+/** What a discount takes off, in positive amounts. */
+export function measureDiscount({ appliesTo, price, tax }: InvoiceLineAdded): Share {
+  const { fee = 0, premium = 0 } = appliesTo ?? {}
+  return { price: 0 - price - premium - fee, premium, fee, tax: 0 - tax }
+}
+
+export type NewDiscount = Omit<InvoiceLineAdded, 'type' | 'bookId' | 'atMs' | 'id'>
+
+/** The discount line that takes a share off a purchase. */
+export function describeDiscount(
+  purchase: {
+    readonly id: string
+    readonly payerId: SubjectId
+    readonly taxBasisPoints?: number | undefined
+  },
+  share: Share,
+  isTaxed: boolean,
+): NewDiscount {
+  const { fee, premium, tax } = share
+  return {
+    ...{ payerId: purchase.payerId, kind: 'discount' as const, description: 'discount' },
+    ...{ price: 0 - sumNet(share), tax: 0 - tax, total: 0 - sumGross(share) },
+    taxBasisPoints: tax === 0 ? 0 : (purchase.taxBasisPoints ?? 0),
+    appliesTo: { lineId: purchase.id, premium, fee, isTaxed },
+  }
+}
+
+/** Call this for a new invoice. Discounts that name their lot go first, and the others take what is left. */
+export function assignDiscounts(context: ApplyContext, book: Book, invoice: Invoice): void {
+  const discounts = [...invoice.lines.entries()].flatMap(([at, line]) =>
+    isDiscount(line) ? [{ at, line }] : [],
+  )
+  for (const { line } of discounts) {
+    const placed = invoicesOf(book).placements.get(line.appliesTo?.lineId ?? '')
+    if (line.appliesTo === undefined || placed?.invoice !== invoice) continue
+    const { position } = placed
+    const share = capShare(measureDiscount(line), invoice.leftOf(position))
+    writeReductions(context, book, invoice, line.id, [
+      { ...share, position, isTaxed: line.appliesTo.isTaxed },
+    ])
+  }
+  for (const { at, line } of discounts) {
+    const rest = addShares(noShare, invoice.leftOf(at), -1)
+    if (sumGross(rest) <= 0) continue
+    context.searched(invoice.lines.length)
+    writeReductions(context, book, invoice, line.id, spreadDiscount(invoice, rest))
+  }
+}
+
+function spreadDiscount(invoice: Invoice, discount: Share): Reduction[] {
+  const reductions: Reduction[] = []
+  let [net, tax] = [sumNet(discount), Math.max(0, discount.tax)]
+  for (const position of listReducible(invoice)) {
+    if (net <= 0 && tax === 0) break
+    const left = invoice.leftOf(position)
+    const share = {
+      ...takeFromLine(invoice.lines[position] as Line, { ...left, tax: 0 }, net),
+      tax: Math.min(tax, left.tax),
+    }
+    if (sumGross(share) > 0) reductions.push({ ...share, position, isTaxed: discount.tax > 0 })
+    net -= sumNet(share)
+    tax -= share.tax
+  }
+  return reductions
+}
+
+/** The reductions that cancelling these lines takes back: those that their discounts made on other live lines. */
+export function listReleased(
+  { cancelled, lines, reductions }: Invoice,
+  positions: readonly number[],
+): LineReduced[] {
+  const ending = new Set(positions)
+  const ids = new Set(positions.map((position) => lines[position]?.id))
+  return reductions.filter(
+    ({ position, sourceId }) => ids.has(sourceId) && !cancelled.has(position) && !ending.has(position),
+  )
+}
+
+/** What cancelling these lines is worth, after their credits and discounts. */
+export function measureCancellation(invoice: Invoice, positions: readonly number[]): Share {
+  const left = positions.reduce((sum, position) => addShares(sum, invoice.leftOf(position)), noShare)
+  return listReleased(invoice, positions).reduce((sum, one) => addShares(sum, one, -1), left)
+}

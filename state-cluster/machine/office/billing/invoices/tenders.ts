@@ -1,0 +1,154 @@
+/**
+ * record_payment (with the feature `corrections`) and pay_account: money that a cashier takes or gives back.
+ *
+ * A tender is one cheque, transfer or sum of cash. It has a payment on each invoice that it covers.
+ * Replies: invoice_record · sale_not_found · invoice_not_found · reference_used · balance_changed · over_balance ·
+ * limit_exceeded. Events: payment_recorded, collection_recorded.
+ * Source: docs/reference/spec.md INVOICE4, INVOICE5, INVOICE11.
+ */
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
+import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
+import { refuse } from '../../../core/refuse.ts'
+import type { Book } from '../book.ts'
+import { withStaffBook } from '../book-commands.ts'
+import { cardsOf } from '../cards/records.ts'
+import { compact } from '../cards/views.ts'
+import { writeCollection } from './collect.ts'
+import type { PayAccount, RecordPayment } from './commands.ts'
+import type { PaymentRecorded } from './events.ts'
+import { type Invoice, invoicesOf } from './invoice.ts'
+import { type NewPayment, settleAccount, writePayment } from './settle.ts'
+import { refuseFull } from './with-invoice.ts'
+
+type Request = Omit<RecordPayment, 'type' | 'invoiceId'>
+type Split = ReadonlyMap<Invoice, number>
+
+/** The invoices on which a buyer pays the auction house, oldest first. */
+export const listPayable = (book: Book, payerId: SubjectId): Invoice[] =>
+  invoicesOf(book)
+    .byPayer.get(payerId)
+    ?.invoices.filter(({ issued }) => issued.payeeId === undefined) ?? []
+
+export const sumTender = (parts: readonly PaymentRecorded[]): number =>
+  parts.reduce((sum, { amount }) => sum + amount, 0)
+
+/** Fills the open invoices in order. With `keepsCredit`, the last one that gets money also takes the excess. */
+export function splitPayment(
+  invoices: readonly Invoice[],
+  amount: number,
+  keepsCredit = false,
+): Split | Rejected {
+  const split = new Map<Invoice, number>()
+  let rest = amount
+  for (const invoice of invoices) {
+    const part = Math.min(rest, invoice.balance)
+    if (part <= 0) continue
+    split.set(invoice, part)
+    rest -= part
+  }
+  const last = [...split.keys()].at(-1) ?? invoices.at(-1)
+  if (last === undefined) return refuse('invoice_not_found')
+  if (rest > 0 && !keepsCredit) return refuse('over_balance')
+  split.set(last, (split.get(last) ?? 0) + rest)
+  const isFull = [...split].some(([invoice, part]) => part > amountMax - invoice.paid || refuseFull(invoice))
+  return isFull ? refuse('limit_exceeded') : split
+}
+
+/** Returns the id of the first payment, which is the tender's. */
+export function writeTender(
+  context: ApplyContext,
+  book: Book,
+  split: Split,
+  payment: Omit<NewPayment, 'amount'>,
+): string {
+  let partOf = ''
+  for (const [invoice, amount] of split) {
+    const { id } = writePayment(context, book, invoice, { ...payment, amount, ...(partOf && { partOf }) })
+    partOf ||= id
+  }
+  return partOf
+}
+
+/** A sender who names the present balance has seen the earlier payment, and so means another. */
+function findRepeat(
+  book: Book,
+  invoices: readonly Invoice[],
+  request: Request,
+  balance: number,
+): string | undefined {
+  const { again, amount, kind, method, received, reference, requestId, subject } = request
+  const mayRepeat = reference !== undefined && !again && request.balance !== balance
+  const { tenders } = invoicesOf(book)
+  for (const { acts, undone } of invoices)
+    for (const act of acts) {
+      if (act.type !== 'payment_recorded' || act.kind !== kind || act.method !== method) continue
+      if (act.reference !== reference || sumTender(tenders.get(act.partOf ?? act.id) ?? [act]) !== amount)
+        continue
+      const isRetry = act.by === subject && act.request === requestId
+      const isSameDay = received === undefined || act.received?.day === received.day
+      if (isRetry || (mayRepeat && isSameDay && !undone.has(act.id))) return act.id
+    }
+  return undefined
+}
+
+/** Whether the money counts already, as a provider's payment or as this payer's deposit. */
+function isCounted(book: Book, payerId: SubjectId, { again, reference }: Request): boolean {
+  if (reference === undefined || again) return false
+  const reported = cardsOf(book).byReference.get(reference) ?? []
+  return (
+    reported.some(({ recorded }) => recorded.provider !== 'staff' || recorded.payerId === payerId) ||
+    book.sale?.depositOf(reference)?.paddle.bidderId === payerId
+  )
+}
+
+/** The invoices are those of one payer. A refund has exactly one. */
+export function takeTender(
+  context: ApplyContext,
+  book: Book,
+  invoices: readonly Invoice[],
+  request: Request,
+): Reply {
+  const { amount, keepsCredit, kind, method, reason, received, reference, requestId, subject: by } = request
+  const [first] = invoices
+  if (first === undefined) return refuse('invoice_not_found')
+  const { payerId } = first.issued
+  const balance = invoices.reduce((sum, one) => sum + one.balance, 0)
+  const known = findRepeat(book, invoices, request, balance)
+  if (known !== undefined) return { ok: true, type: 'invoice_record', id: known, isRepeat: true }
+  if (isCounted(book, payerId, request)) return refuse('reference_used')
+  if ((request.balance ?? balance) !== balance) return refuse('balance_changed')
+  if (kind === 'refund' && amount > first.held) return refuse('over_balance')
+  const split =
+    kind === 'payment'
+      ? splitPayment(invoices, amount, keepsCredit)
+      : (refuseFull(first) ?? new Map([[first, amount]]))
+  if ('ok' in split) return split
+  const id = writeTender(
+    context,
+    book,
+    split,
+    compact({ kind, method, reference, reason, received, by, request: requestId }),
+  )
+  if (keepsCredit) settleAccount(context, book, payerId)
+  return { ok: true, type: 'invoice_record', id }
+}
+
+export function payAccount(context: ApplyContext, command: PayAccount): Reply {
+  return withStaffBook(context, command, (book) => {
+    const invoices = listPayable(book, command.payerId)
+    for (const { acts, lines } of invoices) context.searched(acts.length + lines.length)
+    const reply = takeTender(context, book, invoices, { ...command, kind: 'payment' })
+    if (
+      reply.ok &&
+      !('isRepeat' in reply) &&
+      command.collects &&
+      invoices.every(({ balance }) => balance <= 0)
+    )
+      for (const invoice of invoices) {
+        const waiting = invoice.listLiveLots().filter((position) => !invoice.collected.has(position))
+        writeCollection(context, book, invoice, waiting, true, command.subject)
+      }
+    return reply
+  })
+}

@@ -1,0 +1,143 @@
+/** The reads from which servers list a letter's recipients, and write each message. */
+import {
+  count,
+  flag,
+  id,
+  list,
+  message,
+  optional,
+  pair,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { addCapped } from '../../../../../protocol/money.ts'
+import { readOfGroup } from '../../../core/read.ts'
+import { type Book, isLive } from '../book.ts'
+import { isPrepaid } from '../cards/cover.ts'
+import { disclosure } from '../events.ts'
+import { bookId, ofBook, recordId } from '../ids.ts'
+import { type Account, freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
+import { findLetter, letterKind, wording } from './records.ts'
+
+const accountsPerPage = 200
+
+const letter = readOfGroup({
+  code: 640,
+  args: record('letter', { bookId, kind: letterKind }),
+  answer: message('letter', {
+    wording: optional(wording),
+    queuedAtMs: list(pair(id<SubjectId>(), count)),
+    nowMs: count,
+  }),
+  scope: ofBook,
+  run({ state }, { bookId, kind }) {
+    const book = state.books.get(bookId)
+    const { queuedAtMs = [], wording } = book === undefined ? {} : findLetter(book, kind)
+    return { ...(wording && { wording }), queuedAtMs: [...queuedAtMs], nowMs: state.group.lastAtMs }
+  },
+})
+
+const supporter = message('supporter', {
+  bidderId: id<SubjectId>(),
+  paddle: optional(count),
+  disclosure,
+  /** Lots, items and donations, at their prices after credits. */
+  gifts: list(message('gift', { title: text(), isDonation: flag, price: count })),
+  /** The amount that the next invoice will ask for. */
+  uninvoiced: count,
+})
+
+function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> {
+  const { invoices, payerId } = account
+  // The owner of a reverse auction pays a supplier, and not the organiser.
+  const isOwn = (line: Line): boolean => line.type !== 'purchase_recorded' || line.bidderId === line.payerId
+  const waiting = account.waiting().filter(isOwn)
+  const invoiced = invoices.flatMap((invoice) =>
+    invoice.lines.flatMap((line, at) =>
+      invoice.cancelled.has(at) || !isOwn(line) ? [] : [{ line, price: invoice.leftOf(at).price }],
+    ),
+  )
+  const gifts = [...invoiced, ...waiting.map((line) => ({ line, price: line.price }))].flatMap(
+    ({ line, price }) => {
+      if (price <= 0) return []
+      if (line.type === 'purchase_recorded') return [{ title: line.title, isDonation: false, price }]
+      const isDonation = line.kind === 'donation'
+      return isDonation || line.kind === 'item' ? [{ title: line.description, isDonation, price }] : []
+    },
+  )
+  const unpaid = waiting.reduce((sum, { id, total }) => {
+    const purchase = book.purchase(id)
+    return purchase && isPrepaid(book, purchase) ? sum : addCapped(sum, total)
+  }, 0)
+  const credit = invoices.reduce(
+    (sum, { balance }) => sum - Math.min(0, balance),
+    freeDepositOf(book, payerId),
+  )
+  return { bidderId: payerId, ...holderIn(book, payerId), gifts, uninvoiced: Math.max(0, unpaid - credit) }
+}
+
+/** The people who bought or gave something, or only `payerId`. */
+const supporters = readOfGroup({
+  code: 641,
+  args: record('supporters', { bookId, payerId: optional(id<SubjectId>()), after: count }),
+  answer: message('supporters', { supporters: list(supporter), next: optional(count) }),
+  scope: ofBook,
+  run({ state }, { after, bookId, payerId }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return { supporters: [] }
+    const { accounts, byPayer } = invoicesOf(book)
+    const all = payerId === undefined ? accounts : [byPayer.get(payerId) ?? []].flat()
+    const next = after + accountsPerPage
+    return {
+      supporters: all.slice(after, next).map((one) => viewSupporter(book, one)),
+      ...(next < all.length && { next }),
+    }
+  },
+})
+
+/** What is still true of the event that caused a message. */
+const letterCause = readOfGroup({
+  code: 642,
+  args: record('cause of a letter', { bookId, seq: count, recipient: id<SubjectId>() }),
+  answer: optional(
+    message('cause of a letter', {
+      wording: optional(wording),
+      tender: optional(message('tender', { amount: count, isCorrection: flag, invoiceIds: list(recordId) })),
+      wins: optional(message('wins', { title: text(), purchases: list(purchaseViewCodec) })),
+    }),
+  ),
+  scope: ofBook,
+  run({ state }, { bookId, recipient, seq }) {
+    const book = state.books.get(bookId)
+    const event = book?.events[seq]
+    if (book === undefined || event === undefined) return undefined
+    if (event.type === 'letters_queued' || event.type === 'announcement_queued')
+      return event.wording ? { wording: event.wording } : {}
+    if (event.type === 'wins_announced') {
+      // A purchase may have been corrected since, which gives it a new id.
+      const lots = new Set(
+        event.purchaseIds
+          .map((one) => book.purchase(one))
+          .flatMap((one) => (one?.bidderId === recipient ? [one.auctionId] : [])),
+      )
+      const won = book.purchasesOf(recipient).filter((one) => isLive(one) && lots.has(one.auctionId))
+      return { wins: { title: event.title, purchases: won.map((one) => purchaseView(book, one)) } }
+    }
+    if (event.type !== 'payment_recorded' || event.payerId !== recipient) return undefined
+    const { byId, tenders } = invoicesOf(book)
+    const parts = (tenders.get(event.id) ?? [event]).filter(
+      (part) => !byId.get(part.invoiceId)?.undone.has(part.id),
+    )
+    const tender = {
+      amount: parts.reduce((sum, { amount }) => addCapped(sum, amount), 0),
+      isCorrection: event.kind === 'refund' || event.undoes === true,
+      invoiceIds: [...new Set(parts.flatMap(({ invoiceId }) => byId.get(invoiceId)?.findLatest().id ?? []))],
+    }
+    return { tender }
+  },
+})
+
+export const letterReads = { letter, letterCause, supporters }

@@ -1,0 +1,97 @@
+/** The commands and events of a sale's letters, and what a book remembers of them. They name people and lots only by id. */
+import {
+  count,
+  flag,
+  id,
+  list,
+  optional,
+  record,
+  text,
+  type ValueOf,
+  type VariantOf,
+  word,
+} from '../../../../../lib/wire/codec.ts'
+import {
+  type LetterKind,
+  letterTextLengthMax,
+  recipientsPerMailing,
+} from '../../../../../protocol/billing/letter-terms.ts'
+import type { ServerId, SubjectId } from '../../../../../protocol/ids.ts'
+import { accepted } from '../../../core/domain.ts'
+import type { Book, BookPart } from '../book.ts'
+import { bookCommand } from '../book-commands.ts'
+import { bookEvent } from '../events.ts'
+import { recordId } from '../ids.ts'
+
+export const letterKind = word({ reminder: 1, buyers: 2, donors: 3 })
+/** The protocol counts characters, and one character can be two UTF-16 units. */
+const words = text(2 * letterTextLengthMax)
+export const wording = record('wording', { subject: words, text: words })
+export type Wording = ValueOf<typeof wording>
+
+const by = id<SubjectId>()
+/** Without `wording`, each reader gets the standard words in their own language. */
+const letter = { kind: letterKind, wording: optional(wording) }
+/** A donor of lots has no account, and is named by the id of one of these lots. */
+const recipients = list(id<SubjectId>(), recipientsPerMailing)
+
+export const setLetter = bookCommand('set_letter', 640, letter)
+export const sendLetters = bookCommand('send_letters', 641, {
+  kind: letterKind,
+  recipients,
+  again: flag,
+  serverId: id<ServerId>(),
+})
+export type SetLetter = VariantOf<typeof setLetter>
+export type SendLetters = VariantOf<typeof sendLetters>
+
+export const lettersCounted = accepted('letters_counted', 640, { queued: count })
+
+export const letterSet = bookEvent('letter_set', 640, { by, ...letter })
+export const lettersQueued = bookEvent('letters_queued', 641, { by, ...letter, recipients })
+export const announcementQueued = bookEvent('announcement_queued', 642, { by, wording })
+export const winsAnnounced = bookEvent('wins_announced', 643, { title: text(), purchaseIds: list(recordId) })
+
+declare module '../../../core/domain.ts' {
+  interface CommandTypes {
+    readonly set_letter: SetLetter
+    readonly send_letters: SendLetters
+  }
+  interface ReplyTypes {
+    readonly letters_counted: VariantOf<typeof lettersCounted>
+  }
+  interface BookEventTypes {
+    readonly letter_set: VariantOf<typeof letterSet>
+    readonly letters_queued: VariantOf<typeof lettersQueued>
+    readonly announcement_queued: VariantOf<typeof announcementQueued>
+    readonly wins_announced: VariantOf<typeof winsAnnounced>
+  }
+  interface OutboxKinds {
+    readonly RECEIPT: true
+    readonly REMINDER: true
+    readonly THANKS: true
+    readonly DONOR_THANKS: true
+    readonly ANNOUNCEMENT: true
+    readonly SECTION_WON: true
+  }
+}
+
+interface Letter {
+  wording: Wording | undefined
+  /** When each recipient's latest letter was queued. */
+  readonly queuedAtMs: Map<SubjectId, number>
+}
+
+const createLetter = (): Letter => ({ wording: undefined, queuedAtMs: new Map() })
+
+const letters: BookPart<Record<LetterKind, Letter>> = {
+  create: () => ({ reminder: createLetter(), buyers: createLetter(), donors: createLetter() }),
+  fold(part, event) {
+    if (event.type === 'giving_cleared') Object.assign(part, letters.create())
+    else if (event.type === 'letter_set') part[event.kind].wording = event.wording
+    else if (event.type === 'letters_queued')
+      for (const recipient of event.recipients) part[event.kind].queuedAtMs.set(recipient, event.atMs)
+  },
+}
+
+export const findLetter = (book: Book, kind: LetterKind): Letter => book.part(letters)[kind]

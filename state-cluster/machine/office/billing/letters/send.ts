@@ -1,0 +1,93 @@
+/**
+ * set_letter and send_letters, and the receipts that follow payments. Every message leaves through `queueLetters`.
+ *
+ * | command | replies | events |
+ * |---|---|---|
+ * | set_letter | done · sale_not_found | letter_set |
+ * | send_letters | letters_counted · sale_not_found | letters_queued |
+ *
+ * Source: docs/reference/spec.md LETTER1 to LETTER3.
+ */
+import { isLetterDue } from '../../../../../protocol/billing/letter-terms.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { ApplyContext, BookEvent, OutboxKind, Reply } from '../../../core/domain.ts'
+import type { Book } from '../book.ts'
+import { withStaffBook } from '../book-commands.ts'
+import {
+  announcementQueued,
+  findLetter,
+  letterSet,
+  lettersQueued,
+  type SendLetters,
+  type SetLetter,
+  type Wording,
+} from './records.ts'
+
+const outboxKinds = { reminder: 'REMINDER', buyers: 'THANKS', donors: 'DONOR_THANKS' } as const
+
+/** An entry names the book, and in `seq` the place of its cause there. `through` publishes it if no server is live. */
+export function queueLetters(
+  context: ApplyContext,
+  kind: OutboxKind,
+  cause: BookEvent,
+  recipients: readonly SubjectId[],
+  through?: ServerId,
+): void {
+  const { atMs, state } = context
+  const owner = state.servers.leastLoaded()?.id ?? through
+  if (owner === undefined) return
+  const seq = state.books.getAny(cause.bookId).events.lastIndexOf(cause)
+  context.searched(recipients.length)
+  for (const recipient of recipients)
+    context.queue({
+      owner,
+      kind,
+      atMs,
+      recipient,
+      auctionId: cause.bookId as AuctionId,
+      seq,
+      price: undefined,
+    })
+}
+
+export function saveWording(context: ApplyContext, command: SetLetter): Reply {
+  const { kind, subject: by, wording } = command
+  return withStaffBook(context, command, (book) => {
+    book.append(context, letterSet, { by, kind, ...(wording && { wording }) })
+    return { ok: true, type: 'done' }
+  })
+}
+
+export function sendDueLetters(context: ApplyContext, command: SendLetters): Reply {
+  const { again, kind, serverId, subject: by } = command
+  return withStaffBook(context, command, (book) => {
+    const { queuedAtMs, wording } = findLetter(book, kind)
+    const recipients = [...new Set(command.recipients)].filter((recipient) => {
+      const lastMs = queuedAtMs.get(recipient)
+      return isLetterDue(kind, lastMs === undefined ? undefined : context.atMs - lastMs, again)
+    })
+    if (recipients.length > 0) {
+      const cause = book.append(context, lettersQueued, { by, kind, recipients, ...(wording && { wording }) })
+      queueLetters(context, outboxKinds[kind], cause, recipients, serverId)
+    }
+    return { ok: true, type: 'letters_counted', queued: recipients.length }
+  })
+}
+
+export function mailAnnouncement(
+  context: ApplyContext,
+  book: Book,
+  { by, ...wording }: Wording & { readonly by: SubjectId },
+  recipients: readonly SubjectId[],
+): void {
+  queueLetters(context, 'ANNOUNCEMENT', book.append(context, announcementQueued, { by, wording }), recipients)
+}
+
+/** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
+export function mailReceipts(context: ApplyContext): void {
+  for (const event of context.state.books.written) {
+    if (event.type !== 'payment_recorded' || event.partOf !== undefined) continue
+    const isMoved = event.method === 'credit' || (event.method === 'set_off' && event.kind === 'refund')
+    if (!isMoved) queueLetters(context, 'RECEIPT', event, [event.payerId])
+  }
+}

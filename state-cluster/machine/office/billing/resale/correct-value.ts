@@ -1,0 +1,32 @@
+/**
+ * correct_value: staff replace a purchase with one that has another fair market value. The buyer owes the same.
+ *
+ * Replies: purchases_changed · sale_not_found · state_changed (the purchase is void) · terms_invalid.
+ * Events: those of a void and a purchase; an audit event.
+ *
+ * Source: docs/reference/spec.md RESALE1.
+ */
+import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { refuse } from '../../../core/refuse.ts'
+import { type Book, isLive } from '../book.ts'
+import { factsOfPurchase } from '../purchases.ts'
+import { refuseField, refuseState } from './admission.ts'
+import type { CorrectValue } from './commands.ts'
+import { publishStaffAct, resell, withdrawOvertaken } from './resell.ts'
+
+export function correctValue(context: ApplyContext, book: Book, command: CorrectValue): Reply {
+  const { purchaseId: replaces, reason, subject: by, value } = command
+  const old = book.purchase(replaces)
+  if (old === undefined) return refuse('sale_not_found')
+  if (!isLive(old)) return refuseState('void')
+  if (old.hasUnknownCharges) return refuseField('unknown_charges')
+  if (old.value === value) return refuseField('unchanged')
+  const { auctionId, bidderId, hasConsent, price, quantity } = old
+  const auction = context.state.auctions.get(auctionId)
+  const lot = { ...factsOfPurchase(old), ...(auction && { seq: auction.seq, epoch: auction.epoch }), value }
+  const same = { bidderId, hasConsent, price, quantity, charges: old }
+  const { id } = resell(context, book, { ...same, lot, replaces, by, reason, via: 'correction' })
+  if (auction !== undefined) withdrawOvertaken(context, book, auction, by)
+  publishStaffAct(context, command, auctionId)
+  return { ok: true, type: 'purchases_changed', voided: [replaces], created: [id] }
+}

@@ -1,0 +1,213 @@
+/**
+ * correct_purchase, cancel_purchase, merge_paddles and set_tax_exempt: staff replace or void purchases, at any later time.
+ *
+ * Replies: purchases_changed · sale_not_found · state_changed (the purchase is void) · terms_invalid · the refusals of
+ * admission.ts · amount_invalid. Events: those of a void and a purchase; `won` and `lost` for the buyers; an audit event.
+ * Outbox entries: WON_AUCTION for a new buyer.
+ *
+ * Source: docs/reference/spec.md RESALE1, RESALE8.
+ */
+import { purchasesPerStep } from '../../../../../protocol/billing/resale-terms.ts'
+import { findClass } from '../../../../../protocol/charges.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
+import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
+import { refuse } from '../../../core/refuse.ts'
+import type { Auction } from '../../../engine/auctions/auction.ts'
+import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/admission.ts'
+import { moveDeposit, refuseDepositMove } from '../../../engine/auctions/sales/deposits.ts'
+import { findPayerId } from '../../links/shared-bills.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
+import { movePledges, retaxOrders } from '../giving/lines.ts'
+import { mergeAccounts } from '../invoices/carry.ts'
+import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
+import { exemptRates } from '../tax/classes.ts'
+import {
+  findBuyer,
+  hasPayerConsent,
+  refuseBuyer,
+  refuseField,
+  refuseOverLimit,
+  refuseState,
+} from './admission.ts'
+import type { CancelPurchase, CorrectPurchase, MergePaddles, SetTaxExempt } from './commands.ts'
+import { isTaxExempt, taxExemptionSet } from './offers.ts'
+import { publishStaffAct, resell, withdrawOvertaken } from './resell.ts'
+
+interface Change {
+  readonly old: Purchase
+  readonly bidderId: SubjectId
+  readonly price: Amount
+  readonly charges: PurchaseCharges
+}
+
+export function applyChanges(
+  context: ApplyContext,
+  book: Book,
+  changes: readonly Change[],
+  {
+    by,
+    isMerge = false,
+    reason,
+  }: { readonly by: SubjectId; readonly reason: string; readonly isMerge?: boolean },
+): Reply {
+  const created = changes.map(({ bidderId, charges, old, price }) => {
+    const auction = context.state.auctions.get(old.auctionId)
+    const lot = { ...factsOfPurchase(old), ...(auction && { seq: auction.seq, epoch: auction.epoch }) }
+    const isCovered = old.hasConsent && price <= old.price && (lot.isReverse || bidderId === old.bidderId)
+    const hasConsent = isCovered || hasPayerConsent(book, auction, { bidderId, price, by })
+    const { id: replaces, quantity } = old
+    const sold = { lot, bidderId, price, quantity, charges, hasConsent, replaces, by, reason }
+    const { id } = resell(context, book, { ...sold, isMerge, via: 'correction' })
+    if (auction !== undefined) withdrawOvertaken(context, book, auction, by)
+    return id
+  })
+  return { ok: true, type: 'purchases_changed', voided: changes.map(({ old }) => old.id), created }
+}
+
+/** The charges at a new price or for a new buyer. They are computed from the sale's terms, or kept, but never guessed. */
+export function findCharges(
+  book: Book,
+  old: Purchase,
+  bidderId: SubjectId,
+  price: Amount,
+  className: string | undefined = old.chargeClass?.name,
+): PurchaseCharges | Rejected {
+  if (old.hasUnknownCharges) return refuseField('unknown_charges')
+  if (hasTerms(book))
+    return (
+      chargesFor(book, { ...factsOfPurchase(old), className }, bidderId, price) ?? refuse('amount_invalid')
+    )
+  const { fee, premium, tax, taxBasisPoints } = old
+  if (price !== old.price) return refuseField('unknown_charges')
+  return { premium, tax, fee, ...(taxBasisPoints !== undefined && { taxBasisPoints }) }
+}
+
+const hasTerms = ({ header }: Book): boolean => header.kind === 'auction' || header.charges !== undefined
+
+function checkStated(
+  book: Book,
+  old: Purchase,
+  stated: PurchaseCharges,
+  price: Amount,
+): PurchaseCharges | Rejected {
+  const wasStated = book.purchasesOfLot(old.auctionId).some(({ hasUnknownCharges }) => hasUnknownCharges)
+  if (hasTerms(book) && !wasStated) return refuseField('charges')
+  const { fee, premium, tax } = stated
+  if (price + premium + tax + fee > amountMax) return refuse('amount_invalid')
+  return { ...stated, ...(tax === 0 && { taxBasisPoints: 0 }) }
+}
+
+function findLive(book: Book, purchaseId: string): Purchase | Rejected {
+  const purchase = book.purchase(purchaseId)
+  if (purchase === undefined) return refuse('sale_not_found')
+  return isLive(purchase) ? purchase : refuseState('void')
+}
+
+export function correctPurchase(context: ApplyContext, book: Book, command: CorrectPurchase): Reply {
+  const old = findLive(book, command.purchaseId)
+  if ('ok' in old) return old
+  const bidderId = findBuyer(book, command) ?? old.bidderId
+  if (typeof bidderId !== 'string') return bidderId
+  const { charges: stated, price = old.price, reason, subject: by } = command
+  const isSameBuyer = bidderId === old.bidderId
+  const oldClass = old.chargeClass?.name ?? ''
+  const { chargeClass = oldClass } = command
+  if (command.chargeClass && !findClass(book.header.charges, chargeClass)) return refuseField('chargeClass')
+  if (isSameBuyer && price === old.price && chargeClass === oldClass && stated === undefined)
+    return refuseField('unchanged')
+  // A buyer who has been blocked since can still be given a lower price.
+  if (!isSameBuyer || price > old.price) {
+    const auction: Auction | undefined = context.state.auctions.get(old.auctionId)
+    const refusal =
+      refuseBuyer(context.state, book, auction, bidderId) ??
+      refuseOverLimit(book, bidderId, isSameBuyer ? price - old.price : price, 'staff')
+    if (refusal !== undefined) return refusal
+  }
+  const charges = stated
+    ? checkStated(book, old, stated, price)
+    : findCharges(book, old, bidderId, price, chargeClass)
+  if ('ok' in charges) return charges
+  const reply = applyChanges(context, book, [{ old, bidderId, price, charges }], { by, reason })
+  publishStaffAct(context, command, old.auctionId)
+  return reply
+}
+
+export function cancelPurchase(context: ApplyContext, book: Book, command: CancelPurchase): Reply {
+  const purchase = findLive(book, command.purchaseId)
+  if ('ok' in purchase) return purchase
+  voidPurchase(context, book, purchase, { by: command.subject, reason: command.reason })
+  publishStaffAct(context, command, purchase.auctionId)
+  return { ok: true, type: 'purchases_changed', voided: [purchase.id], created: [] }
+}
+
+/** Moves up to `purchasesPerStep` purchases. The money follows them, but open bids stay with the paddle that is closed. */
+export function mergePaddles(context: ApplyContext, book: Book, command: MergePaddles): Reply {
+  const { state } = context
+  const [from, into] = [command.from, command.into].map((number) => book.sale?.paddleNumbered(number))
+  if (book.sale === undefined) return refuse('sale_not_found')
+  if (from === undefined || into === undefined) return { ok: false, code: 'not_admitted', field: 'paddle' }
+  if (from === into) return refuseField('into')
+  const { bidderId } = into
+  const all = book.purchasesOf(from.bidderId).filter(isLive)
+  const sum = all.reduce((total, { price }) => addCapped(total, price), 0)
+  const limit = limitOf(into, addCapped(into.deposit, from.deposit))
+  const refusal =
+    refuseBuyer(state, book, undefined, bidderId) ??
+    (sum > 0 && sum > limit - publicExposureOf(into) ? refuse('over_limit') : undefined) ??
+    refuseDepositMove(state, from, into)
+  if (refusal !== undefined) return refusal
+  const changes: Change[] = []
+  for (const old of all.slice(0, purchasesPerStep)) {
+    const charges =
+      refuseBuyer(state, book, state.auctions.get(old.auctionId), bidderId) ??
+      findCharges(book, old, bidderId, old.price)
+    if ('ok' in charges) return charges
+    changes.push({ old, bidderId, price: old.price, charges })
+  }
+  if (from.status !== 'blocked') from.status = 'refused'
+  state.changes.touch(from)
+  const { reason, subject: by } = command
+  const reply = applyChanges(context, book, changes, { by, reason, isMerge: true })
+  moveDeposit(context, from, into, () => `merge-${state.books.newId(book, 'd').slice(book.id.length + 1)}`)
+  movePledges(context, book, from, into, { by, reason })
+  mergeAccounts(context, book, { payerId: from.bidderId, intoId: bidderId, by })
+  publishStaffAct(context, command, `${book.id}/${from.number}`)
+  return reply
+}
+
+/** Corrects up to `purchasesPerStep` purchases. One whose charges are unknown waits for its own correction. */
+export function setTaxExempt(context: ApplyContext, book: Book, command: SetTaxExempt): Reply {
+  const { isExempt, subject: by } = command
+  const bidderId = findPayerId(book, command.bidderId)
+  const paddle = book.paddleOf(bidderId)
+  if (paddle === undefined) return refuse('not_admitted')
+  const isChanged = isTaxExempt(book, bidderId) !== isExempt
+  if (isChanged) {
+    paddle.isTaxExempt = isExempt || undefined
+    context.state.changes.touch(paddle)
+    book.write(context, taxExemptionSet, { bidderId, isExempt, by })
+    publishStaffAct(context, command, `${book.id}/${paddle.number}`)
+  }
+  const changes = book
+    .purchasesOf(bidderId)
+    .filter(
+      (old) => isLive(old) && !old.hasUnknownCharges && (isExempt ? old.tax > 0 : old.taxBasisPoints === 0),
+    )
+    .flatMap((old): Change[] => {
+      const { chargeClass, price } = old
+      const charges = isExempt
+        ? {
+            ...old,
+            tax: 0,
+            taxBasisPoints: 0,
+            ...(chargeClass && { chargeClass: { ...chargeClass, ...exemptRates } }),
+          }
+        : chargesFor(book, factsOfPurchase(old), bidderId, price)
+      return charges === undefined || charges.tax === old.tax ? [] : [{ old, bidderId, price, charges }]
+    })
+  const reason =
+    command.reason ?? (isExempt ? 'The buyer is exempt from tax' : 'The buyer is not exempt from tax')
+  if (isChanged) retaxOrders(context, book, paddle, { by, reason })
+  return applyChanges(context, book, changes.slice(0, purchasesPerStep), { by, reason })
+}

@@ -1,0 +1,79 @@
+/**
+ * The steps that corrections, offers and relisting share once their checks have passed.
+ *
+ * Source: docs/reference/spec.md RESALE3, RESALE5, RESALE7.
+ */
+
+import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { ApplyContext, DomainState } from '../../../core/domain.ts'
+import type { Auction } from '../../../engine/auctions/auction.ts'
+import { publishAct } from '../../../engine/house/acts.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
+import { carryDiscount } from '../invoices/carry.ts'
+import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
+import { refuseOffered } from './admission.ts'
+import { correctWinNotice, queueNotice } from './notices.ts'
+import { type LotOffer, listOffers, offerEnded } from './offers.ts'
+import { tellBuyer } from './outcome.ts'
+
+export type OfferStatus = 'open' | 'accepted' | 'declined' | 'withdrawn' | 'expired'
+
+/** An unanswered offer counts as withdrawn once its lot is reopened or gone, or the purchase that it replaces is paid. */
+export function findStatus(
+  { auctions }: DomainState,
+  book: Book,
+  offer: LotOffer,
+  atMs: number,
+): OfferStatus {
+  const { auctionId, ended, expiresAtMs, lotSeq } = offer
+  if (ended !== undefined) return ended.status
+  if (atMs >= expiresAtMs) return 'expired'
+  const auction = auctions.get(auctionId)
+  return auction?.seq === lotSeq && refuseOffered(book, auction, offer) === undefined ? 'open' : 'withdrawn'
+}
+
+/** Withdraws the offers whose units are taken, so that they do not come back if those become free again. */
+export function withdrawOvertaken(context: ApplyContext, book: Book, auction: Auction, by: SubjectId): void {
+  for (const offer of listOffers(book, auction))
+    if (offer.ended === undefined && findStatus(context.state, book, offer, context.atMs) === 'withdrawn')
+      book.write(context, offerEnded, { offerId: offer.offerId, status: 'withdrawn', by })
+}
+
+interface Resale extends NewPurchase {
+  readonly by: SubjectId
+  readonly reason: string
+  /** The buyer of the replaced purchase is the same person under another id. */
+  readonly isMerge?: boolean
+}
+
+/** Voids the purchase that `resale` replaces, if it is live, records the new one, and tells its buyer. */
+export function resell(context: ApplyContext, book: Book, resale: Resale): Purchase {
+  const { bidderId, by, lot, price, reason, replaces } = resale
+  const named = replaces === undefined ? undefined : book.purchase(replaces)
+  const replaced = named !== undefined && isLive(named) ? named : undefined
+  const keepsLot = replaced?.bidderId === bidderId
+  if (replaced !== undefined)
+    voidPurchase(context, book, replaced, { by, reason, keepsLot, isMerge: resale.isMerge === true })
+  const purchase = recordPurchase(context, book, resale)
+  if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
+  if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
+  if (keepsLot && replaced.price !== price) correctWinNotice(context, 'WIN_REPRICED', purchase)
+  const isKnown = keepsLot || (resale.isMerge && book.paddleOf(bidderId)?.link !== undefined)
+  const auction = isKnown ? undefined : context.state.auctions.get(lot.auctionId)
+  if (auction !== undefined) queueNotice(context, 'WON_AUCTION', auction, bidderId, { price })
+  return purchase
+}
+
+interface StaffCommand {
+  readonly type: string
+  readonly subject: SubjectId
+  readonly requestId: RequestId
+  readonly operator: boolean
+  readonly reason?: string
+}
+
+export function publishStaffAct(context: ApplyContext, command: StaffCommand, object: string): void {
+  const { operator, reason, requestId: request, subject: actor, type: act } = command
+  const role = operator ? 'operator' : 'seller'
+  publishAct(context, { act, object, actor, role, request, ...(reason !== undefined && { reason }) })
+}

@@ -1,0 +1,105 @@
+/**
+ * note_sent: records which invoices and statements went out by e-mail, so that each goes out again when it stops being true.
+ *
+ * Replies: done · sale_not_found. Events: document_sent. Outbox entries, at the end of any log entry: INVOICE, STATEMENT.
+ * Source: docs/reference/spec.md INVOICE17.
+ */
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { ApplyContext, BookEvent, DomainState, Reply } from '../../core/domain.ts'
+import { queueMailEntry } from '../../engine/buyers/mail.ts'
+import type { Book, BookPart } from './book.ts'
+import { withBook } from './book-commands.ts'
+import { findAccount } from './consignors/accounts.ts'
+import type { NoteSent } from './invoices/commands.ts'
+import { documentSent } from './invoices/events.ts'
+import { type Invoice, invoicesOf } from './invoices/invoice.ts'
+
+interface Sent {
+  readonly invoices: Set<string>
+  /** The net proceeds that each consignor was last told. */
+  readonly statements: Map<SubjectId, number>
+}
+
+const sent: BookPart<Sent> = {
+  create: () => ({ invoices: new Set(), statements: new Map() }),
+  fold({ invoices, statements }, event) {
+    if (event.type === 'invoice_issued' && invoices.has(event.replaces ?? '')) invoices.add(event.invoiceId)
+    if (event.type !== 'document_sent') return
+    for (const id of event.invoiceIds) invoices.add(id)
+    if (event.consignorId !== undefined) statements.set(event.consignorId, event.due ?? 0)
+  },
+}
+
+/** Whether the payer was e-mailed the invoice, or holds a receipt for it. */
+export const isWithPayer = ({ group }: DomainState, book: Book, { acts, id }: Invoice): boolean =>
+  book.part(sent).invoices.has(id) ||
+  (group.has('whole_gala') && acts.some(({ type }) => type === 'payment_recorded'))
+
+/** Returns whether the consignor was last told another amount, or none. */
+function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId): boolean {
+  const { due } = findAccount(book, consignorId)
+  if (book.part(sent).statements.get(consignorId) === due) return false
+  book.write(context, documentSent, { invoiceIds: [], consignorId, due })
+  return true
+}
+
+export function noteSent(context: ApplyContext, command: NoteSent): Reply {
+  return withBook(context, command, (book) => {
+    const invoiceIds = command.invoiceIds.filter(
+      (id) => invoicesOf(book).byId.has(id) && !book.part(sent).invoices.has(id),
+    )
+    if (invoiceIds.length > 0) book.write(context, documentSent, { invoiceIds })
+    // Writing to an empty book would fix the currency of a draft.
+    if (command.consignorId !== undefined && book.hasHeader) noteStatement(context, book, command.consignorId)
+    return { ok: true, type: 'done' }
+  })
+}
+
+const correcting: ReadonlySet<BookEvent['type']> = new Set([
+  'credit_note_issued',
+  'payment_undone',
+  'purchase_voided',
+  'commission_set',
+  'expense_added',
+  'expense_removed',
+  'payout_undone',
+] as const)
+
+/** A further hammer corrects nothing: a statement from before the end of the sale says that it is provisional. */
+const isCorrection = (event: BookEvent): boolean =>
+  event.type === 'purchase_recorded' ? event.by !== undefined : correcting.has(event.type)
+
+/** Call this at the end of a log entry. The messages are written at delivery, so they have the amounts of that time. */
+export function resendCorrected(context: ApplyContext): void {
+  const { books, group } = context.state
+  if (!group.has('corrections')) return
+  const corrections = books.written.filter(isCorrection)
+  for (const id of new Set(corrections.map(({ bookId }) => bookId)))
+    resendOfBook(
+      context,
+      books.getAny(id),
+      corrections.filter(({ bookId }) => bookId === id),
+    )
+}
+
+function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEvent[]): void {
+  const through = context.state.servers.leastLoaded()?.id
+  if (through === undefined) return
+  const { statements } = book.part(sent)
+  const changed = new Map<string, SubjectId>()
+  for (const event of events) {
+    if (event.type !== 'credit_note_issued' && event.type !== 'payment_undone') continue
+    const hasBounced = event.type === 'payment_undone' && event.cause === 'bounced'
+    const invoice = invoicesOf(book).byId.get(event.invoiceId)?.findLatest()
+    if (invoice !== undefined && (hasBounced || isWithPayer(context.state, book, invoice)))
+      changed.set(invoice.id, event.payerId)
+  }
+  for (const [about, recipient] of changed)
+    queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
+  const unpaid = new Set(
+    events.flatMap((event) => (event.type === 'payout_undone' ? [event.consignorId] : [])),
+  )
+  for (const recipient of [...statements.keys()])
+    if (noteStatement(context, book, recipient) || unpaid.has(recipient))
+      queueMailEntry(context, { kind: 'STATEMENT', recipient, about: book.id, through })
+}

@@ -1,0 +1,56 @@
+/**
+ * offer_second: a donor has doubled a sold lot, and staff offer or sell the second one. The first purchase stands.
+ *
+ * Replies and events: those of offer_lot. Source: docs/reference/spec.md SECOND1.
+ */
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { Amount } from '../../../../protocol/money.ts'
+import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
+import { refuse } from '../../core/refuse.ts'
+import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
+import { hasBid } from '../../engine/auctions/last-bid.ts'
+import { type Book, isLive } from '../billing/book.ts'
+import { findBuyer, refuseBuyer, refuseState } from '../billing/resale/admission.ts'
+import { findLot, offerLot } from '../billing/resale/offer-lot.ts'
+import { findWinningPurchase, listOffers } from '../billing/resale/offers.ts'
+import { findStatus } from '../billing/resale/resell.ts'
+import type { OfferSecond } from './commands.ts'
+
+/** A bid above the winning price was never public, so the result is capped at that price. */
+export function suggestPrice(lot: Auction, bidderId: SubjectId, winningPrice: Amount): Amount {
+  const bidder = lot.bidderOf(bidderId)
+  return bidder !== undefined && hasBid(bidder) ? Math.min(bidder.maxBid, winningPrice) : winningPrice
+}
+
+/** The highest bidder who may buy the lot, has not bought it, and has not let an offer of it pass. */
+export function findUnderbidder(
+  state: DomainState,
+  book: Book,
+  lot: Auction,
+  atMs: number,
+): SubjectId | undefined {
+  const passed = listOffers(book, lot).filter((offer) =>
+    ['declined', 'expired'].includes(findStatus(state, book, offer, atMs)),
+  )
+  const buyers = book.purchasesOfLot(lot.id).filter(isLive)
+  const excluded = new Set([...passed, ...buyers].map(({ bidderId }) => bidderId))
+  return lot.bidders
+    .filter((one) => hasBid(one) && !isUnnamed(one) && one !== lot.winner && !excluded.has(one.id))
+    .sort((one, other) => other.maxBid - one.maxBid || one.maxSeq - other.maxSeq)
+    .find(({ id }) => refuseBuyer(state, book, lot, id) === undefined)?.id
+}
+
+export function offerSecond(context: ApplyContext, book: Book, command: OfferSecond): Reply {
+  const { atMs, state } = context
+  const lot = findLot(state, book, command.auctionId)
+  if (lot === undefined) return refuse('auction_not_found')
+  if (lot.lot === undefined) return refuse('not_a_lot')
+  const first = findWinningPurchase(book, lot.id)
+  if (first === undefined) return refuseState(lot.hasEnded ? 'not_sold' : 'not_ended')
+  context.searched(lot.bidders.length)
+  const bidderId =
+    findBuyer(book, command) ?? findUnderbidder(state, book, lot, atMs) ?? refuseState('no_underbidder')
+  if (typeof bidderId !== 'string') return bidderId
+  const { price = suggestPrice(lot, bidderId, first.price) } = command
+  return offerLot(context, book, { ...command, type: 'offer_lot', bidderId, price, isSecond: true })
+}

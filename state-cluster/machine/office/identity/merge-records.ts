@@ -1,0 +1,91 @@
+/**
+ * merge_records: makes one record of a person an alias of another, and moves its details there.
+ *
+ * Replies: done, also if the two are one person already · state_changed (a record is unknown, erased or an alias) ·
+ * limit_exceeded. Events and outbox entries: none. The server joins the two in each sale afterwards.
+ *
+ * Invariant: following aliases always ends at a record that is no alias. An alias holds no detail except a confirmed address.
+ * Source: docs/reference/spec.md PERSON4, PERSON5.
+ */
+import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
+import { refuse } from '../../core/refuse.ts'
+import type { Buyer } from '../../engine/buyers/buyers.ts'
+import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
+import type { MergeRecords } from './commands.ts'
+
+/** Records of one person, which limits the work of an erasure and of checking a token. */
+const familyMax = 32
+
+const isConfirmed = ({ emailStatus = 'unverified' }: Contact): boolean => emailStatus !== 'unverified'
+
+export function mergeRecords(context: ApplyContext, { fromId, intoId, prefersFrom }: MergeRecords): Reply {
+  const { atMs, state } = context
+  const { buyers } = state
+  if (buyers.resolve(fromId) === buyers.resolve(intoId)) return { ok: true, type: 'done' }
+  const [from, into] = [buyers.get(fromId), buyers.get(intoId)]
+  if (from === undefined || into === undefined || from.isRemoved || into.isRemoved)
+    return refuse('state_changed')
+  const [first, second] = prefersFrom ? [from, into] : [into, from]
+  const family = [...buyers.listFamily(first.id), ...buyers.listFamily(second.id)]
+  if (family.length > familyMax) return refuse('limit_exceeded')
+
+  const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
+  const watching = from.watching ?? []
+  buyers.keep(from)
+  buyers.keep(into)
+  moveDetails(context, into, first, second)
+  moveHistory(state, from, into)
+  buyers.remove(from)
+  // Two milliseconds, because a token's time may be read back one lower.
+  buyers.makeAlias(from, into, Math.max(atMs, (into.tokensValidAfterMs ?? 0) + 2))
+  shareAddresses(state, into, contacts)
+  for (const auctionId of watching)
+    if ((into.watching?.length ?? 0) < state.limits.watchedLotsMax) buyers.watch(into, auctionId)
+  return { ok: true, type: 'done' }
+}
+
+/** `into` is one of `first` and `second`. */
+function moveDetails(
+  { atMs, state: { buyers, limits } }: ApplyContext,
+  into: Buyer,
+  first: Buyer,
+  second: Buyer,
+): void {
+  const { language, mailOptOut, phone, postalAddress } = { ...second.contact, ...first.contact }
+  const interests = [...new Set([...first.interests, ...second.interests])]
+    .slice(0, limits.interestsMax)
+    .sort()
+  buyers.replace(into, { name: first.name, interests, endpoint: into.endpoint }, atMs)
+  buyers.changeContact(into, dropEmpty({ language, phone, postalAddress }))
+  buyers.setMailOptOut(into, mailOptOut === true)
+  for (const seat of [...(second.seats ?? []), ...(first.seats ?? [])]) buyers.seat(into, seat)
+}
+
+function moveHistory({ buyers, limits }: DomainState, from: Buyer, into: Buyer): void {
+  if (from.hasBid) buyers.noteBid(into.id)
+  // This ends no token, and shows that the person has verified an address.
+  if (from.tokensValidAfterMs !== undefined) buyers.endTokens(into, 1)
+  if (from.addedBy !== into.addedBy && from.addedBy !== undefined) into.addedBy = undefined
+  if ((from.lastSignIn?.atMs ?? 0) > (into.lastSignIn?.atMs ?? 0)) into.lastSignIn = from.lastSignIn
+  for (const invitation of from.invitations ?? []) buyers.noteInvitation(into, invitation)
+  const own = into.endpoints ?? []
+  const others = (from.endpoints ?? []).filter((one) => own.every(({ id }) => id !== one.id))
+  const endpoints = [...own, ...others].slice(0, limits.endpointsMax)
+  buyers.setEndpoints(
+    into,
+    endpoints.sort((a, b) => (a.id < b.id ? -1 : 1)),
+  )
+}
+
+/** The person gets the first confirmed address. Each further one stays with an alias, so that it still signs them in. */
+function shareAddresses({ buyers }: DomainState, into: Buyer, contacts: readonly Contact[]): void {
+  const kept = contacts.some(isConfirmed) ? contacts.filter(isConfirmed) : contacts.slice(0, 1)
+  const addresses = [...new Set(kept.map(({ email }) => email))]
+  for (const [at, record] of buyers.listFamily(into.id).entries()) {
+    const email = addresses[at] ?? ''
+    const statuses = kept.flatMap((one) => (one.email === email ? one.emailStatus : []))
+    buyers.changeContact(record, { email })
+    if (statuses.includes('verified')) buyers.setEmailStatus(record, 'verified')
+    else if (statuses.includes('vouched')) buyers.setEmailStatus(record, 'vouched')
+  }
+}

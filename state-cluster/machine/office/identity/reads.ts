@@ -1,0 +1,63 @@
+/** Reads of aliases and erased people. */
+import {
+  added,
+  type Codec,
+  count,
+  flag,
+  id,
+  list,
+  message,
+  record,
+  text,
+} from '../../../../lib/wire/codec.ts'
+import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import { readOfGroup } from '../../core/read.ts'
+
+const aliasesPerRead = 2_000
+const buyerId = id<SubjectId>()
+
+/** The ids of one person, with the one that is no alias first, and the addresses that sign the person in. */
+const family = readOfGroup({
+  code: 512,
+  args: record('family', { buyerId }),
+  answer: message('family', {
+    ids: list(buyerId),
+    addresses: list(text()),
+    signedInAtMs: count,
+    attemptId: added(id()),
+  }),
+  scope: () => 'first',
+  run({ state }, args) {
+    const records = state.buyers.listFamily(args.buyerId)
+    return {
+      ids: records.length === 0 ? [args.buyerId] : records.map((one) => one.id),
+      addresses: records.flatMap(({ contact }) => contact?.email ?? []),
+      signedInAtMs: records[0]?.lastSignIn?.atMs ?? 0,
+      ...(records[0]?.lastSignIn && { attemptId: records[0].lastSignIn.attemptId }),
+    }
+  },
+})
+
+/** A page of all aliases, in the order of their merges. */
+const aliases = readOfGroup({
+  code: 513,
+  args: record('aliases', { skip: count }),
+  answer: list(message('alias', { fromId: buyerId, intoId: buyerId, atMs: count })),
+  scope: () => 'first',
+  run: ({ state }, { skip }) =>
+    state.buyers.aliases
+      .slice(skip, skip + aliasesPerRead)
+      .flatMap(({ id: fromId, merged }) =>
+        merged ? { fromId, intoId: merged.intoId, atMs: merged.atMs } : [],
+      ),
+})
+
+const isErased = readOfGroup({
+  code: 514,
+  args: record('erased person', { groupId: count as Codec<GroupId>, buyerId }),
+  answer: flag,
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state }, args) => state.erased.has(args.buyerId),
+})
+
+export const identityReads = { family, aliases, isErased }

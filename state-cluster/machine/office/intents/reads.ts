@@ -1,0 +1,24 @@
+/** The reads of intents. Source: docs/reference/spec.md INTENT1. */
+import { count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
+import { readOfGroup } from '../../core/read.ts'
+import { intentRecord } from './intents.ts'
+
+const intent = readOfGroup({
+  code: 704,
+  args: record('intent', { id: id() }),
+  answer: optional(intentRecord),
+  scope: () => 'first',
+  run: ({ state }, args) => state.intents.get(args.id),
+})
+
+/** Leaves out their states, which can be large. */
+const openIntents = readOfGroup({
+  code: 705,
+  args: record('open intents', {}),
+  answer: list(message('open intent', { id: id(), kind: id(), order: count })),
+  scope: () => 'first',
+  run: ({ state }) =>
+    [...state.intents.open.values()].map(({ intent: { id, kind, order } }) => ({ id, kind, order })),
+})
+
+export const intentReads = { intent, openIntents }
