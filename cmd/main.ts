@@ -82,6 +82,11 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     stopping.abort()
   })
 }
+// A child of `martillo cluster` must not outlive it. Its peers are leaving too, so there is nothing to hand over.
+if (process.env['STOPS_WITH_PARENT'] === '1') {
+  process.on('disconnect', () => process.exit(exitCodes.refused))
+  if (!process.connected) process.exit(exitCodes.refused)
+}
 // A client command reports a bug after the output so far. A role must not keep running, so Node ends it immediately.
 if (stopsItself)
   process.on('uncaughtException', (error) => {

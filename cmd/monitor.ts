@@ -14,7 +14,7 @@ import { type StartService, startServices } from '../lib/runtime/services.ts'
 import type { Address } from '../lib/wire/stream.ts'
 import { refuseUnprotected, type TcpOptions, tcpDial, tcpListen } from '../lib/wire/tcp.ts'
 import { type MonitorStatus, monitorPage, type RunningMonitor, startMonitor } from '../monitor/index.ts'
-import { connectCluster } from '../state-cluster/index.ts'
+import { connectCluster, readClusterView } from '../state-cluster/index.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { type Health, openHealth } from './wiring/health.ts'
 import { defineRole, type RoleOptions } from './wiring/role.ts'
@@ -121,11 +121,16 @@ async function startParts(
         leaseMs: monitorLeaseMs,
         silenceMs: monitorSilenceMs,
         reassigned: countReassignments(metrics),
+        failedOver: (failover) => cluster.announce({ failover }),
         fault: (error, where) => logger.error('monitor_failed', { where, error }),
       }),
     stop: (monitor) => monitor.stop(),
   })
   measureMonitor(metrics, () => monitor.status())
+  async function readStatus(): Promise<MonitorStatus> {
+    const view = await readClusterView(cluster, clock.nowMs())
+    return { ...monitor.status(), ...(view && { view }) }
+  }
   const health = await start({
     ...deadlines,
     stopDeadlineMs,
@@ -136,8 +141,8 @@ async function startParts(
         metrics,
         tokens: () => healthTokensOf(config.process, tcp.secrets),
         isReady: () => cluster.status().ready,
-        status: () => monitor.status(),
-        page: () => monitorPage(monitor.status(), clock.nowMs()),
+        status: readStatus,
+        page: async () => monitorPage(await readStatus(), clock.nowMs()),
       }),
     stop: async (health) => health?.close(),
   })

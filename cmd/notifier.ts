@@ -89,7 +89,7 @@ export const notifierRole = defineRole({
         { config: config.backup, healthToken, clock, logger, metrics },
         true,
       )
-      await start({
+      const { countQueued } = await start({
         ...deadlines,
         name: 'notifier',
         stopDeadlineMs: deadlines.stopDeadlineMs + config.notifier.notifierStopGraceMs,
@@ -108,6 +108,7 @@ export const notifierRole = defineRole({
           }),
         stop: (notifier) => notifier.stop(),
       })
+      if (countQueued !== undefined) void link.reportQueue(countQueued)
       hasStarted = true
       return health
     })

@@ -38,6 +38,7 @@ export interface MonitorOptions {
    */
   readonly silenceMs?: number
   readonly reassigned?: MonitorContext['reassigned']
+  readonly failedOver?: MonitorContext['failedOver']
   readonly fault: (error: unknown, where: string) => void
 }
 
@@ -50,7 +51,7 @@ export interface RunningMonitor {
 
 /** Rejects with `TransportError` when the address cannot be listened on. */
 export async function startMonitor(options: MonitorOptions): Promise<RunningMonitor> {
-  const { cluster, timing, logger, listen, monitorId, reassigned, fault } = options
+  const { cluster, timing, logger, listen, monitorId, reassigned, failedOver, fault } = options
   const silenceMs = scaleTimeout(timing, options.silenceMs ?? detectorLimits.silentTicksMax * tickMs)
   const leaseMs = Math.min(scaleTimeout(timing, options.leaseMs), longestLeaseMs)
   const { clock, timeoutScale = 1 } = timing
@@ -65,6 +66,7 @@ export async function startMonitor(options: MonitorOptions): Promise<RunningMoni
     timeoutScale,
     fault,
     reassigned,
+    failedOver,
   })
   const listener = await openListener({
     detector,

@@ -12,8 +12,17 @@
 import type { CancelTimer, Clock } from '../lib/runtime/clock.ts'
 import type { Logger } from '../lib/runtime/logger.ts'
 import { scaleTimeout } from '../lib/wire/timing.ts'
+import type { ClusterView } from '../protocol/cluster-view.ts'
 import type { GroupId, ServerId } from '../protocol/ids.ts'
-import { type Cluster, ClusterError, type OwnersView, reads } from '../state-cluster/index.ts'
+import {
+  type Cluster,
+  ClusterError,
+  findMonitorName,
+  heirsMax,
+  type OwnersView,
+  type RecordedFailover,
+  reads,
+} from '../state-cluster/index.ts'
 import { type Detector, tickMs, type Watched } from './detector.ts'
 
 export interface MonitorContext {
@@ -28,6 +37,8 @@ export interface MonitorContext {
   readonly timeoutScale?: number
   /** A server's auctions were handed over. */
   readonly reassigned?: ((what: Reassignment) => void) | undefined
+  /** This monitor replaced another one, or moved a dead server's auctions. */
+  readonly failedOver?: ((failover: RecordedFailover) => void) | undefined
   /** Reports an unforeseen error to the process. */
   readonly fault: (error: unknown, where: string) => void
 }
@@ -54,6 +65,8 @@ export interface Reassignment {
 interface Group {
   readonly groupId: GroupId
   token: number | undefined
+  /** The other monitor that held the lease when this one last asked. */
+  predecessor: string | undefined
   /** The monotonic time until which this process can assume that it holds the lease. */
   untilMs: number
   actingSinceMs: number
@@ -75,6 +88,8 @@ export interface MonitorStatus {
   readonly cluster: ReturnType<Cluster['status']>
   /** Newest first. */
   readonly recent: readonly Reassignment[]
+  /** The whole cluster, as the state nodes report it. The health port adds it. */
+  readonly view?: ClusterView
 }
 
 export class Monitor {
@@ -92,6 +107,7 @@ export class Monitor {
     this.#groups = context.cluster.groups.map((groupId) => ({
       groupId,
       token: undefined,
+      predecessor: undefined,
       untilMs: 0,
       actingSinceMs: 0,
       busy: new Set(),
@@ -201,12 +217,23 @@ export class Monitor {
     if (reply.monitorId !== monitorId) {
       if (group.token !== undefined) logger.warn('monitor_replaced', { groupId: group.groupId })
       group.token = undefined
+      group.predecessor = reply.monitorId
       return
     }
     if (group.token !== reply.token) {
       group.actingSinceMs = clock.monotonicMs()
       logger.info('monitor_acting', { groupId: group.groupId, lease: reply.token })
     }
+    if (group.predecessor !== undefined)
+      this.#context.failedOver?.({
+        at: clock.nowMs(),
+        kind: 'monitor',
+        group: group.groupId,
+        serial: reply.token,
+        from: findMonitorName(group.predecessor),
+        to: [findMonitorName(monitorId)],
+      })
+    group.predecessor = undefined
     group.token = reply.token
     group.untilMs = askedMs + leaseMs
     this.look()
@@ -275,8 +302,24 @@ export class Monitor {
     const what = { atMs: clock.nowMs(), groupId, serverId, reason, auctions, outboxEntries, tookMs }
     this.#recent.unshift(what)
     this.#context.reassigned?.(what)
+    this.#announce(group, epoch, what)
     this.#recent.length = Math.min(this.#recent.length, recentMax)
     detector.settled(serverId, clock.monotonicMs())
+  }
+
+  #announce({ owners }: Group, epoch: number, { atMs, auctions, groupId, serverId }: Reassignment): void {
+    const servers = owners?.servers ?? []
+    if (servers.some((one) => one.serverId === serverId && one.standing === 'left')) return
+    const heirs = servers.filter((one) => one.standing === 'live' && one.serverId !== serverId)
+    this.#context.failedOver?.({
+      at: atMs,
+      kind: 'server',
+      group: groupId,
+      serial: epoch,
+      from: serverId,
+      to: heirs.slice(0, heirsMax).map((one) => one.serverId),
+      auctions,
+    })
   }
 
   #settle(serverId: ServerId): void {

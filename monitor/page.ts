@@ -1,17 +1,15 @@
 /**
  * The monitor's status page for operators, which reloads every second.
  *
- * It shows the servers, owners, groups and recent reassignments that `/status` returns as JSON. All names are
- * HTML-escaped.
+ * It shows what `/status` returns as JSON: the picture of the cluster, and below it this monitor's own details. All
+ * names are HTML-escaped.
  *
  * Source: docs/reference/spec.md WATCH11.
  */
+import { type ClusterTier, describeCluster, listClusterLines } from '../protocol/cluster-picture.ts'
+import type { ClusterView } from '../protocol/cluster-view.ts'
 import type { MonitorStatus } from './monitor.ts'
-
-const style = `:root{color-scheme:light dark}body{font:15px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;
-padding:0 1rem}div{overflow-x:auto}th,td{white-space:nowrap}h1{font-size:1.3rem}h2{font-size:1rem;margin-top:2rem}table{border-collapse:collapse;width:100%}
-th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid #8884;font-variant-numeric:tabular-nums}
-th{font-weight:600}.bad{color:light-dark(#b3261e,#ffb4ab);font-weight:600}.quiet{opacity:.65}`
+import { style } from './page-style.ts'
 
 /** One whole HTML page. `nowMs`: epoch ms. */
 export function monitorPage(status: MonitorStatus, nowMs: number): string {
@@ -65,14 +63,39 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
   })
   return `<!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="1">
 <meta name="viewport" content="width=device-width"><title>Martillo monitor</title><style>${style}</style>
-<h1>Martillo monitor ${text(status.monitorId)}</h1><p>${acting} <span class="quiet">${held.join(' · ')}</span></p>
-<h2>Servers</h2>${table(['server', 'group', 'status', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last heartbeat'], owners)}
-<h2>Groups</h2>${table(['group', 'state', 'term', 'committed', 'lag', 'open', 'auctions', 'outbox'], state)}
-<h2>Recent reassignments</h2>${table(['ago', 'server', 'group', 'reason', 'auctions', 'outbox', 'took'], moved)}</html>`
+<h1>Martillo cluster</h1>${status.view === undefined ? '' : drawCluster(status.view)}
+<h2>Monitor ${text(status.monitorId)}</h2><p>${acting} <span class="quiet">${held.join(' · ')}</span></p>
+<h3>Owners</h3>${table(['server', 'group', 'status', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last heartbeat'], owners)}
+<h3>Groups</h3>${table(['group', 'state', 'term', 'committed', 'lag', 'open', 'auctions', 'outbox'], state)}
+<h3>Reassignments by this monitor</h3>${table(['ago', 'server', 'group', 'reason', 'auctions', 'outbox', 'took'], moved)}</html>`
+}
+
+function drawCluster(view: ClusterView): string {
+  const { failovers, headline, summary, tiers } = describeCluster(view)
+  const past = failovers.map((one) => `<li><span class="quiet">${one.ago}</span> ${text(one.text)}</li>`)
+  return `<header data-status="${view.status}"><h2>${text(headline)}</h2><p>${summary}</p></header>
+<main>${tiers.map(drawTier).join('')}</main>
+<h2>Recent failovers</h2>${past.length === 0 ? '<p class="quiet">none</p>' : `<ol>${past.join('')}</ol>`}`
+}
+
+function drawTier({ cards, isAtRisk, kind, link, margin, purpose, title }: ClusterTier): string {
+  const members = cards.map(({ facts, name, status, tone }) => {
+    const lines = facts.map((fact) => `<small>${text(fact)}</small>`).join('')
+    return `<li data-tone="${tone}"><b>${text(name)}</b><span>${status}</span>${lines}</li>`
+  })
+  return `<div class="${kind}"><p class="link">${link}</p><section><h3>${title}</h3><p class="quiet">${purpose}</p>
+<ul>${members.join('')}</ul><p class="${isAtRisk ? 'bad' : 'quiet'}">${margin}</p></section></div>`
 }
 
 /** The same status as a few lines of plain text. */
-export function monitorLines({ monitorId, isActing, groups, recent, watched }: MonitorStatus): string[] {
+export function monitorLines({
+  monitorId,
+  isActing,
+  groups,
+  recent,
+  view,
+  watched,
+}: MonitorStatus): string[] {
   const lines = [`monitor ${monitorId}: ${isActing ? 'acts' : 'stands by'}`]
   for (const { groupId, owners } of groups) {
     const { lease } = owners ?? {}
@@ -90,14 +113,14 @@ export function monitorLines({ monitorId, isActing, groups, recent, watched }: M
     lines.push(
       `${new Date(atMs).toISOString()}  ${serverId}  ${reason}  ${auctions} auctions in ${tookMs} ms`,
     )
-  return lines
+  return view === undefined ? lines : [...lines, '', ...listClusterLines(view)]
 }
 
 function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '<p class="quiet">none</p>'
   const head = heads.map((one) => `<th>${one}</th>`).join('')
   const body = rows.map((row) => `<tr>${row.map((cell) => `<td>${cell}</td>`).join('')}</tr>`).join('')
-  return `<div><table><tr>${head}</tr>${body}</table></div>`
+  return `<div class="scroll"><table><tr>${head}</tr>${body}</table></div>`
 }
 
 function bad(words: string): string {

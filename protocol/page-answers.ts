@@ -5,6 +5,7 @@
  */
 import { z } from 'zod'
 import { contactDetails } from './buyers.ts'
+import { clusterView } from './cluster-view.ts'
 import { count, instantMs, list, subjectId } from './fields.ts'
 import { contactFields } from './organisation.ts'
 
@@ -84,6 +85,7 @@ export const serversBody = z.strictObject({
       servers: list(z.strictObject({ id: z.string(), status: z.string(), auctions: count })),
     }),
   ),
+  cluster: clusterView.exactOptional().describe('Absent while a state node runs an older version'),
 })
 export type ServersBody = z.infer<typeof serversBody>
 

@@ -1,12 +1,16 @@
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { spanish, tables } from '../clients/web/base/all-spanish.ts'
 import { factsOfFormat } from '../protocol/formats.ts'
-import { pageTexts } from './page-texts.ts'
+import { pageTexts, textsOf } from './page-texts.ts'
 
 const said = pageTexts(fileURLToPath(new URL('../clients/web', import.meta.url)))
 /** Texts of the protocol that the page shows. */
-const shown = ['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words)
+const shown = [
+  ...['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words),
+  ...textsOf(readFileSync(new URL('../protocol/cluster-picture.ts', import.meta.url), 'utf8'), 'ts'),
+]
 const valuesIn = (text: string): readonly string[] => [...text.matchAll(/\{\d\}/g)].map(String).sort()
 
 describe('CLIENT43 the page in Spanish', () => {

@@ -12,7 +12,7 @@ interface AstNode {
 }
 
 /** The texts of one source. */
-function textsOf(source: string, lang: 'ts' | 'tsx'): readonly string[] {
+export function textsOf(source: string, lang: 'ts' | 'tsx'): readonly string[] {
   const found: string[] = []
   const visit = (node: unknown): void => {
     if (typeof node !== 'object' || node === null) return

@@ -7,7 +7,9 @@
  * Source: docs/internals/design.md.
  */
 
+import type { Address } from '../lib/wire/stream.ts'
 import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
+import type { NodeReport } from './link/survey-wire.ts'
 import type { Command, Deadline, Lane, Read, Reply, StreamEvent } from './machine/index.ts'
 
 export type ClusterErrorCode =
@@ -71,6 +73,15 @@ export interface ClusterProcess {
   readonly name: string
   /** Feature numbers. Absent for a state node that cannot be reached. */
   readonly features?: readonly number[]
+}
+
+/** The raw material of the view of the cluster (cluster-view.ts). */
+export interface Survey {
+  readonly groupCount: number
+  /** The state nodes as last known, reachable or not. */
+  readonly members: readonly { readonly nodeId: number; readonly address: Address }[]
+  /** By node id, for each node that responded. */
+  readonly reports: ReadonlyMap<number, NodeReport>
 }
 
 /** How far a reader of one auction has read. */
@@ -170,6 +181,11 @@ export interface Cluster {
   readonly presence?: Presence
   /** The state nodes, and the servers, monitors and tools that are connected to them. Rejects with `ClusterError`. */
   processes(this: object): Promise<readonly ClusterProcess[]>
+  /**
+   * Asks every reachable state node what it knows of the cluster. Rejects with `unsupported` if a node is too old.
+   * Absent where the replicas are in this process.
+   */
+  readonly survey?: () => Promise<Survey>
   status(this: object): ClusterStatus
   close(this: object): Promise<void>
 }

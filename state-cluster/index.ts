@@ -8,8 +8,10 @@
  */
 
 export * from './cluster.ts'
+export { findMonitorName, notifierPrincipal, readClusterView } from './cluster-view.ts'
 export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from './link/client/remote.ts'
 export type { CountLink } from './link/client/retry-queue.ts'
+export { heirsMax, type RecordedFailover } from './link/survey-wire.ts'
 export type * from './machine/index.ts'
 export {
   addShares,

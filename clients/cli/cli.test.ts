@@ -311,8 +311,8 @@ describe('CLI6 exit codes', () => {
     expectOneLine(await martillo('token', '--role', 'seller', '--subject', 'x', '--token', 'mine'), 1, /role/)
   })
 
-  it('--help is 0, names every verb, and shows examples', async () => {
-    const help = await startVerb(['--help']).ended
+  it('`commands` names every verb, and their --help shows examples', async () => {
+    const help = await startVerb(['commands']).ended
     expect(help.code).toBe(0)
     for (const verb of ['auction', 'bid', 'buy-now', 'watch', 'buyer', 'token', 'rehearse'])
       expect(help.stdout).toMatch(new RegExp(`^ +${verb}\\b`, 'm'))

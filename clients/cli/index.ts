@@ -3,7 +3,9 @@
  * commands that start servers. Code in this folder never reads the `process` object or exits.
  */
 export { describeDrill } from './backup-status.ts'
+export { type Audit, type Crowd, startCrowd } from './demo/crowd.ts'
 export { playDemo } from './demo/index.ts'
+export { startNotifiedBuyer } from './demo/notified-buyer.ts'
 export { CliFailure, type ExitCode, exitCodes } from './failure.ts'
 export type { Io, Output } from './io.ts'
 export { note, printJson, printLine } from './io.ts'
@@ -21,3 +23,4 @@ export { run } from './run.ts'
 export { operatorLink } from './sign-in-link.ts'
 export { Target, type TargetOptions, withTargetOptions } from './target.ts'
 export { readSmallTextFile } from './text-file.ts'
+export { readInteger } from './values.ts'

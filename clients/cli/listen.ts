@@ -56,7 +56,9 @@ async function listen(options: ListenOptions, io: Io): Promise<void> {
   const { forward, host, json, port } = options
   if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) throw usageFailure(`not a port: ${port}`)
   if (forward !== undefined && !URL.canParse(forward)) throw usageFailure(`not an address: ${forward}`)
-  const receive = receiver(options, io)
+  const show = (event: NotificationEvent): void =>
+    json === true ? printJson(io, event) : printLine(io, `${event.time}  ${describeNotification(event)}`)
+  const receive = createReceiver(options, show, io)
   const server = createServer((request, response) => {
     receive(request, response).catch((error: Error) => {
       note(io, `a request was interrupted: ${error.message}`)
@@ -86,7 +88,12 @@ async function listen(options: ListenOptions, io: Io): Promise<void> {
   server.close()
 }
 
-function receiver({ forward, json, secret }: ListenOptions, io: Io) {
+/** Returns a request handler that verifies notifications, and passes each to `onNew` once. */
+export function createReceiver(
+  { forward, secret }: Pick<ListenOptions, 'forward' | 'secret'>,
+  onNew: (event: NotificationEvent) => void,
+  io: Io,
+) {
   const webhook = webhookOf(secret)
   const seen = new Set<string>()
 
@@ -95,8 +102,7 @@ function receiver({ forward, json, secret }: ListenOptions, io: Io) {
     seen.add(event.id)
     const [oldest] = seen
     if (seen.size > seenMax && oldest !== undefined) seen.delete(oldest)
-    if (json === true) printJson(io, event)
-    else printLine(io, lineOf(event))
+    onNew(event)
   }
 
   return async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -155,10 +161,10 @@ async function passOn(forward: string, request: IncomingMessage, body: string, i
   }
 }
 
-function lineOf({ data, time }: NotificationEvent): string {
+export function describeNotification({ data }: NotificationEvent): string {
   const { auction, auctions = [], kind, price } = data
   const about = auction === undefined ? auctions.map(({ title }) => title).join(', ') : auction.title
   const at =
     price === undefined || auction === undefined ? '' : ` at ${formatAmount(price, auction.currency)}`
-  return `${time}  ${kind}  ${notificationKinds[kind] ?? ''}: ${plain(about)}${at}`
+  return `${kind}  ${notificationKinds[kind] ?? ''}: ${plain(about)}${at}`
 }

@@ -20,6 +20,7 @@ import { registerEndpointVerbs } from './endpoint.ts'
 import { addExamples } from './examples.ts'
 import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
+import { shortenHelp } from './help.ts'
 import { registerInvoiceVerbs } from './invoice.ts'
 import { type Io, inert, note, printJson } from './io.ts'
 import { registerLedgerVerbs } from './ledger.ts'
@@ -102,17 +103,7 @@ export async function run(
   const program = new Command('martillo').description('A real-time auction server.').version(version)
   registerMore(program)
   registerClientVerbs(program, io)
-  program.addHelpText(
-    'after',
-    [
-      '',
-      'Exit codes: 0 success, 1 refused by the server, 2 usage error, 3 server unreachable.',
-      'Try:',
-      '  $ martillo start',
-      '  $ martillo auction create --title "A ship\'s clock" --opening 10',
-      '  $ martillo bid ID 12.50',
-    ].join('\n'),
-  )
+  shortenHelp(program, io)
   addExamples(program)
   program.hook('preAction', (_program, verb) => waitUntilReady(verb.opts(), io))
   adopt(program, io)

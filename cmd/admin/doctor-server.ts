@@ -1,8 +1,11 @@
-/** The doctor's checks that need an operator's token: those of "Ready for guests?", drill mode and incidents. */
+/** The doctor's checks that need an operator's token: those of "Ready for guests?", drill mode, the cluster and incidents. */
 
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
 import type { BackupStatusBody } from '../../protocol/backup.ts'
+import { describeCluster } from '../../protocol/cluster-picture.ts'
+import type { ClusterView } from '../../protocol/cluster-view.ts'
 import type { IncidentBody, IncidentsBody } from '../../protocol/incidents.ts'
+import type { ServersBody } from '../../protocol/page-answers.ts'
 import type { Readiness } from '../../protocol/readiness.ts'
 import { checkClock } from '../../server/index.ts'
 import type { Finding } from './doctor-stripe.ts'
@@ -27,15 +30,17 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     isRefused ||= response.status === 401 || response.status === 403
     return response.ok ? ((await response.json()) as Body) : undefined
   }
-  const [checks, backup, open] = await Promise.all([
+  const [checks, backup, open, servers] = await Promise.all([
     read<Readiness>('/house/readiness').then(compareClocks, () => []),
     read<BackupStatusBody>('/house/backup').catch(() => undefined),
     read<IncidentsBody>('/incidents').catch(() => undefined),
+    read<ServersBody>('/house/servers').catch(() => undefined),
   ])
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
     ...judgeDrill(backup?.drill),
+    ...judgeCluster(servers?.cluster),
     ...(open?.incidents ?? []).map(judgeIncident),
   ]
 }
@@ -47,6 +52,24 @@ function compareClocks(readiness: Readiness | undefined): readonly Finding[] {
 
 function judgeDrill(drill: BackupStatusBody['drill']): readonly Finding[] {
   return drill === undefined ? [] : [{ name: 'drill mode', state: 'warning', text: describeDrill(drill) }]
+}
+
+function judgeCluster(view: ClusterView | undefined): readonly Finding[] {
+  if (view === undefined || view.isOneProcess) return []
+  const { failovers, headline, summary, tiers } = describeCluster(view)
+  const states = { healthy: 'well', degraded: 'warning', stopped: 'fault' } as const
+  const findings: Finding[] = [
+    { name: 'cluster', state: states[view.status], text: `${headline}. ${summary}` },
+    ...tiers.map(({ cards, kind, margin }): Finding => {
+      const members = cards.map(({ facts, name, status }) => `${name} (${[status, ...facts].join(', ')})`)
+      const state = cards.some(({ tone }) => tone === 'down') ? 'warning' : 'well'
+      return { name: kind, state, text: [...members, margin].join('; ') }
+    }),
+  ]
+  const [last] = failovers
+  if (last !== undefined)
+    findings.push({ name: 'failover', state: 'well', text: `${last.ago}: ${last.text}` })
+  return findings.map((one) => ({ ...one, text: one.text.replace(/\p{C}/gu, '') }))
 }
 
 function judgeIncident({ at, auctionId, held, id, paused, saleId, source }: IncidentBody): Finding {

@@ -11,12 +11,15 @@ import { hostname, userInfo } from 'node:os'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, type LoadedConfig } from '../../lib/runtime/config.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
+import { listClusterLines } from '../../protocol/cluster-picture.ts'
+import type { ClusterView } from '../../protocol/cluster-view.ts'
 import { idLengthMax, type SubjectId } from '../../protocol/ids.ts'
 import {
   connectCluster,
   type MembersByGroup,
   MembershipClient,
   type NewMember,
+  readClusterView,
   reasonLengthMax,
 } from '../../state-cluster/index.ts'
 import { memberOf } from '../state.ts'
@@ -60,12 +63,12 @@ const toolPrincipal = 'tool:members'
  */
 const refusedMsMax = 2_000
 
-/** Resolves with the members after the change. Rejects with MembershipError, ConfigError or ClusterError. */
+/** Resolves with the members and the cluster after the change. Rejects with MembershipError, ConfigError or ClusterError. */
 export async function runMemberVerb(
   verb: MemberVerb,
   config: LoadedConfig<typeof memberSections>,
   { reason, say }: { readonly reason?: string | undefined; readonly say: (text: string) => void },
-): Promise<MembersByGroup> {
+): Promise<{ readonly groups: MembersByGroup; readonly view: ClusterView | undefined }> {
   if (reason !== undefined && reason.length > reasonLengthMax)
     throw new ConfigError([`--reason must be at most ${reasonLengthMax} characters`])
   const timing = createTiming(systemClock, config.process)
@@ -87,7 +90,13 @@ export async function runMemberVerb(
     }
     if (verb.verb === 'leave' || verb.verb === 'replace') await client.leave(nodeIdOf(verb.nodeId))
     if (verb.verb === 'rebuild') await rebuild(client, verb, say)
-    return await client.members()
+    const groups = await client.members().catch(async (error: unknown) => {
+      // Without a leader, the operator needs most of all to know which nodes are missing.
+      const view = await readClusterView(cluster, systemClock.nowMs())
+      if (view !== undefined) say(listClusterLines(view).join('\n'))
+      throw error
+    })
+    return { groups, view: await readClusterView(cluster, systemClock.nowMs()) }
   } finally {
     await cluster.close()
   }

@@ -8,6 +8,7 @@
  */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { listClusterLines } from '../../protocol/cluster-picture.ts'
 import { knownVariables } from '../wiring/table.ts'
 import type { MemberVerb } from './members.ts'
 import { asFailures, print, type Shell } from './shell.ts'
@@ -67,17 +68,23 @@ async function changeMembers(verb: MemberVerb, options: MemberOptions, shell: Sh
   const say = (text: string): void => {
     if (options.json !== true) io.stderr.write(`martillo: ${text}\n`)
   }
-  const groups = await runMemberVerb(verb, config, { reason: options.reason, say })
+  const { groups, view } = await runMemberVerb(verb, config, { reason: options.reason, say })
   for (const { groupId, members } of groups) {
     for (const { nodeId, role, isActive, matchIndex, address } of members) {
       const { host, port } = address
       const reach = isActive ? 'reachable' : 'silent'
+      const { downSince, lag, leads } = view?.nodes.find(({ id }) => id === nodeId) ?? {}
+      const isLeader = leads?.includes(groupId)
+      const health = { isLeader, lag, downSince, spareNodes: view?.spare.nodes }
       print(shell, options, {
-        text: `group ${groupId}  node ${nodeId}  ${role}  ${reach}  ${host}:${port}`,
-        facts: { event: 'member', groupId, nodeId, role, isActive, matchIndex, host, port },
+        text: `group ${groupId}  node ${nodeId}  ${role}  ${reach}  ${host}:${port}${isLeader ? '  leader' : ''}`,
+        facts: { event: 'member', groupId, nodeId, role, isActive, matchIndex, host, port, ...health },
       })
     }
   }
+  // Standard output keeps to one line per member, which scripts may count.
+  if (verb.verb === 'members' && view !== undefined && options.json !== true)
+    io.stderr.write(`\n${listClusterLines(view).join('\n')}\n`)
 }
 
 function registerMemberVerbs(state: Command, shell: Shell): void {
@@ -91,8 +98,8 @@ function registerMemberVerbs(state: Command, shell: Shell): void {
       .option('--json', 'print machine-readable lines')
   const verb = (usage: string, description: string): Command =>
     look(usage, description).option('--reason <text>', 'reason to record in the audit log')
-  look('members', 'list the members of the cluster').action((options: MemberOptions) =>
-    change({ verb: 'members' }, options),
+  look('members', 'list the state nodes and their leader, and show what is down').action(
+    (options: MemberOptions) => change({ verb: 'members' }, options),
   )
   verb('join <member>', 'add a node that runs with --join: 4=host:port').action(
     (member: string, options: MemberOptions) => change({ verb: 'join', member }, options),

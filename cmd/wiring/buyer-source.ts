@@ -7,7 +7,7 @@ import { tcpDial } from '../../lib/wire/tcp.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { BuyerSource } from '../../services/notifier/index.ts'
-import { type Cluster, connectCluster, reads } from '../../state-cluster/index.ts'
+import { type Cluster, connectCluster, notifierPrincipal, reads } from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
 import { createMailSource } from './mail-source.ts'
 import { addressesOf, createTiming, type KeySettings, type stateNodesSection } from './settings.ts'
@@ -15,6 +15,7 @@ import { addressesOf, createTiming, type KeySettings, type stateNodesSection } f
 /** How long a notifier waits for the state nodes before it starts without them. */
 const startWaitMs = 5_000
 const retryMs = 60_000
+const queueCountEveryMs = 5_000
 
 export function buyersIn(cluster: Cluster, places: PicturePlaces = {}): BuyerSource {
   return {
@@ -44,6 +45,8 @@ interface LinkParts {
 export interface OptionalBuyers {
   /** `undefined` until the state nodes have been reached. */
   current(): BuyerSource | undefined
+  /** Until `close`, tells the state nodes the queue's length, for the view of the cluster. */
+  reportQueue(count: () => Promise<number>): Promise<void>
   close(): Promise<void>
 }
 
@@ -78,6 +81,14 @@ export async function linkBuyers(parts: LinkParts): Promise<OptionalBuyers> {
     })
   return {
     current: () => link?.buyers,
+    async reportQueue(count) {
+      while (!closing.signal.aborted) {
+        // The consumer logs a queue that fails. Here the count merely expires.
+        const queued = link && (await count().catch(() => undefined))
+        if (queued !== undefined) link?.cluster.announce({ queued })
+        await sleep(clock, queueCountEveryMs, closing.signal)
+      }
+    },
     async close() {
       closing.abort()
       await link?.close()
@@ -92,13 +103,14 @@ async function connect({ clock, config, logger }: LinkParts) {
     dial: tcpDial(keys.inUse),
     timing: createTiming(clock, config.process),
     instance: `notifier.${randomBytes(4).toString('hex')}`,
-    principal: 'server:notifier',
+    principal: notifierPrincipal,
     limits: { startTimeoutMs: config.link.stateWaitMs },
   }).catch((error: unknown) => {
     keys.end()
     throw error
   })
   return {
+    cluster,
     buyers: buyersIn(cluster),
     async close(): Promise<void> {
       keys.end()

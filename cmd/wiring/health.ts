@@ -37,7 +37,7 @@ export interface HealthOptions {
   /** Returns the process's status for operators, which is served as JSON. */
   readonly status: () => unknown
   /** Returns the status as an HTML page, served at `/`. If absent, there is no page. */
-  readonly page?: () => string
+  readonly page?: () => string | Promise<string>
   /**
    * Streams a backup, or returns `undefined` while the node is not up to date. Absent: there is no /backup.
    */
@@ -210,8 +210,8 @@ async function privateAnswer(
     if (filter.success) return json(200, await searchFolder(logFolder, filter.data))
     return json(400, { code: 'field_invalid', detail: 'filter must be JSON, such as {"limit":100}' })
   }
-  if (path === '/status') return json(200, status() as object)
-  if (path === '/' && page !== undefined) return pageAnswer(page())
+  if (path === '/status') return json(200, (await status()) as object)
+  if (path === '/' && page !== undefined) return pageAnswer(await page())
   if (path === '/backup' && backup !== undefined) {
     const copy = await backup()
     if (copy === undefined)

@@ -17,6 +17,7 @@ import { registerStateVerbs } from '../admin/state-verbs.ts'
 import type { VerifyOptions } from '../admin/verify.ts'
 import { registerBackupCommands, withBackupReadOptions } from '../backup/register.ts'
 import type { ReadOptions } from '../backup/restore-command.ts'
+import type { ClusterOptions } from '../cluster/command.ts'
 import { type RoleName, roles, singleRoles } from './table.ts'
 
 export type { Shell } from '../admin/shell.ts'
@@ -27,8 +28,9 @@ interface JsonOption {
 }
 
 export function registerRoleVerbs(program: Command, shell: Shell): void {
-  program.commandsGroup('The house:')
+  program.commandsGroup('Running Martillo:')
   registerRole(program, 'start', shell)
+  registerCluster(program, shell)
   registerService(program, shell)
   registerInit(program, shell)
   registerCheckConfig(program, shell)
@@ -56,6 +58,35 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
     )
   const configurable = program.commands.filter((verb) => !['init', 'service'].includes(verb.name()))
   addConfigOption(program, configurable, shell)
+}
+
+function registerCluster(program: Command, shell: Shell): void {
+  program
+    .command('cluster')
+    .description('run a whole cluster on this machine, behind one address, and restart what dies')
+    .option('--demo', "add simulated bidders, and show a buyer's notifications")
+    .option('--chaos', 'as --demo, and kill leaders, servers and monitors in mid-auction')
+    .option('--seconds <number>', 'stop after this long, with a verdict')
+    .option('--port <port>', 'port of the one address, 0 for a free one (default: 8080)')
+    .option('--data <folder>', 'folder for the data and logs of all processes', 'data/cluster')
+    .option('--shift <number>', 'added to every port (default: the processes take free ports from 7101 on)')
+    .addOption(new Option('--source', 'in a checkout, run the processes from the sources').hideHelp())
+    .option('--json', 'print machine-readable lines; the first is {"event":"listening","url":…}')
+    .addHelpText(
+      'after',
+      `
+It starts three state nodes, two servers, two monitors and a notifier, all on 127.0.0.1.
+The queue is SQS_QUEUE_URL, or else an emulator that loses its messages when the command ends.
+Exit codes: 0 passed, 1 a bid was lost or the cluster did not recover, 2 wrong usage.
+Example:
+  $ martillo cluster --demo --chaos --seconds 60`,
+    )
+    .action((options: ClusterOptions) =>
+      asFailures(async () => {
+        const { runCluster } = await import('../cluster/command.ts')
+        await runCluster(options, shell)
+      }),
+    )
 }
 
 function registerService(program: Command, shell: Shell): void {

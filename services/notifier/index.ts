@@ -96,6 +96,8 @@ export interface RunningNotifier {
   sendMail(body: string): Promise<PostResult>
   listRetriedMail(): readonly RetriedMail[]
   countPutBackMail(): number
+  /** The approximate length of the queue. Absent without a queue. */
+  readonly countQueued?: (() => Promise<number>) | undefined
   /** Waits at most `notifierStopGraceMs` for deliveries in flight, then closes everything. Never rejects. */
   stop(): Promise<void>
 }
@@ -184,6 +186,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     sendMail: (body) => mail.send(body, stopping.signal, false),
     listRetriedMail: () => mail.listRetried(),
     countPutBackMail: () => mail.countPutBack(),
+    countQueued: started.countQueued,
     pushKey: pushKeyOf(config, key),
     webhookSecretOf: (signer) => webhookSecretOf(key, signer),
     async stop() {
@@ -207,6 +210,7 @@ interface DeliveringParts extends NotifierParts {
 interface Started {
   readonly sink: NotificationSink
   readonly queueUrl?: string
+  readonly countQueued?: () => Promise<number>
   readonly eraseLetters: EraseStep
   stop(): Promise<void>
 }
@@ -243,6 +247,7 @@ async function startOverQueue(
   return {
     sink,
     queueUrl: queue.url,
+    countQueued: () => queue.count(),
     eraseLetters: eraseLetters(queueBox(queue).visit),
     async stop() {
       await consumer?.stop(config.notifierStopGraceMs)

@@ -102,6 +102,8 @@ export interface Queue {
   removeLetter(letter: HeldLetter): Promise<void>
   /** Makes a held dead letter visible again immediately. */
   releaseLetter(letter: HeldLetter): Promise<void>
+  /** Approximately how many messages are waiting or being delivered. Rejects with `QueueError`. */
+  count(): Promise<number>
   close(): void
 }
 

@@ -191,6 +191,17 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
       })
       await client.send(command, limit()).catch((error) => Promise.reject(queueError(error)))
     },
+    async count() {
+      const command = new GetQueueAttributesCommand({
+        QueueUrl: url,
+        AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
+      })
+      const { Attributes = {} } = await client
+        .send(command, limit())
+        .catch((error) => Promise.reject(queueError(error)))
+      const waiting = Number(Attributes.ApproximateNumberOfMessages ?? 0)
+      return waiting + Number(Attributes.ApproximateNumberOfMessagesNotVisible ?? 0)
+    },
     ...lettersOver(client, deadLetterUrl),
     close: () => client.destroy(),
   }

@@ -46,6 +46,7 @@ import { batchBytesMax, batchCommandsMax } from '../replica/command-batch.ts'
 import type { LeaderView } from '../replica/feed.ts'
 import type { Member, ProposeOutcome } from './backend.ts'
 import { address, memberChange } from './member-wire.ts'
+import { announcement } from './survey-wire.ts'
 
 const groupsMax = groupIdMax + 1
 const membersMax = 1_000
@@ -93,6 +94,8 @@ const reportWatchers = variant('reportWatchers', 10, {
   counts: list(pair(id<AuctionId>(), integer(0, 2 ** 32)), presenceAuctionsMax),
 })
 const countWatchers = variant('countWatchers', 11, { id: count, auctionId: id<AuctionId>() })
+const report = variant('report', 12, { id: count })
+const announce = variant('announce', 13, { id: count, announcement })
 
 export type Request =
   | VariantOf<typeof propose>
@@ -106,6 +109,8 @@ export type Request =
   | VariantOf<typeof clients>
   | VariantOf<typeof reportWatchers>
   | VariantOf<typeof countWatchers>
+  | VariantOf<typeof report>
+  | VariantOf<typeof announce>
 
 const requests: UnionCodec<Request> = union<Request>('link request', [
   propose,
@@ -119,6 +124,8 @@ const requests: UnionCodec<Request> = union<Request>('link request', [
   clients,
   reportWatchers,
   countWatchers,
+  report,
+  announce,
 ])
 
 export function encodeRequest(request: Request): Uint8Array {

@@ -464,6 +464,7 @@ export class OpenNode implements StateNode {
 
   up(nodeId: number, incarnation = ''): void {
     this.#options.note('peer_up', { nodeId })
+    this.#link.roster.notePeer(nodeId, true)
     this.#peerFeatures.set(nodeId, this.#network.helloOf(nodeId)?.features ?? [])
     this.#host.clocks.greet(nodeId)
     this.identities.met(nodeId, incarnation)
@@ -471,6 +472,7 @@ export class OpenNode implements StateNode {
 
   down(nodeId: number, cause: TransportError): void {
     this.#options.note('peer_down', { nodeId, reason: cause.message })
+    this.#link.roster.notePeer(nodeId, false)
     if (this.identities.isFounding) return
     for (const replica of this.#host.replicas) replica.peerGone(nodeId)
   }

@@ -127,8 +127,10 @@ describe('exit codes', () => {
       expect(await martillo([flag])).toMatchObject({ code: 0, stdout: `${version}\n` })
   })
 
-  test('--help lists every verb of the contract', async () => {
-    const { stdout, code } = await martillo(['--help'])
+  test('--help shows ten commands, and `commands` lists every verb of the contract', async () => {
+    const [help, { stdout, code }] = await Promise.all([martillo(['--help']), martillo(['commands'])])
+    expect(help.stdout.match(/^ {2}[a-z]/gm)).toHaveLength(10)
+    expect(help.stdout).toContain('martillo commands')
     expect(code).toBe(0)
     for (const verb of [
       'start',

@@ -51,7 +51,7 @@ test.runIf(existsSync('/dev/full')).each(['--version', 'start --port 0'])(
 )
 
 test('a file that takes only part of the last write is exit code 1', async () => {
-  const { code, stderr } = await bash("trap '' XFSZ; ulimit -f 1; martillo --help > help.txt")
+  const { code, stderr } = await bash("trap '' XFSZ; ulimit -f 1; martillo commands > help.txt")
   expect(readFileSync(join(folder, 'help.txt'), 'utf8')).toContain('Usage')
   expect({ code, stderr }).toEqual({
     code: 1,

@@ -1,72 +1,12 @@
-/**
- * An in-process SQS and S3 emulator, for tests, chaos tests and `npm run cluster`.
- *
- * It provides FIFO order, de-duplication, visibility timeouts and a dead-letter queue, and needs no AWS
- * account. Messages are kept in memory only. No other file imports fauxqs.
- *
- * It listens only on loopback and requires this process's random access key, because the notifier signs and
- * posts whatever is in the queue.
- */
-import { randomBytes, timingSafeEqual } from 'node:crypto'
-import { buildApp } from 'fauxqs'
+/** The emulator of `martillo cluster`, as a queue and as S3, for tests and benchmarks. */
+import { startLocalQueue } from '../../cmd/cluster/local-queue.ts'
 
-export interface LocalQueueEndpoint {
-  /** `http://127.0.0.1:PORT` */
-  readonly endpoint: string
-  readonly region: string
-  readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
-  stop(): Promise<void>
-}
-
-const region = 'us-east-1'
-const accountId = '000000000000'
-
-/** The address of a queue at a local endpoint. */
-export function localQueueUrl(local: LocalQueueEndpoint, name: string): string {
-  return `${local.endpoint}/${accountId}/${name}`
-}
-
-/** The variables that point a server or a notifier at the endpoint. */
-export function variablesOf(local: LocalQueueEndpoint): Readonly<Record<string, string>> {
-  return {
-    SQS_QUEUE_URL: localQueueUrl(local, 'notification-events.fifo'),
-    AWS_ENDPOINT_URL_SQS: local.endpoint,
-    AWS_REGION: local.region,
-    AWS_ACCESS_KEY_ID: local.credentials.accessKeyId,
-    AWS_SECRET_ACCESS_KEY: local.credentials.secretAccessKey,
-  }
-}
-
-/** Starts the endpoint on a free port of 127.0.0.1. */
-export async function startLocalQueue(
-  prepare?: (app: ReturnType<typeof buildApp>) => void,
-): Promise<LocalQueueEndpoint> {
-  const accessKeyId = randomBytes(16).toString('hex')
-  const app = buildApp({ logger: false, host: 'localhost', defaultRegion: region })
-  // Other users of this machine can reach the port, and the emulator does not check signatures. So the access
-  // key id, which is in every request's header, serves as the secret.
-  app.addHook('onRequest', async (request, reply) => {
-    if (!carriesKey(request.headers.authorization, accessKeyId))
-      return reply.code(403).send({ __type: 'AccessDenied', message: 'this endpoint serves one process' })
-    return undefined
-  })
-  prepare?.(app)
-  const endpoint = await app.listen({ port: 0, host: '127.0.0.1' })
-  return {
-    endpoint,
-    region,
-    credentials: { accessKeyId, secretAccessKey: 'unchecked' },
-    async stop() {
-      await app.close()
-    },
-  }
-}
-
-function carriesKey(authorization: string | undefined, accessKeyId: string): boolean {
-  const carried = Buffer.from(/Credential=([^/]+)\//.exec(authorization ?? '')?.[1] ?? '')
-  const expected = Buffer.from(accessKeyId)
-  return carried.length === expected.length && timingSafeEqual(carried, expected)
-}
+export {
+  type LocalQueueEndpoint,
+  localQueueUrl,
+  startLocalQueue,
+  variablesOf,
+} from '../../cmd/cluster/local-queue.ts'
 
 export interface LocalS3 {
   /** The variables that point the SDK at it. */
@@ -82,7 +22,7 @@ export interface LocalS3 {
 export async function startLocalS3(isCut: (part: number) => boolean = () => false): Promise<LocalS3> {
   const uploads: LocalS3['uploads'] = new Map()
   const stored: number[] = []
-  const { credentials, endpoint, stop } = await startLocalQueue((app) => {
+  const { credentials, endpoint, region, stop } = await startLocalQueue((app) => {
     app.addHook('onRequest', async ({ method, query, raw }, reply) => {
       const { partNumber, uploadId } = query as Record<string, string | undefined>
       if (partNumber !== undefined && isCut(Number(partNumber))) {

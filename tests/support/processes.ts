@@ -10,9 +10,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } 
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { listening } from '../../cmd/cluster/managed-process.ts'
 
 export { freePort } from './ports.ts'
 export { until } from './until.ts'
+export { listening }
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 const main = join(root, 'dist/main.js')
@@ -124,34 +126,6 @@ export function spawnMartillo(
     cwd: root,
     env: { ...process.env, ...clusterEnv, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
-  })
-}
-
-/** The JSON line that a process prints once it listens. */
-export type ListeningRecord = { readonly url: string } & Readonly<Record<string, unknown>>
-
-/**
- * Waits for the `listening` line. Rejects if the process exits first; `ended` resolves with the details for
- * the error message.
- */
-export async function listening(child: ChildProcess, ended: Promise<string>): Promise<ListeningRecord> {
-  return await new Promise((resolve, reject) => {
-    let rest = ''
-    const look = (chunk: Buffer): void => {
-      const lines = (rest + chunk).split('\n')
-      rest = lines.pop() ?? ''
-      for (const line of lines) {
-        if (!line.startsWith('{')) continue
-        const record = JSON.parse(line) as { event?: string; url?: string }
-        if (record.event !== 'listening' || record.url === undefined) continue
-        child.stdout?.off('data', look)
-        child.stdout?.resume()
-        resolve({ ...record, url: record.url })
-        return
-      }
-    }
-    child.stdout?.on('data', look)
-    void ended.then((how) => reject(new Error(`it ended at start: ${how}`)))
   })
 }
 

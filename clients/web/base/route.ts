@@ -9,7 +9,7 @@
  *   #/order/ID                  what follows a sale    #/logs, #/reports   for operators
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
  *   #/office, #/house           back office        #/manage/ID    one sale in it
- *   #/office/people[/SALE], #/office/staff, #/office/organisation, #/office/consignors, #/office/setup, #/office/ready
+ *   #/office/people[/SALE], #/office/staff, #/office/organisation, #/office/consignors, #/office/setup, #/office/ready, #/office/cluster
  *   #/office/balances[/PERSON]  debtors, or one customer's account
  *   #/manage/SALE/checkout, #/manage/SALE/invoices, #/manage/SALE/settlement
  *   #/manage/SALE/giving, #/manage/SALE/print    #/projector/SALE   the total raised, for the room
@@ -42,6 +42,7 @@ const officeSections = [
   'organisation',
   'setup',
   'ready',
+  'cluster',
   'consignors',
   'balances',
   'payments',

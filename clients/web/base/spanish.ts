@@ -272,7 +272,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'From the auctioneer': 'Del subastador',
   'Get a paddle': 'Obtener una paleta',
   'Go back': 'Volver',
-  'Group {0}': 'Grupo {0}',
   Halted: 'Suspendido',
   'Hammer price': 'Precio de remate',
   'Hammer price only': 'Solo el precio de remate',
@@ -438,7 +437,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Other bidders see only their own rank, not your bid.':
     'Los demás postores solo ven su propia posición, no tu puja.',
   'Out of date': 'Sin actualizar',
-  'Out of service': 'Fuera de servicio',
   'Outage threshold (seconds)': 'Umbral de interrupción (segundos)',
   Packed: 'Preparado',
   Packing: 'Preparación',
@@ -532,7 +530,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Role: 'Rol',
   'Rows: {0} · {1} MB': 'Filas: {0} · {1} MB',
   'Run this sale': 'Dirigir este remate',
-  Running: 'En servicio',
   'Runs for': 'Dura',
   Sale: 'Remate',
   'Sale cancelled': 'Venta anulada',
@@ -569,10 +566,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Separa las etiquetas con comas. Te avisaremos de las subastas que coincidan.',
   'Separated by commas. Buyers who follow one of them are notified.':
     'Separadas por comas. Se avisa a los compradores que siguen alguna.',
-  Server: 'Servidor',
   'Server {0}: bids waited up to {1} ms, and its clock was off by up to {2} ms.':
     'Servidor {0}: las pujas esperaron hasta {1} ms y su reloj se desvió hasta {2} ms.',
-  'Servers and groups': 'Servidores y grupos',
   'Set trusted keys': 'Indicar claves de confianza',
   Settings: 'Ajustes',
   'Show earlier bids': 'Ver pujas anteriores',
@@ -657,7 +652,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The file is checked in your browser and is not uploaded.':
     'El archivo se comprueba en tu navegador y no se envía a ningún sitio.',
   'The first bid wins at the current price.': 'La primera puja gana al precio vigente.',
-  'The group’s leader cannot be reached.': 'El líder del grupo no responde.',
   'the winning bid': 'la puja ganadora',
   'The winning bid was {0}.': 'La puja ganadora fue de {0}.',
   'The highest losing bid': 'La mayor puja perdedora',

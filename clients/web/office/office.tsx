@@ -25,6 +25,7 @@ import { DoorPage } from './door/door-page.tsx'
 import { DrillNotice } from './drill-notice.tsx'
 import { EveningPage } from './evening/evening-page.tsx'
 import { AdministrationPage } from './house/administration-page.tsx'
+import { ClusterPage } from './house/cluster-page.tsx'
 import { IncidentsNotice } from './incidents-notice.tsx'
 import { HistoryPage } from './jobs/history-page.tsx'
 import { JobsPage } from './jobs/jobs-page.tsx'
@@ -48,6 +49,7 @@ const titles: Readonly<Record<string, string>> = {
   staff: t`Staff`,
   setup: t`Setup`,
   ready: t`Ready for guests?`,
+  cluster: t`Cluster`,
   organisation: t`Organisation`,
   consignors: t`Consignors`,
   marketplace: t`Marketplace`,
@@ -80,7 +82,15 @@ const featureOfPage: Readonly<Record<string, string>> = {
   invoice: 'invoices',
   settlement: 'invoices',
 }
-const operatorPages: readonly string[] = ['house', 'staff', 'organisation', 'welcome', 'setup', 'ready']
+const operatorPages: readonly string[] = [
+  'house',
+  'staff',
+  'organisation',
+  'welcome',
+  'setup',
+  'ready',
+  'cluster',
+]
 
 const stepOf = (route: Route) => firstRunSteps.find((step) => step === pageName(route))
 
@@ -151,6 +161,8 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
       return <SetupPage />
     case 'ready':
       return <ReadyPage />
+    case 'cluster':
+      return <ClusterPage />
     case 'staff':
       return <StaffPage />
     case 'organisation':

@@ -50,6 +50,7 @@ export function OfficeTabs({ current }: { readonly current: string }): JSX.Eleme
     ['organisation', { page: 'office', section: 'organisation' }, t`Organisation`],
     ['setup', { page: 'office', section: 'setup' }, t`Setup`],
     ['ready', { page: 'office', section: 'ready' }, t`Ready for guests?`],
+    ['cluster', { page: 'office', section: 'cluster' }, t`Cluster`],
     ['house', { page: 'house' }, t`Administration`],
   ]
   const app = useApp()

@@ -69,10 +69,11 @@ export class ReadQueue {
    */
   clusterOf(client?: string): Cluster {
     const cluster = this.#cluster
-    const { groups, presence } = cluster
+    const { groups, presence, survey } = cluster
     return {
       groups,
       ...(presence && { presence }),
+      ...(survey && { survey }),
       ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
       read: this.#reading('oldest', client && `requests ${client}`),
       groupOf: (auctionId) => cluster.groupOf(auctionId),

@@ -4,10 +4,11 @@
  * Source: docs/reference/spec.md PAGE1, PAGE2.
  */
 
+import type { Clock } from '../../../lib/runtime/clock.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../../protocol/page-answers.ts'
-import { reads } from '../../../state-cluster/index.ts'
+import { readClusterView, reads } from '../../../state-cluster/index.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
 import { browsingHandlers } from '../../engine/catalogue/routes.ts'
@@ -16,16 +17,18 @@ import { wireView } from '../../engine/frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import type { Handlers } from '../../engine/http/route.ts'
 import { showLinkPreview } from '../../engine/pages/link-preview.ts'
+
 import { saleBody } from './sale-bodies.ts'
 
 interface PageContext {
   readonly admission: Admission
   readonly catalogues: Catalogues
+  readonly clock: Clock
   readonly config: ServerConfig
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
 }
 
-export function pageHandlers({ admission, catalogues, config, watchersOf }: PageContext) {
+export function pageHandlers({ admission, catalogues, clock, config, watchersOf }: PageContext) {
   return {
     ...browsingHandlers(catalogues),
     showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
@@ -68,7 +71,8 @@ export function pageHandlers({ admission, catalogues, config, watchersOf }: Page
         }))
         return { group: groupId, ready, servers }
       })
-      return jsonAnswer(200, { groups: await Promise.all(groups) } satisfies ServersBody)
+      const [listed, view] = await Promise.all([Promise.all(groups), readClusterView(cluster, clock.nowMs())])
+      return jsonAnswer(200, { groups: listed, ...(view && { cluster: view }) } satisfies ServersBody)
     },
   } satisfies Partial<Handlers>
 }

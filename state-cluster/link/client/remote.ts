@@ -30,6 +30,7 @@ import {
   type FeedGap,
   type Presence,
   replyOf,
+  type Survey,
 } from '../../cluster.ts'
 import { groupOf, groupsOfRead } from '../../groups.ts'
 import { type Command, type Lane, type Read, ReadRefusedError, type Reply } from '../../machine/index.ts'
@@ -37,6 +38,7 @@ import type { LeaderView } from '../../replica/feed.ts'
 import type { ChangeOutcome, MemberChange } from '../../replica/membership.ts'
 import type { Member } from '../backend.ts'
 import { changeOutcome, type MemberRow, memberRows } from '../member-wire.ts'
+import type { Announcement } from '../survey-wire.ts'
 import {
   clientsAnswer,
   encodeRequest,
@@ -49,6 +51,7 @@ import { Feeds } from './feeds.ts'
 import { Leaders } from './leaders.ts'
 import { NodeLink, type NodeLinkOwner } from './node-link.ts'
 import { type ReadRequest, type ReadRequestLimits, ReadRequests } from './read-requests.ts'
+import { collectReports } from './reports.ts'
 import { type CountLink, type ProposalLimits, RetryQueue } from './retry-queue.ts'
 
 export interface RemoteClusterOptions {
@@ -122,6 +125,9 @@ export interface RemoteCluster extends Cluster {
   readonly clusterId: string
   /** Makes later reads of the group show everything that was committed when this was called. */
   readBarrier(groupId: GroupId): Promise<void>
+  readonly survey: () => Promise<Survey>
+  /** Tells every connected node, for the view of the cluster. Delivery is not guaranteed. */
+  announce(announcement: Announcement): void
   /** The members of a group, as its leader knows them. */
   members(groupId: GroupId): Promise<readonly MemberRow[]>
   /** Asks a group's leader to change its members. Only `tool:NAME` principals are allowed to. */
@@ -283,6 +289,20 @@ class Remote implements RemoteCluster, NodeLinkOwner {
       ...away.map(({ nodeId }) => ({ name: `state:${nodeId}` })),
       ...all.values(),
     ]
+  }
+
+  readonly survey = async (): Promise<Survey> => ({
+    groupCount: this.groups.length,
+    members: this.#members,
+    reports: await collectReports(this.#nodes),
+  })
+
+  announce(announcement: Announcement): void {
+    for (const node of this.#nodes)
+      node.request(
+        (id) => encodeRequest({ type: 'announce', id, announcement }),
+        () => undefined,
+      )
   }
 
   readonly presence: Presence = {

@@ -21,11 +21,12 @@ import { malformed, understood } from '../../../lib/wire/tuples.ts'
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
-import { type Command, featureNameOf, ReadRefusedError, readOfCode } from '../../machine/index.ts'
+import { type Command, featureNameOf, ReadRefusedError, readOfCode, reads } from '../../machine/index.ts'
 import { readBatch } from '../../replica/command-batch.ts'
 import { type ChangeOutcome, type MemberChange, refused } from '../../replica/membership.ts'
 import type { LinkBackend } from '../backend.ts'
 import { changeOutcome, type MemberRow, memberRows } from '../member-wire.ts'
+import { nodeReport } from '../survey-wire.ts'
 import {
   clientsAnswer,
   encodeDone,
@@ -44,6 +45,7 @@ import {
 import { AppliedWaits } from './applied-waits.ts'
 import { FeedRing } from './feed-ring.ts'
 import { faultOf, LinkSession, type LinkSessionOwner } from './link-session.ts'
+import { Roster } from './roster.ts'
 
 export interface LinkServiceOptions {
   readonly backend: LinkBackend
@@ -80,6 +82,7 @@ interface Group {
 }
 
 export class LinkService implements RoleOwner, LinkSessionOwner {
+  readonly roster: Roster
   readonly #backend: LinkBackend
   readonly #options: Required<Omit<LinkServiceOptions, 'members'>> & Pick<LinkServiceOptions, 'members'>
   readonly #groups = new Map<GroupId, Group>()
@@ -89,6 +92,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   constructor(options: LinkServiceOptions) {
     this.#backend = options.backend
     this.#options = { ...defaults, ...options }
+    this.roster = new Roster(options.timing.clock)
     for (const groupId of this.#backend.groups) this.#groups.set(groupId, this.#watch(groupId))
   }
 
@@ -151,6 +155,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       throw fault
     }
     this.#sessions.add(session)
+    this.roster.noteClient(session.name, true)
     return session
   }
 
@@ -164,6 +169,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
 
   ended(session: LinkSession, cause: TransportError): void {
     this.#sessions.delete(session)
+    this.roster.noteClient(session.name, false)
     if (cause.code !== 'closed' && cause.code !== 'stopped') this.#options.fault(session.remote, cause)
   }
 
@@ -192,6 +198,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
         waits.reached(index)
       },
       leader: (view) => {
+        this.roster.noteLeader(groupId, view)
         const body = encodeLeader(groupId, view)
         for (const session of [...this.#sessions]) {
           // If the connection is full, close it. The client gets the leaders again when it reconnects.
@@ -249,6 +256,13 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
         return
       case 'countWatchers':
         session.reply(encodeDone(request.id, count, this.#watchersBesides(session, request.auctionId)))
+        return
+      case 'report':
+        this.#answer(session, request.id, this.#report(request.id))
+        return
+      case 'announce':
+        this.roster.receive(request.announcement)
+        session.reply(encodeDone(request.id, any, null))
         return
       case 'status':
         session.reply(
@@ -317,6 +331,16 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     const index = await this.#backend.readIndex(groupId)
     if (index === undefined) return encodeFailure(id, 'not_leader', this.#backend.leader(groupId))
     return encodeDone(id, count, index)
+  }
+
+  async #report(id: number): Promise<Uint8Array> {
+    const groups = this.#backend.status().groups.map(async ({ commitIndex, groupId, term }) => {
+      const members = this.#options.members?.members(groupId)
+      const owners = await this.#backend.read(reads.owners, { groupId })
+      return { term, commitIndex, owners, ...(members && { members }) }
+    })
+    const roster = this.roster.report([...this.#sessions].map(({ name }) => name))
+    return encodeDone(id, nodeReport, { groups: await Promise.all(groups), ...roster })
   }
 
   #watchersBesides(asker: LinkSession, auctionId: AuctionId): number {

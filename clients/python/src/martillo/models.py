@@ -2834,8 +2834,66 @@ _ServersBody_groups = TypedDict("_ServersBody_groups", {
     "servers": "list[_ServersBody_groups_servers]",
 })
 
+_ServersBody_cluster_spare = TypedDict("_ServersBody_cluster_spare", {
+    "nodes": "int",
+    "servers": "int",
+    "monitors": "int",
+})
+
+_ServersBody_cluster_nodes = TypedDict("_ServersBody_cluster_nodes", {
+    "id": "int",
+    "address": "NotRequired[str]",
+    "status": "Literal['leader', 'follower', 'learner', 'down']",
+    "leads": "list[int]",
+    "lag": "NotRequired[int]",
+    "downSince": "NotRequired[int]",
+})
+
+_ServersBody_cluster_servers = TypedDict("_ServersBody_cluster_servers", {
+    "id": "str",
+    "status": "Literal['up', 'down']",
+    "auctions": "int",
+    "downSince": "NotRequired[int]",
+})
+
+_ServersBody_cluster_monitors = TypedDict("_ServersBody_cluster_monitors", {
+    "id": "str",
+    "status": "Literal['active', 'standby', 'down']",
+    "downSince": "NotRequired[int]",
+})
+
+_ServersBody_cluster_queue = TypedDict("_ServersBody_cluster_queue", {
+    "outbox": "int",
+    "waiting": "NotRequired[int]",
+    "notifier": "NotRequired[Literal['up', 'down']]",
+    "downSince": "NotRequired[int]",
+})
+
+_ServersBody_cluster_failovers = TypedDict("_ServersBody_cluster_failovers", {
+    "at": "int",
+    "kind": "Literal['leader', 'server', 'monitor']",
+    "group": "int",
+    "from": "str",
+    "to": "list[str]",
+    "auctions": "NotRequired[int]",
+})
+
+_ServersBody_cluster = TypedDict("_ServersBody_cluster", {
+    "at": "int",
+    "status": "Literal['healthy', 'degraded', 'stopped']",
+    "isOneProcess": "bool",
+    "groups": "int",
+    "spare": "_ServersBody_cluster_spare",
+    "nodes": "list[_ServersBody_cluster_nodes]",
+    "servers": "list[_ServersBody_cluster_servers]",
+    "monitors": "list[_ServersBody_cluster_monitors]",
+    "queue": "_ServersBody_cluster_queue",
+    "failovers": "list[_ServersBody_cluster_failovers]",
+})
+
 ServersBody = TypedDict("ServersBody", {
     "groups": "list[_ServersBody_groups]",
+    "cluster": "NotRequired[_ServersBody_cluster]",
 })
 
 StartEmailSignInRequest = TypedDict("StartEmailSignInRequest", {

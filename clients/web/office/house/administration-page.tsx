@@ -1,6 +1,6 @@
 /** The operator's page. Panels that an organiser needs come before those for technical staff. */
 import { useSignal } from '@preact/signals'
-import { Fragment, type JSX } from 'preact'
+import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -9,7 +9,6 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { isEmpty, useEdits } from '../catalogue/edits.ts'
 import { PageHead, Panel } from '../parts.tsx'
 import { MonthAccounts } from '../settlement/accounts.tsx'
-import { Table } from '../table.tsx'
 import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { BlocksPanel, LinkPanel, RevokePanel } from './access.tsx'
 import { BackupPanel } from './backup.tsx'
@@ -37,7 +36,6 @@ export function AdministrationPage(): JSX.Element {
       <Panel title={t`Settings`}>
         <Loaded from={house}>{({ settings }) => <SettingsForm first={settings} />}</Loaded>
       </Panel>
-      <ServersPanel />
     </>
   )
 }
@@ -70,33 +68,5 @@ function SettingsForm({ first }: { readonly first: HouseSettings }): JSX.Element
         ))}
       </div>
     </Form>
-  )
-}
-
-function ServersPanel(): JSX.Element {
-  const { http } = useApp()
-  const list = useLoad(() => http.servers())
-  return (
-    <Panel title={t`Servers and groups`}>
-      <Loaded from={list}>
-        {({ groups }) =>
-          groups.map(({ group, ready, servers }) => (
-            <Fragment key={group}>
-              <h3>{t`Group ${group}`}</h3>
-              <Table
-                rows={servers}
-                keyOf={({ id }) => id}
-                empty={ready ? t`Nothing here yet.` : t`The group’s leader cannot be reached.`}
-                columns={[
-                  [t`Server`, ({ id }) => id],
-                  [t`Status`, ({ status }) => (status === 'live' ? t`Running` : t`Out of service`)],
-                  [t`Auctions`, ({ auctions }) => auctions, 'end'],
-                ]}
-              />
-            </Fragment>
-          ))
-        }
-      </Loaded>
-    </Panel>
   )
 }

@@ -1,0 +1,79 @@
+/** The live picture of the cluster. It polls, because a topic could not report that its own cluster has stopped. */
+import type { JSX } from 'preact'
+import { type ClusterTier, describeCluster } from '../../../../protocol/cluster-picture.ts'
+import type { ClusterView } from '../../../../protocol/cluster-view.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { PageHead, Panel } from '../parts.tsx'
+import { usePolled } from '../use-polled.ts'
+import './cluster.css'
+
+export function ClusterPage(): JSX.Element {
+  const { http } = useApp()
+  const { data, error } = usePolled(() => http.servers())
+  return (
+    <>
+      <PageHead title={t`Cluster`} />
+      {error !== undefined && (
+        <p class="office-warning" role="alert">
+          {t`This view is not current.`} {error}
+        </p>
+      )}
+      {data?.cluster && <Picture view={data.cluster} />}
+      {data && !data.cluster && <p>{t`This view appears once all state nodes are upgraded.`}</p>}
+    </>
+  )
+}
+
+function Picture({ view }: { readonly view: ClusterView }): JSX.Element {
+  const { failovers, headline, summary, tiers } = describeCluster(view, t)
+  return (
+    <>
+      <div class="cluster-verdict" data-status={view.status} role="status">
+        <h2>{headline}</h2>
+        <p>{summary}</p>
+      </div>
+      <div class="cluster-picture">
+        {tiers.map((tier) => (
+          <Tier key={tier.kind} {...tier} />
+        ))}
+      </div>
+      {!view.isOneProcess && (
+        <Panel title={t`Recent failovers`}>
+          {failovers.length === 0 && <p class="hint">{t`Nothing here yet.`}</p>}
+          <ol class="cluster-failovers">
+            {failovers.map(({ ago, text }, at) => (
+              <li key={`${view.failovers[at]?.at} ${text}`}>
+                <span>{ago}</span> {text}
+              </li>
+            ))}
+          </ol>
+        </Panel>
+      )}
+    </>
+  )
+}
+
+function Tier({ cards, isAtRisk, kind, link, margin, purpose, title }: ClusterTier): JSX.Element {
+  return (
+    <div class={`cluster-${kind}`}>
+      <p class="cluster-link">{link}</p>
+      <section class="cluster-tier" aria-label={title}>
+        <h3>{title}</h3>
+        <p>{purpose}</p>
+        <ul>
+          {cards.map(({ facts, name, status, tone }) => (
+            <li key={name} data-tone={tone}>
+              <b>{name}</b>
+              <span>{status}</span>
+              {facts.map((fact) => (
+                <small key={fact}>{fact}</small>
+              ))}
+            </li>
+          ))}
+        </ul>
+        <p class={isAtRisk ? 'cluster-risk' : undefined}>{margin}</p>
+      </section>
+    </div>
+  )
+}

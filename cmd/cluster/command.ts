@@ -1,0 +1,169 @@
+/**
+ * `martillo cluster` runs a whole cluster on this machine.
+ *
+ *   clients ─► front ─► 2 servers ─► 3 state nodes        this process: the front, the queue's emulator,
+ *              2 monitors ─┘   └─► queue ─► notifier      the supervisor and the demo's bidders
+ *
+ * Source: docs/operating/cluster.md, "On one machine".
+ */
+import { mkdirSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { CliFailure, exitCodes, note, operatorLink, readInteger, Target } from '../../clients/cli/index.ts'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
+import { print, type Shell } from '../admin/shell.ts'
+import { packageDir } from '../wiring/installation.ts'
+import { Deployment } from './deployment.ts'
+import { openFront } from './front.ts'
+import { reservePorts } from './ports.ts'
+import { Supervisor } from './supervisor.ts'
+import { limitTime, Trial } from './trial.ts'
+
+export interface ClusterOptions {
+  readonly data: string
+  readonly port?: string
+  readonly shift?: string
+  readonly seconds?: string
+  readonly demo?: true
+  readonly chaos?: true
+  readonly source?: true
+  readonly json?: true
+}
+
+const victims = ['leader', 'server', 'monitor'] as const
+const calmMs = 2_000
+/** Time for the cluster to be whole, at the start and after the last death. */
+const recoveryMsMax = 60_000
+
+export async function runCluster(options: ClusterOptions, shell: Shell): Promise<void> {
+  const { io } = shell
+  const shift = options.shift === undefined ? undefined : readShift(options.shift)
+  const port = readInteger('--port', options.port ?? `${8080 + (shift ?? 0)}`, 0, 65_535)
+  const seconds =
+    options.seconds === undefined ? undefined : readInteger('--seconds', options.seconds, 1, 1_000_000)
+  const data = resolve(options.data)
+  mkdirSync(data, { recursive: true })
+  const ports = await reservePorts(data, shift)
+  const front = await openFront(port, ports.servers)
+  const queue = io.env['SQS_QUEUE_URL'] ? undefined : await startEmulator()
+  const isSource = options.source === true || import.meta.url.endsWith('.ts')
+  const command = isSource
+    ? ['--import', 'tsx', join(packageDir, 'cmd/main.ts')]
+    : [join(packageDir, 'dist/main.js')]
+  const deployment = new Deployment({
+    data,
+    ports,
+    url: front.url,
+    command,
+    env: { ...io.env, ...queue?.env },
+  })
+  try {
+    if (options.json !== true) note(io, `martillo: starting ${deployment.all.length} processes`)
+    await Promise.race([deployment.start(), sleep(systemClock, 2 ** 31 - 1, io.signal)])
+    if (!io.signal.aborted)
+      await supervise(deployment, { ...options, data }, { url: front.url, seconds }, shell)
+  } finally {
+    await deployment.stop()
+    front.close()
+    await queue?.stop()
+  }
+}
+
+function readShift(text: string): number {
+  const shift = /^-?\d+$/.test(text) ? Number(text) : Number.NaN
+  if (shift >= -7_000 && shift <= 50_000) return shift
+  throw new CliFailure(exitCodes.usage, `invalid value for --shift: ${text} (-7000 to 50000)`)
+}
+
+async function startEmulator(): Promise<{ readonly env: NodeJS.ProcessEnv; stop(): Promise<void> }> {
+  const { startLocalQueue, variablesOf } = await import('./local-queue.ts')
+  const queue = await startLocalQueue()
+  // The AWS SDK would prefer a profile to the emulator's key.
+  return { env: { ...variablesOf(queue), AWS_PROFILE: undefined }, stop: queue.stop }
+}
+
+async function supervise(
+  deployment: Deployment,
+  options: ClusterOptions,
+  { url, seconds }: { readonly url: string; readonly seconds: number | undefined },
+  shell: Shell,
+): Promise<void> {
+  const { io } = shell
+  const trial = new Trial((text, facts) => print(shell, options, { text, facts }), io)
+  const supervisor = new Supervisor(deployment, trial)
+  try {
+    if (!(await supervisor.untilWhole(limitTime(io.signal, recoveryMsMax)))) {
+      if (io.signal.aborted) return
+      throw new CliFailure(exitCodes.refused, `the cluster did not form: see ${join(options.data, 'logs')}`)
+    }
+    shell.serving()
+    await greet(deployment, supervisor, { ...options, url }, shell)
+    // The folder's own token is the right one, whatever MARTILLO_TOKEN says.
+    const target = new Target({ url, data: options.data }, { ...io, env: {} })
+    const hasBidders = options.demo === true || options.chaos === true
+    if (hasBidders) await trial.startDemo(target)
+    const running = seconds === undefined ? io.signal : limitTime(io.signal, seconds * 1_000)
+    if (options.chaos === true) await keepKilling(supervisor, trial, running)
+    while (!running.aborted) await sleep(systemClock, 60_000, running)
+    if (io.signal.aborted) note(io, 'martillo: stopping; Ctrl-C again to stop immediately')
+    if (!hasBidders && seconds === undefined) return
+    const isWhole = await supervisor.untilWhole(limitTime(io.signal, recoveryMsMax))
+    await trial.conclude({ hasRecovered: isWhole || io.signal.aborted })
+  } finally {
+    supervisor.stop()
+  }
+}
+
+/** Kills one process at a time, each only after the cluster has recovered from the last. */
+async function keepKilling(supervisor: Supervisor, trial: Trial, running: AbortSignal): Promise<void> {
+  for (let round = 0; !running.aborted; round++) {
+    await sleep(systemClock, calmMs, running)
+    await trial.untilBidsFlow(running)
+    await supervisor.untilWhole(running)
+    if (running.aborted) return
+    await supervisor.find(victims[round % victims.length] ?? 'leader')?.kill()
+    await supervisor.untilWhole(running)
+  }
+}
+
+async function greet(
+  { all, monitors, secretFile, stateNodes }: Deployment,
+  supervisor: Supervisor,
+  options: ClusterOptions & { readonly url: string },
+  shell: Shell,
+): Promise<void> {
+  const { data, url } = options
+  const leader = supervisor.find('leader')
+  const queue = shell.io.env['SQS_QUEUE_URL'] || 'a local emulator, in memory'
+  const signIn = options.json ? undefined : await operatorLink(url, data, { ...shell.io, env: {} }, fetch)
+  const pids = all.map(({ name, pid }) => `${name} ${pid}`)
+  const text = `Martillo is open at ${url}
+
+  office     ${signIn ?? url}
+  live view  ${url}/#/office/cluster, after signing in with the link above
+  queue      ${queue}
+  data       ${data}
+  pids       ${pids.slice(0, 3).join(', ')}
+             ${pids.slice(3).join(', ')}
+
+Try:
+  kill -9 ${leader?.pid}    # ${leader?.name}, the leader. It is restarted after a few seconds
+  martillo doctor --url ${url} --data ${quote(data)}
+  export MARTILLO_CLUSTER_SECRET_FILE=${quote(secretFile)}
+  martillo state members --state ${stateNodes}
+  martillo health-token    # the password of the monitor's page, ${monitors[0]?.healthUrl}
+
+Ctrl-C stops everything.
+`
+  const processes = all.map(({ healthUrl, name, pid, port }) => ({
+    name,
+    pid,
+    port: port || undefined,
+    healthUrl,
+  }))
+  const facts = { event: 'listening', url, dataDir: data, leader: leader?.name, stateNodes, processes }
+  print(shell, options, { text, facts })
+}
+
+/** Quotes a path for a POSIX shell, if it needs that. */
+const quote = (path: string): string =>
+  /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`

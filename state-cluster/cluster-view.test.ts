@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest'
+import { ManualClock } from '../lib/runtime/clock.ts'
+import { describeCluster } from '../protocol/cluster-picture.ts'
+import { type ClusterView, clusterView } from '../protocol/cluster-view.ts'
+import type { GroupId, ServerId } from '../protocol/ids.ts'
+import type { Cluster, Survey } from './cluster.ts'
+import { readClusterView } from './cluster-view.ts'
+import { Roster } from './link/service/roster.ts'
+
+const hourMs = 3_600_000
+const members = [1, 2, 3].map((nodeId) => ({ nodeId, address: { host: 'h', port: 7100 + nodeId } }))
+const server = { serverId: 'a' as ServerId, epoch: 1, lastConductedMs: 0, auctions: 4, outboxEntries: 2 }
+const owners = {
+  atMs: 0,
+  servers: [{ ...server, standing: 'live' } as const],
+  lease: { monitorId: 'm.1.0a1b2c3d', token: 1, untilMs: 1 },
+}
+
+/** The view that the nodes with these rosters give. The first one leads if they are a majority. */
+async function viewOf(rosters: Record<number, Roster>, nowMs: number): Promise<ClusterView> {
+  const ids = Object.keys(rosters).map(Number)
+  const rows = members.map((member) => ({
+    ...member,
+    role: 'voter' as const,
+    isActive: ids.includes(member.nodeId),
+    matchIndex: member.nodeId === ids[0] ? 10 : 7,
+  }))
+  const reports = Object.values(rosters).map((roster, at) => {
+    const group = { term: 2, commitIndex: 10, owners, ...(at === 0 && ids.length > 1 && { members: rows }) }
+    return [ids[at] as number, { groups: [group], ...roster.report(['server:a', 'monitor:m.1']) }] as const
+  })
+  const survey: Survey = { groupCount: 1, members, reports: new Map(reports) }
+  return clusterView.parse(await readClusterView({ survey: async () => survey } as Cluster, nowMs))
+}
+
+test('WATCH12 an hour later, one node that saw the failures is enough to name them', async () => {
+  const clock = new ManualClock()
+  const [witness, restarted] = [new Roster(clock), new Roster(clock)]
+  const diedMs = clock.nowMs()
+  witness.noteLeader(0 as GroupId, { leaderId: 1, term: 1 })
+  witness.notePeer(1, false)
+  witness.noteLeader(0 as GroupId, { leaderId: 2, term: 2 })
+  for (const name of ['server:dead', 'server:left', 'monitor:m2', 'tool:members'])
+    witness.noteClient(name, false)
+  witness.receive({ failover: { at: diedMs, kind: 'server', group: 0, serial: 1, from: 'dead', to: ['a'] } })
+  const view = await viewOf({ 2: restarted, 3: witness }, diedMs + hourMs)
+  expect(view).toMatchObject({
+    status: 'degraded',
+    spare: { nodes: 0, servers: 0, monitors: 0 },
+    nodes: [{ status: 'down', downSince: diedMs }, { status: 'leader' }, { status: 'follower', lag: 3 }],
+    servers: [
+      { id: 'a', status: 'up', auctions: 4 },
+      { id: 'dead', status: 'down' },
+    ],
+    monitors: [
+      { id: 'm.1', status: 'active' },
+      { id: 'm2', status: 'down' },
+    ],
+    queue: { outbox: 2 },
+  })
+  expect(view.failovers.map(({ kind }) => kind).sort()).toEqual(['leader', 'server'])
+  expect(describeCluster(view).tiers[1]?.cards[0]?.status).toBe('down for 60 min')
+})
+
+test('WATCH12 three nodes can lose one, and a single survivor still reports', async () => {
+  const roster = new Roster(new ManualClock())
+  expect(await viewOf({ 1: roster, 2: roster, 3: roster }, 0)).toMatchObject({
+    status: 'healthy',
+    spare: { nodes: 1 },
+  })
+  const { headline, summary } = describeCluster(await viewOf({ 3: roster }, 0))
+  expect(`${headline}. ${summary}`).toBe(
+    'Bidding has stopped. There is no leader. State nodes up: 1 of 3. An election needs 2.',
+  )
+})
