@@ -44,6 +44,19 @@ function functionOf(lines: number): string {
 const copyOf = (path: string): string => `lib/runtime/listed-${path.replaceAll('/', '-')}`
 const floating = 'async function late(): Promise<void> {}\nexport function start(): void {\n  late()\n}\n'
 
+const byPath = [
+  "app.http.get<Body>('/sales')",
+  "target.http(token).send('POST', path)",
+  "this.#http.direct(id, 'open', {})",
+  "http.text('/metrics')",
+]
+const typed = [
+  'apiOf(http).listSales()',
+  'http.sendTestMail(body)',
+  "http.bytes(buildPath('/tax-report/file', {}))",
+  "params.get('id')",
+]
+
 const plants: Readonly<Record<string, string>> = {
   'lib/runtime/long.ts': functionOf(80),
   'lib/runtime/short.ts': functionOf(70),
@@ -53,6 +66,12 @@ const plants: Readonly<Record<string, string>> = {
     impure.flatMap((expression, at) => [
       [`state-cluster/machine/impure-${at}.ts`, `export const taken = ${expression}\n`],
       [`lib/runtime/impure-${at}.ts`, `export const taken = ${expression}\n`],
+    ]),
+  ),
+  ...Object.fromEntries(
+    [...byPath, ...typed].map((call, at) => [
+      `clients/web/call-${at}.ts`,
+      `export class A { #http = 1; a = ${call} }\n`,
     ]),
   ),
   'state-cluster/storage/other.ts': "import 'lmdb'\n",
@@ -107,6 +126,11 @@ it('a pure room takes no clock, random number or locale from its surroundings', 
 it('a native package is imported in its one file only', () => {
   expect(refused('state-cluster/storage/other.ts', 'Only one file imports')).toBe(true)
   expect(refused('state-cluster/storage/lmdb-store.ts', 'Only one file imports')).toBe(false)
+})
+
+it('the pages send no request by its path', () => {
+  for (const [at, call] of [...byPath, ...typed].entries())
+    expect(refused(`clients/web/call-${at}.ts`, 'Use apiOf'), call).toBe(byPath.includes(call))
 })
 
 it('a floating promise and a circle of imports are refused', () => {

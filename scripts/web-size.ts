@@ -3,7 +3,7 @@
  *
  * It adds up the compressed sizes of dist/web/index.html, the files that it names, the code and styles that a lot's page
  * loads for a signed-in bidder, and their static imports. Fonts are listed separately. Exit codes:
- * 0 within the limit, 1 above it.
+ * 0 within the limit, 1 above it or with the office's table of routes.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
@@ -52,4 +52,10 @@ for (const [name, bytes] of [...sizes].sort(([, a], [, b]) => b - a)) console.lo
 const total = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
 console.log(`${kB(total)}  before a bid, at most ${firstLoadBytesMax / 1_000} kB`)
 console.log(`${kB(sumAssets(/-latin-\d+-.*\.woff2$/))}  fonts for English, after it`)
-process.exitCode = total > firstLoadBytesMax ? 1 : 0
+// Any operation that only the office calls will do.
+const withRoutes = [...sizes.keys()].find((name) =>
+  readFileSync(join(web, name), 'utf8').includes('listDebtors'),
+)
+if (withRoutes)
+  console.log(`${withRoutes} has the table of all routes: use callRoute instead of apiOf in bidders' pages`)
+process.exitCode = total > firstLoadBytesMax || withRoutes ? 1 : 0

@@ -9,7 +9,8 @@ import {
   type StatementsBody,
 } from '../../protocol/billing/consignors.ts'
 import { isId } from '../../protocol/ids.ts'
-import * as calls from '../core/billing/consignors.ts'
+import { buildPath } from '../core/api/call.ts'
+import { apiOf } from '../core/api/index.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, inert, printJson, printLine } from './io.ts'
@@ -143,17 +144,19 @@ function choose<Known extends { readonly name: string; readonly code?: string }>
 }
 
 const findConsignor = async (http: HouseHttp, text: string): Promise<ConsignorBody> =>
-  choose((await calls.listConsignors(http)).consignors, ({ id }) => id, text)
+  choose((await apiOf(http).listConsignors()).consignors, ({ id }) => id, text)
 
 /** A consignor's own token cannot list consignors, and an erased one is not listed, so an id is tried as it is. */
 async function findStatement(http: HouseHttp, sale: string, text: string): Promise<StatementBody> {
   const saleId = readSaleId(sale)
   const byId = isId(text)
-    ? await calls.showStatement(http, saleId, text).catch((error: unknown) => {
-        if (!(error instanceof ProblemError) || error.problem.code !== 'not_found') throw error
-      })
+    ? await apiOf(http)
+        .showStatement({ id: saleId, consignorId: text })
+        .catch((error: unknown) => {
+          if (!(error instanceof ProblemError) || error.problem.code !== 'not_found') throw error
+        })
     : undefined
-  return byId ?? calls.showStatement(http, saleId, (await findConsignor(http, text)).id)
+  return byId ?? apiOf(http).showStatement({ id: saleId, consignorId: (await findConsignor(http, text)).id })
 }
 
 function readCommission({ commission, currency = 'USD', minimum }: Options, before?: Commission): Commission {
@@ -192,21 +195,26 @@ const formatConsignors = (consignors: readonly ConsignorBody[], { currency = 'US
 
 async function add({ http, io, options, target }: Session): Promise<void> {
   const consignor = { name: '', ...readDetails(options), commission: readCommission(options) }
-  print(target, io, await calls.addConsignor(http, consignor), (one) => formatConsignors([one], options))
+  print(target, io, await apiOf(http).addConsignor({ body: consignor }), (one) =>
+    formatConsignors([one], options),
+  )
 }
 
 async function edit({ http, io, options, target }: Session, text: string): Promise<void> {
   const before = await findConsignor(http, text)
-  const changed = await calls.changeConsignor(http, before.id, {
-    ...readDetails(options),
-    commission: readCommission(options, before.commission),
-    ...(options.reprice !== undefined && { repriceSaleId: readSaleId(options.reprice) }),
+  const changed = await apiOf(http).changeConsignor({
+    id: before.id,
+    body: {
+      ...readDetails(options),
+      commission: readCommission(options, before.commission),
+      ...(options.reprice !== undefined && { repriceSaleId: readSaleId(options.reprice) }),
+    },
   })
   print(target, io, changed, (one) => formatConsignors([one], options))
 }
 
 async function list({ http, io, options, target }: Session): Promise<void> {
-  const { consignors } = await calls.listConsignors(http)
+  const { consignors } = await apiOf(http).listConsignors()
   if (target.isJson) for (const consignor of consignors) printJson(io, consignor)
   else printLine(io, consignors.length === 0 ? 'no consignors yet' : formatConsignors(consignors, options))
 }
@@ -283,7 +291,7 @@ function formatStatements({ statements, unmatched }: StatementsBody): string {
 
 async function show({ http, io, target }: Session, sale: string, text?: string): Promise<void> {
   if (text === undefined)
-    print(target, io, await calls.listStatements(http, readSaleId(sale)), formatStatements)
+    print(target, io, await apiOf(http).listStatements({ id: readSaleId(sale) }), formatStatements)
   else print(target, io, await findStatement(http, sale, text), formatStatement)
 }
 
@@ -296,7 +304,7 @@ async function charge(
 ): Promise<void> {
   const { consignorId, currency } = await findStatement(http, sale, text)
   const expense = { description, amount: readAmount(amount, currency) }
-  print(target, io, await calls.addExpense(http, sale, consignorId, expense), formatStatement)
+  print(target, io, await apiOf(http).addExpense({ id: sale, consignorId, body: expense }), formatStatement)
 }
 
 async function uncharge(
@@ -306,7 +314,7 @@ async function uncharge(
   expenseId: string,
 ): Promise<void> {
   const { consignorId } = await findStatement(http, sale, text)
-  print(target, io, await calls.removeExpense(http, sale, consignorId, expenseId), formatStatement)
+  print(target, io, await apiOf(http).removeExpense({ id: sale, consignorId, expenseId }), formatStatement)
 }
 
 async function pay(
@@ -317,20 +325,25 @@ async function pay(
 ): Promise<void> {
   const { method = 'transfer', reference, repayment } = options
   const { consignorId, currency } = await findStatement(http, sale, text)
-  const recorded = await calls.recordPayout(http, sale, consignorId, {
-    amount: readAmount(amount, currency),
-    method,
-    ...(reference !== undefined && { reference }),
-    ...(repayment && { kind: 'repayment' }),
+  const recorded = await apiOf(http).recordPayout({
+    id: sale,
+    consignorId,
+    body: {
+      amount: readAmount(amount, currency),
+      method,
+      ...(reference !== undefined && { reference }),
+      ...(repayment && { kind: 'repayment' }),
+    },
   })
   print(target, io, recorded, formatStatement)
 }
 
 async function settle({ http, io, target }: Session, sale: string): Promise<void> {
-  print(target, io, await calls.settleSale(http, readSaleId(sale)), formatStatements)
+  print(target, io, await apiOf(http).settleSale({ id: readSaleId(sale) }), formatStatements)
 }
 
 async function prove({ http, io }: Session, sale: string, text: string): Promise<void> {
   const { consignorId } = await findStatement(http, sale, text)
-  io.stdout.write(inert(await calls.readStatementProof(http, sale, consignorId)))
+  const path = buildPath('/sales/:id/statements/:consignorId/proof', { id: sale, consignorId })
+  io.stdout.write(inert(await http.text(path)))
 }

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import type { ErasuresBody } from '../../protocol/personal-data.ts'
+import { apiOf } from '../core/api/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -34,7 +35,7 @@ async function listErasures(target: Target, io: Io): Promise<void> {
   const erasures: ErasuresBody['erasures'][number][] = []
   let after: SubjectId | undefined
   do {
-    const page: ErasuresBody = await http.get('/erasures', { after })
+    const page: ErasuresBody = await apiOf(http).listErasures({ query: { after } })
     erasures.push(...page.erasures)
     after = page.next
   } while (after !== undefined)

@@ -7,6 +7,7 @@
  */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
+import { apiOf } from '../core/api/index.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -110,24 +111,28 @@ const everything = Number.MAX_SAFE_INTEGER
  * tokens of its two accounts.
  */
 async function openMarket(operator: HouseHttp): Promise<[string, string]> {
-  await operator.runMarket('/markets', { id: marketId, feesTo: 'house' })
-  await operator.runMarket('/books', { id: bookId, base: 'LOTS', quote: 'TICKS' })
+  await apiOf(operator).createMarket({ body: { id: marketId, feesTo: 'house' } })
+  await apiOf(operator).createBook({ body: { id: bookId, base: 'LOTS', quote: 'TICKS' } })
   const tokens = await Promise.all(
     traders.map(async (name) => {
       const subject = `${marketId}-${name}` as SubjectId
-      await operator.runMarket('/accounts', { marketId, subject })
+      await apiOf(operator).configureAccount({ body: { marketId, subject } })
       const funds = { asset: name === 'buyers' ? 'TICKS' : 'LOTS', amount: everything }
-      await operator.runMarket('/transfers', {
-        ...{ id: subject, marketId, subject, ...funds, direction: 'deposit' },
+      await apiOf(operator).moveFunds({
+        body: {
+          id: subject,
+          marketId,
+          subject,
+          ...funds,
+          direction: 'deposit',
+        },
       })
       return (await operator.issueToken({ subject, roles: ['bidder'], ttlSeconds: tokenSeconds })).token
     }),
   )
-  await operator.runMarket(phasePath, { phase: 'continuous' })
+  await apiOf(operator).changePhase({ id: bookId, body: { phase: 'continuous' } })
   return tokens as [string, string]
 }
-
-const phasePath = `/books/${encodeURIComponent(bookId)}/phase`
 
 /**
  * Opens a trader's session and cancels any leftover orders. Also returns the highest order number used so
@@ -161,6 +166,6 @@ async function replayOne(flow: Flow, operator: HouseHttp, target: Target, speed:
     progress.end()
     buy.session.close()
     sell.session.close()
-    await operator.runMarket(phasePath, { phase: 'closed' })
+    await apiOf(operator).changePhase({ id: bookId, body: { phase: 'closed' } })
   }
 }

@@ -9,8 +9,9 @@ import {
 import type { InvoiceBody, InvoiceLineBody } from '../../protocol/billing/invoices.ts'
 import { formatPercent } from '../../protocol/charges.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
+import { buildPath } from '../core/api/call.ts'
 import { chargeAllInvoices, chargeInvoice } from '../core/billing/cards.ts'
-import { documentPaths, downloadFile } from '../core/billing/documents.ts'
+import { downloadFile } from '../core/billing/documents.ts'
 import {
   getInvoice,
   issueCreditNote,
@@ -327,8 +328,8 @@ async function savePdf(id: string, options: PdfOptions, io: Io): Promise<void> {
   if (creditNote !== undefined && chosen === undefined)
     throw usageFailure(`${invoice.number} has no credit note ${creditNote}`)
   const path = chosen
-    ? documentPaths.creditNote(invoice.id, chosen.id)
-    : documentPaths[receipt ? 'receipt' : 'invoice'](invoice.id)
+    ? buildPath('/invoices/:id/credit-notes/:noteId/pdf', { id: invoice.id, noteId: chosen.id })
+    : buildPath(`/invoices/:id/${receipt ? 'receipt' : 'pdf'}`, { id: invoice.id })
   const { bytes, missingGlyphs, name } = await downloadFile(http, path, { language })
   const file = out ?? name
   saveFile(file, bytes)

@@ -10,7 +10,7 @@ import { rename, writeFile } from 'node:fs/promises'
 import { type Command, Option } from 'commander'
 import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
-import type { ConsistencyBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
+import type { LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
 import {
   type Checkpoint,
   readCheckpoint,
@@ -21,6 +21,7 @@ import {
 import { fairnessOf } from '../../protocol/ledger/fairness.ts'
 import { isConsistent } from '../../protocol/ledger/merkle.ts'
 import { fromBase64, invalid } from '../../protocol/ledger/primitives.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type Audit, auditOf, bundleOf } from '../core/audit.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
@@ -30,6 +31,7 @@ import { asProof, policyText, timelineText, withKeyOption } from './proofs.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { plain, table } from './text.ts'
 import { readSmallTextFile } from './text-file.ts'
+import { readInteger } from './values.ts'
 
 interface Options extends TargetOptions {
   readonly key?: readonly string[]
@@ -116,7 +118,7 @@ export function registerLedgerVerbs(program: Command, io: Io): void {
 
 async function showCheckpoint(options: Options, io: Io): Promise<void> {
   const http = new Target(options, io).http()
-  const ledger = await http.get<LedgerBody>('/ledger')
+  const ledger = await apiOf(http).showLedger()
   const latest = ledger.groups.find(({ group }) => String(group) === options.group)
   if (latest === undefined)
     throw usageFailure(`no such group: this cluster has groups 0 to ${ledger.groups.length - 1}`)
@@ -144,9 +146,12 @@ async function proveGrowth(http: HouseHttp, group: number, old: Checkpoint, head
       `${old.origin} does not match ${head.origin}: this is a different cluster, or it was restored from a backup`,
     )
   if (head.size === 0) return
-  const { proof } = await http.get<ConsistencyBody>(`/ledger/${group}/consistency`, {
-    from: Math.max(1, old.size),
-    to: head.size,
+  const { proof } = await apiOf(http).proveConsistency({
+    group,
+    query: {
+      from: Math.max(1, old.size),
+      to: head.size,
+    },
   })
   const hashes = proof.map((hash) => fromBase64(hash, 'a hash of the proof'))
   if (old.size > 0 && !isConsistent(sha256, old, head, hashes))
@@ -162,8 +167,13 @@ async function showReceipt(id: string, options: Options, io: Io): Promise<void> 
   const http = target.http(token)
   const outcome: OutcomeBody =
     seq === undefined
-      ? await http.get(`/auctions/${encodeURIComponent(id)}/outcome`, { disclose })
-      : { receipt: await http.text(`/auctions/${encodeURIComponent(id)}/receipt`, { seq, disclose }) }
+      ? await apiOf(http).showOutcome({ id, query: { disclose } })
+      : {
+          receipt: await apiOf(http).showReceipt({
+            id,
+            query: { seq: readInteger('--seq', seq, 0, Number.MAX_SAFE_INTEGER), disclose },
+          }),
+        }
   if (options.json) return printJson(io, outcome)
   const { lost } = outcome
   if (lost !== undefined)

@@ -3,6 +3,7 @@
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { DeskBody, WrittenBid } from '../../protocol/live-sales.ts'
+import { type Api, apiOf, type Input, type Output } from '../core/api/index.ts'
 import { formatAmount } from '../core/index.ts'
 import { listWrittenBids, readDesk } from '../core/live-sales.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -19,8 +20,17 @@ interface LotOptions extends TargetOptions {
   readonly override?: true
 }
 
+/** The operations that take a lot's id and a body, and return `Result`. */
+type LotOperation<Result> = {
+  [Id in keyof Api]: Input<Id> extends { id: unknown } ? (Output<Id> extends Result ? Id : never) : never
+}[keyof Api]
+
 /** Builds a request from the arguments after the lot's id. */
-type BuildBody = (words: readonly string[], currency: string, options: LotOptions) => object
+type BuildBody<Id extends keyof Api> = (
+  words: readonly string[],
+  currency: string,
+  options: LotOptions,
+) => Input<Id> extends { body?: infer Body } ? Body & object : never
 
 const readPaddle = (text: string): number => readInteger('PADDLE', text, 1, 1_000_000)
 const belowReserve = ['--below-reserve', 'allow a price below the reserve; this is recorded'] as const
@@ -34,10 +44,10 @@ function makeBuilders(lot: Command, io: Io) {
         .description(description)
         .option('--reason <text>', 'reason, recorded in the audit log'),
     )
-  /** Creates the handler of a command that posts to a route of the lot. */
+  /** Creates the handler of a command that calls an operation on the lot. */
   const post =
     <Body>(text: (body: Body) => string) =>
-    (path: string, buildBody: BuildBody = () => ({})) =>
+    <Id extends LotOperation<Body>>(operation: Id, buildBody?: BuildBody<Id>) =>
     async (...given: readonly unknown[]): Promise<void> => {
       const [id, ...words] = given.filter((one): one is string => typeof one === 'string')
       const options = given.at(-2) as LotOptions
@@ -46,13 +56,10 @@ function makeBuilders(lot: Command, io: Io) {
       const http = target.http(await target.requireManagingToken())
       const { currency } = await http.auction(auctionId)
       const { reason } = options
-      const body = { ...buildBody(words, currency, options), ...(reason !== undefined && { reason }) }
-      print(
-        target,
-        io,
-        await http.send<Body>('POST', `/auctions/${encodeURIComponent(auctionId)}/${path}`, body),
-        text,
-      )
+      const fields: object | undefined = buildBody?.(words, currency, options)
+      const body = { ...fields, reason }
+      const call = apiOf(http)[operation] as (input: object) => Promise<Body>
+      print(target, io, await call({ id: auctionId, body }), text)
     }
   const act = post((view: DeskBody['auction']) => auctionText(view, systemClock.nowMs()))
   const write = post(deskText)
@@ -64,10 +71,12 @@ export function registerLotVerbs(program: Command, io: Io): Command {
     .command('lot')
     .description('run a lot as the auctioneer or a clerk; `auction cancel` withdraws a lot')
   const { act, verb } = makeBuilders(lot, io)
-  verb('open <id>', 'call a lot of a live sale, or open a lot ahead of schedule').action(act('open'))
-  verb('reopen <id>', 'reopen a closed lot; possible until another lot opens or ends').action(act('reopen'))
+  verb('open <id>', 'call a lot of a live sale, or open a lot ahead of schedule').action(act('openLot'))
+  verb('reopen <id>', 'reopen a closed lot; possible until another lot opens or ends').action(
+    act('reopenLot'),
+  )
   verb('ask <id> <amount>', 'set the asking bid').action(
-    act('asking-bid', ([amount = ''], currency) => ({ amount: readAmount(amount, currency) })),
+    act('setAskingBid', ([amount = ''], currency) => ({ amount: readAmount(amount, currency) })),
   )
   verb(
     'bid <id> <paddle> <amount>',
@@ -75,27 +84,27 @@ export function registerLotVerbs(program: Command, io: Io): Command {
   )
     .option('--telephone', 'the bid comes by telephone')
     .action(
-      act('floor-bid', ([paddle = '', amount = ''], currency, { telephone }) => ({
+      act('placeFloorBid', ([paddle = '', amount = ''], currency, { telephone }) => ({
         ...(paddle !== 'room' && { paddle: readPaddle(paddle) }),
         amount: readAmount(amount, currency),
-        ...(telephone && { source: 'telephone' }),
+        ...(telephone && { source: 'telephone' as const }),
       })),
     )
-  verb('retract <id>', 'retract the last bid').action(act('retract-bid'))
+  verb('retract <id>', 'retract the last bid').action(act('retractBid'))
   verb('sell <id> [paddle]', 'bring the hammer down; give the paddle if the leading bid has none')
     .option(...belowReserve)
     .action(
-      act('hammer', ([paddle], _, { belowReserve }) => ({
+      act('hammerLot', ([paddle], _, { belowReserve }) => ({
         ...(paddle !== undefined && { paddle: readPaddle(paddle) }),
         belowReserve,
       })),
     )
-  verb('pass <id>', 'end a lot unsold').action(act('pass'))
+  verb('pass <id>', 'end a lot unsold').action(act('passLot'))
   withTargetOptions(
     lot.command('say <id> <text>').description('send a message to everyone following the sale'),
   ).action(act('announce', ([text = '']) => ({ text })))
   withTargetOptions(lot.command('warn <id>').description('give fair warning before the hammer')).action(
-    act('announce', () => ({ kind: 'fair_warning', text: 'Fair warning' })),
+    act('announce', () => ({ kind: 'fair_warning' as const, text: 'Fair warning' })),
   )
   registerClerkVerbs(lot, io)
   return lot
@@ -107,21 +116,21 @@ function registerClerkVerbs(lot: Command, io: Io): void {
     .option('--telephone', 'book a telephone bid; the amount is then optional')
     .option('--lower', 'allow replacing a higher written bid')
     .action(
-      write('written-bid', ([paddle = '', amount], currency, { lower, telephone }) => ({
+      write('enterWrittenBid', ([paddle = '', amount], currency, { lower, telephone }) => ({
         paddle: readPaddle(paddle),
-        kind: telephone ? 'telephone' : 'written',
+        kind: telephone ? ('telephone' as const) : ('written' as const),
         ...(amount !== undefined && { amount: readAmount(amount, currency) }),
         mayLower: lower,
       })),
     )
   verb('strike <id> <paddle>', 'withdraw a written or telephone bid').action(
-    write('withdraw-written-bid', ([paddle = '']) => ({ paddle: readPaddle(paddle) })),
+    write('withdrawWrittenBid', ([paddle = '']) => ({ paddle: readPaddle(paddle) })),
   )
   verb('paper <id> <paddle> <amount>', 'record who bought a lot while the sale ran on paper')
     .option(...belowReserve)
     .option('--override', 'set aside a recorded bid or buyer at this price or more')
     .action(
-      act('paper-result', ([paddle = '', amount = ''], currency, { belowReserve, override }) => ({
+      act('enterPaperResult', ([paddle = '', amount = ''], currency, { belowReserve, override }) => ({
         paddle: readPaddle(paddle),
         amount: readAmount(amount, currency),
         belowReserve,

@@ -7,6 +7,7 @@ import type { Command } from 'commander'
 import type { BookBody } from '../../protocol/exchange-answers.ts'
 import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
+import { type Api, apiOf } from '../core/api/index.ts'
 import { quantityText, readQuantityOf } from './exchange-text.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -39,10 +40,10 @@ export function registerMarketVerbs(program: Command, io: Io): void {
   const market = program
     .command('market')
     .description('manage markets: books, accounts, funds and trading phases')
-  const done = async (options: TargetOptions, path: string, body: object): Promise<void> => {
+  const done: Act = async (options, call) => {
     const target = new Target(options, io)
     const token = await target.requireManagingToken()
-    await target.http(token).runMarket(path, body)
+    await call(apiOf(target.http(token)))
     if (target.isJson) printJson(io, { done: true })
     else printLine(io, 'done')
   }
@@ -60,7 +61,7 @@ export function registerMarketVerbs(program: Command, io: Io): void {
   )
     .addHelpText('after', '\nExample:\n  $ martillo market create nyx --fees-to house')
     .action((id: string, options: TargetOptions & { readonly feesTo: string }) =>
-      done(options, '/markets', { id, feesTo: options.feesTo }),
+      done(options, (api) => api.createMarket({ body: { id, feesTo: options.feesTo } })),
     )
 
   registerBook(market, done)
@@ -73,12 +74,14 @@ export function registerMarketVerbs(program: Command, io: Io): void {
   )
     .addHelpText('after', '\nExample:\n  $ martillo market phase nyx:gold continuous')
     .action((book: string, phase: string, options: TargetOptions) =>
-      done(options, `/books/${encodeURIComponent(book)}/phase`, { phase }),
+      done(options, (api) =>
+        api.changePhase({ id: book, body: { phase: phase as HttpRequestOf<'changePhase'>['phase'] } }),
+      ),
     )
   registerAccounts(market, done)
 }
 
-type Act = (options: TargetOptions, path: string, body: object) => Promise<void>
+type Act = (options: TargetOptions, call: (api: Api) => Promise<unknown>) => Promise<void>
 
 function registerBook(market: Command, done: Act): void {
   withTargetOptions(
@@ -126,7 +129,7 @@ function registerBook(market: Command, done: Act): void {
         volatilityMs: options.volatility === undefined ? 0 : readDuration(options.volatility),
         protectionPpm: ppm('--protection-ppm', options.protectionPpm),
       }
-      return done(options, '/books', body)
+      return done(options, (api) => api.createBook({ body }))
     })
 }
 
@@ -147,11 +150,16 @@ function registerAccounts(market: Command, done: Act): void {
     .addHelpText('after', '\nExample:\n  $ martillo market account nyx SUBJECT')
     .action((marketId: string, subject: string, options: AccountOptions) => {
       const { group, suspend: suspended } = options
-      return done(options, '/accounts', {
-        ...{ marketId, subject },
-        ...(group !== undefined && { group: readInteger('--group', group, 0, Number.MAX_SAFE_INTEGER) }),
-        ...(suspended !== undefined && { suspended }),
-      })
+      return done(options, (api) =>
+        api.configureAccount({
+          body: {
+            marketId,
+            subject,
+            ...(group !== undefined && { group: readInteger('--group', group, 0, Number.MAX_SAFE_INTEGER) }),
+            ...(suspended !== undefined && { suspended }),
+          },
+        }),
+      )
     })
   for (const [verb, direction, description] of [
     ['deposit', 'deposit', 'put money or goods into an account'],
@@ -174,7 +182,7 @@ function registerAccounts(market: Command, done: Act): void {
             ...{ id: options.id, marketId, subject: subject as SubjectId, asset, direction },
             amount: readQuantityOf(amount, asset),
           }
-          return done(options, '/transfers', body)
+          return done(options, (api) => api.moveFunds({ body }))
         },
       )
 }

@@ -12,6 +12,7 @@ import type { BatchedRequest } from '../../protocol/exchange.ts'
 import type { BatchAnswers } from '../../protocol/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
+import { apiOf } from '../core/api/index.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
@@ -37,7 +38,7 @@ export async function sendBatch(
   const text = readSmallTextFile(file)
   const firstNumber = number === undefined ? await nextNumber(http, bookId) : positive('--number', number)
   const requests = readBatch(text, file, quote, firstNumber)
-  const { answers } = await http.batch({ bookId, requests })
+  const { answers } = await apiOf(http).batchOrders({ body: { bookId, requests } })
   for (const [at, answer] of answers.entries()) {
     const request = requests[at] as BatchedRequest
     if (isJson) printJson(io, { number: request.number, ...answer })

@@ -7,6 +7,7 @@
 import type { Command } from 'commander'
 import { type bookDepths, type Side, sides } from '../../protocol/exchange.ts'
 import type { OrderAnswer } from '../../protocol/exchange-answers.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type BookWatchEvent, placeOrder } from '../core/index.ts'
 import { quantityText, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
@@ -56,7 +57,7 @@ export function registerOrderVerbs(program: Command, io: Io): void {
       const target = new Target(options, io)
       const http = target.http(await tokenOf(target, options))
       const body = { bookId, number: readInteger('number', number, 1, Number.MAX_SAFE_INTEGER) }
-      printAnswer(target, await http.order('/orders/cancel', body), io)
+      printAnswer(target, await apiOf(http).cancelOrder({ body }), io)
     })
   withTrader(
     order
@@ -117,7 +118,7 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
     return
   }
   const number = readInteger('--number', options.number, 1, Number.MAX_SAFE_INTEGER)
-  printAnswer(target, { number, ...(await http.order('/orders', { ...order, number })) }, io)
+  printAnswer(target, { number, ...(await apiOf(http).placeOrder({ body: { ...order, number } })) }, io)
 }
 
 function printAnswer(target: Target, answer: OrderAnswer & { readonly number?: number }, io: Io): void {

@@ -7,6 +7,7 @@ import { systemClock } from '../../lib/runtime/clock.ts'
 import type { SignInMethodsBody } from '../../protocol/page-answers.ts'
 import type { ReportRun } from '../../protocol/reports.ts'
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import {
   type Feed,
@@ -71,10 +72,12 @@ export function houseOf(http: HouseHttp): House {
     read: (table, query) => http.exportPage(table, query),
     readWithNames: (table, query) => http.exportPage(table, { ...query, names: 'true' }),
     checkpoint: ({ group }) =>
-      http.text(`/ledger/${group}/checkpoint`).catch((error: unknown) => {
-        if (error instanceof ProblemError && error.problem.code === 'not_found') return undefined
-        throw error
-      }),
+      apiOf(http)
+        .showCheckpoint({ group })
+        .catch((error: unknown) => {
+          if (error instanceof ProblemError && error.problem.code === 'not_found') return undefined
+          throw error
+        }),
   }
 }
 

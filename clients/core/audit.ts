@@ -4,13 +4,13 @@
  * A line counts as proven only after this client has checked its proof against a cosigned checkpoint. A line
  * that fails the check is kept and marked. Source: docs/reference/spec.md AUDIT1, AUDIT3.
  */
-import type { AuditBody, BuyerDataBody, LedgerBody } from '../../protocol/ledger/answers.ts'
+import type { AuditBody, LedgerBody } from '../../protocol/ledger/answers.ts'
 import { BundleWriter, bundleHeader } from '../../protocol/ledger/bundle.ts'
 import { readPolicy, verifyCheckpoint } from '../../protocol/ledger/checkpoint.ts'
 import { type Entry, type OpenedEntry, openEntry, verifyEntry } from '../../protocol/ledger/entry.ts'
 import type { TreeHead } from '../../protocol/ledger/merkle.ts'
 import { type Primitives, ProofError, type Sha256 } from '../../protocol/ledger/primitives.ts'
-import type { BuyerExportBody } from '../../protocol/personal-data.ts'
+import { callRoute } from './api/call.ts'
 import { ProblemError } from './errors.ts'
 import type { HouseHttp } from './http.ts'
 
@@ -48,7 +48,7 @@ export interface AuditOptions {
  */
 export async function auditOf(http: HouseHttp, id: string, options: AuditOptions): Promise<Audit> {
   const { crypto, goesOn = () => true } = options
-  const ledger = await http.get<LedgerBody>('/ledger')
+  const ledger = await callRoute(http, 'GET /ledger')
   const policy = readPolicy(crypto.sha256, options.policy ?? ledger.policy)
   const heads = await Promise.all(
     ledger.groups.map(({ checkpoint }) => verifyCheckpoint(crypto, policy, checkpoint)),
@@ -66,7 +66,11 @@ export async function auditOf(http: HouseHttp, id: string, options: AuditOptions
       for (let after: number | undefined = 0; after !== undefined; ) {
         if (!goesOn(lines.size)) return ended(false)
         const query = { size: head.size, after, bidder, limit: pageEntries }
-        const page: AuditBody = await http.get(`/ledger/${group}/audit/${encodeURIComponent(name)}`, query)
+        const page: AuditBody = await callRoute(http, 'GET /ledger/:group/audit/:id', {
+          group,
+          id: name,
+          query,
+        })
         for (const entry of page.entries)
           lines.set(`${group}/${entry.index}`, { group, entry, ...checked(crypto.sha256, head, entry) })
         for (const one of page.related) wanted.set(one.id, one.bidder)
@@ -104,11 +108,10 @@ export function* bundleOf(sha256: Sha256, { ledger, lines }: Audit): Generator<s
  * `HouseHttp`.
  */
 export async function buyerDataOf(http: HouseHttp, id: string) {
-  const path = `/buyers/${encodeURIComponent(id)}`
-  const buyer = await http.get<BuyerExportBody>(`${path}/export`).catch((error: unknown) => {
+  const buyer = await callRoute(http, 'GET /buyers/:id/export', { id }).catch((error: unknown) => {
     // A server of release 0.3.0 has only the shorter response.
     if (error instanceof ProblemError && error.problem.status === 404)
-      return http.get<BuyerDataBody>(`${path}/data`)
+      return callRoute(http, 'GET /buyers/:id/data', { id })
     throw error
   })
   const events: unknown[] = []

@@ -35,6 +35,7 @@ const retryAfterMsDefault = 500
 const retryAfterMsMax = 10_000
 /** A request that accepts any media type gets its response as bytes. */
 const anyType = '*/*'
+const json = 'application/json'
 
 export function queryText(query: object): string {
   const parts = Object.entries(query)
@@ -48,16 +49,20 @@ function isProblem(value: unknown): value is Problem {
   return typeof candidate?.code === 'string' && typeof candidate.title === 'string'
 }
 
-interface Content {
-  readonly body: NonNullable<HttpRequest['body']>
-  readonly type?: string
+export interface SendOptions {
+  /** Further request headers, such as `If-Match`. */
   readonly headers?: Readonly<Record<string, string>>
-  /** Default: a new key. */
-  readonly key?: RequestId | undefined
-  /** A 429 is reported instead of retried. */
+  /** A 429 is reported instead of retried, for a rate limit that lasts minutes. */
   readonly reportsLimit?: true
   /** Sends no token. */
   readonly isAnonymous?: true
+}
+
+interface Content extends SendOptions {
+  readonly body: NonNullable<HttpRequest['body']>
+  readonly type?: string
+  /** Default: a new key. */
+  readonly key?: RequestId | undefined
 }
 
 interface Received {
@@ -103,8 +108,9 @@ export class HttpRequester {
     path: string,
     body: unknown = {},
     key?: RequestId,
+    options?: SendOptions,
   ): Promise<Answer> {
-    return this.call(method, path, { body: JSON.stringify(body), key })
+    return this.call(method, path, { ...options, body: JSON.stringify(body), type: json, key })
   }
 
   /** Sends any request, and parses its response as JSON. */
@@ -114,18 +120,13 @@ export class HttpRequester {
   }
 
   /** Sends any request, and returns its successful response unparsed. */
-  async exchange(
-    method: string,
-    path: string,
-    content?: Content,
-    accept = 'application/json',
-  ): Promise<Received> {
+  async exchange(method: string, path: string, content?: Content, accept = json): Promise<Received> {
     const { repeatsMax = repeatsMaxDefault } = this.#options
     const token = content?.isAnonymous ? undefined : this.#options.token?.()
     const headers: Record<string, string> = { accept, ...content?.headers }
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (content !== undefined) {
-      headers['content-type'] = content.type ?? 'application/json'
+      headers['content-type'] = content.type ?? json
       headers['idempotency-key'] = content.key ?? this.#options.newId()
     }
     const first = { method, headers, ...(content === undefined ? {} : { body: content.body }) }

@@ -1,4 +1,4 @@
-/** The typed client for the server's HTTP API, with one method for each route. http-requester.ts sends the requests. */
+/** The published methods of the HTTP client. A new operation needs none: `api/` has a call for each. */
 
 import type {
   OfferBody,
@@ -72,6 +72,7 @@ import type {
   StaffInvitedBody,
   StaffListBody,
 } from '../../protocol/sign-in.ts'
+import { callRoute } from './api/call.ts'
 import { HttpRequester } from './http-requester.ts'
 
 /** The actions that an auction's manager can take. Each is the last segment of a route. */
@@ -98,37 +99,39 @@ export interface StreamQuery {
 
 export class HouseHttp extends HttpRequester {
   registerBuyer(buyer: HttpRequestOf<'registerBuyer'>, key?: RequestId): Promise<BuyerRegisteredBody> {
-    return this.#make('/buyers', buyer, key)
+    return callRoute(this, 'POST /buyers', { body: buyer, idempotencyKey: key })
   }
 
   /** Changes the given fields. An empty text clears a contact detail. */
   changeBuyer(buyerId: SubjectId, changes: HttpRequestOf<'changeBuyer'>): Promise<BuyerProfileBody> {
-    return this.send('PATCH', `/buyers/${encodeURIComponent(buyerId)}`, changes)
+    return callRoute(this, 'PATCH /buyers/:id', { id: buyerId, body: changes })
   }
 
   watchList(buyerId: SubjectId): Promise<WatchListBody> {
-    return this.get(`/buyers/${encodeURIComponent(buyerId)}/watching`)
+    return callRoute(this, 'GET /buyers/:id/watching', { id: buyerId })
   }
 
   /** Adds an auction to a buyer's watch list, or removes it. */
   async setWatching(buyerId: SubjectId, auctionId: AuctionId, isWatching: boolean): Promise<void> {
-    const path = `/buyers/${encodeURIComponent(buyerId)}/watching/${encodeURIComponent(auctionId)}`
-    await this.call(isWatching ? 'PUT' : 'DELETE', path)
+    await callRoute(this, `${isWatching ? 'PUT' : 'DELETE'} /buyers/:id/watching/:auctionId`, {
+      id: buyerId,
+      auctionId,
+    })
   }
 
   /** Removes a buyer. Also succeeds if the buyer does not exist. */
   async removeBuyer(buyerId: SubjectId): Promise<void> {
-    await this.call('DELETE', `/buyers/${encodeURIComponent(buyerId)}`)
+    await callRoute(this, 'DELETE /buyers/:id', { id: buyerId })
   }
 
   /** Erases the details that were kept to collect an unpaid purchase. For operators. */
   async finishErasure(buyerId: SubjectId): Promise<void> {
-    await this.call('DELETE', `/buyers/${encodeURIComponent(buyerId)}/retained-details`)
+    await callRoute(this, 'DELETE /buyers/:id/retained-details', { id: buyerId })
   }
 
   /** Lists a buyer's additional webhook endpoints. */
   endpoints(buyerId: SubjectId): Promise<EndpointsBody> {
-    return this.get(endpointPath(buyerId))
+    return callRoute(this, 'GET /buyers/:id/endpoints', { id: buyerId })
   }
 
   /**
@@ -136,7 +139,7 @@ export class HouseHttp extends HttpRequester {
    * its secret.
    */
   setEndpoint(buyerId: SubjectId, id: string, terms: HttpRequestOf<'setEndpoint'>): Promise<EndpointBody> {
-    return this.#make(endpointPath(buyerId, id), terms)
+    return callRoute(this, 'POST /buyers/:id/endpoints/:endpoint', { id: buyerId, endpoint: id, body: terms })
   }
 
   /** Gives an endpoint a new secret. For a while, webhooks are also signed with the previous secret. */
@@ -145,46 +148,50 @@ export class HouseHttp extends HttpRequester {
     id: string,
     terms: HttpRequestOf<'rotateEndpoint'> = {},
   ): Promise<EndpointBody> {
-    return this.#make(`${endpointPath(buyerId, id)}/rotate`, terms)
+    return callRoute(this, 'POST /buyers/:id/endpoints/:endpoint/rotate', {
+      id: buyerId,
+      endpoint: id,
+      body: terms,
+    })
   }
 
   async removeEndpoint(buyerId: SubjectId, id: string): Promise<void> {
-    await this.call('DELETE', endpointPath(buyerId, id))
+    await callRoute(this, 'DELETE /buyers/:id/endpoints/:endpoint', { id: buyerId, endpoint: id })
   }
 
   createAuction(terms: HttpRequestOf<'createAuction'>, key?: RequestId): Promise<AuctionView> {
-    return this.#make('/auctions', terms, key)
+    return callRoute(this, 'POST /auctions', { body: terms, idempotencyKey: key })
   }
 
   placeBid(bid: HttpRequestOf<'placeBid'>, key?: RequestId): Promise<BidPlacedBody> {
-    return this.#make('/bids', bid, key)
+    return callRoute(this, 'POST /bids', { body: bid, idempotencyKey: key })
   }
 
   createSale(terms: HttpRequestOf<'createSale'>, key?: RequestId): Promise<SaleBody> {
-    return this.#make('/sales', terms, key)
+    return callRoute(this, 'POST /sales', { body: terms, idempotencyKey: key })
   }
 
   sales(query: { readonly after?: string; readonly limit?: number } = {}): Promise<SalesBody> {
-    return this.get('/sales', query)
+    return callRoute(this, 'GET /sales', { query })
   }
 
   sale(saleId: SaleId): Promise<SaleBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}`)
+    return callRoute(this, 'GET /sales/:id', { id: saleId })
   }
 
   /** Changes the given fields; `null` removes an optional one. */
   editSale(saleId: SaleId, changes: HttpRequestOf<'editSale'>): Promise<SaleBody> {
-    return this.send('PATCH', `/sales/${encodeURIComponent(saleId)}`, changes)
+    return callRoute(this, 'PATCH /sales/:id', { id: saleId, body: changes })
   }
 
   /** Publishes a draft. Calling it again is harmless, and finishes an interrupted publication. */
   publishSale(saleId: SaleId, request: HttpRequestOf<'publishSale'> = {}): Promise<SaleBody> {
-    return this.#make(`/sales/${encodeURIComponent(saleId)}/publish`, request)
+    return callRoute(this, 'POST /sales/:id/publish', { id: saleId, body: request })
   }
 
   /** Deletes a lot of a draft. */
   async deleteLot(saleId: SaleId, lot: string): Promise<void> {
-    await this.call('DELETE', `/sales/${encodeURIComponent(saleId)}/lots/${encodeURIComponent(lot)}`)
+    await callRoute(this, 'DELETE /sales/:id/lots/:lot', { id: saleId, lot })
   }
 
   /** A page of lots with their terms and private fields, for the sale's staff. */
@@ -192,45 +199,45 @@ export class HouseHttp extends HttpRequester {
     saleId: SaleId,
     query: { readonly after?: string; readonly limit?: number } = {},
   ): Promise<CatalogueBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}/catalogue`, query)
+    return callRoute(this, 'GET /sales/:id/catalogue', { id: saleId, query })
   }
 
   /** The terms and private fields of one lot or auction, for its staff. */
   auctionTerms(auctionId: AuctionId): Promise<StaffTermsBody> {
-    return this.get(`/auctions/${encodeURIComponent(auctionId)}/terms`)
+    return callRoute(this, 'GET /auctions/:id/terms', { id: auctionId })
   }
 
   /** Deletes a draft, or a sale whose lots are over. */
   async removeSale(saleId: SaleId): Promise<void> {
-    await this.call('DELETE', `/sales/${encodeURIComponent(saleId)}`)
+    await callRoute(this, 'DELETE /sales/:id', { id: saleId })
   }
 
   createLot(saleId: SaleId, lot: HttpRequestOf<'createLot'>, key?: RequestId): Promise<AuctionView> {
-    return this.#make(`/sales/${encodeURIComponent(saleId)}/lots`, lot, key)
+    return callRoute(this, 'POST /sales/:id/lots', { id: saleId, body: lot, idempotencyKey: key })
   }
 
   /** Adds or updates up to `lotsPerBatchMax` lots. The request must fit `bodyBytesMax`. */
   batchLots(saleId: SaleId, batch: HttpRequestOf<'batchLots'>): Promise<LotBatchBody> {
-    return this.#make(`/sales/${encodeURIComponent(saleId)}/lots/batch`, batch)
+    return callRoute(this, 'POST /sales/:id/lots/batch', { id: saleId, body: batch })
   }
 
   /** A page of lots in catalogue order. `after` is a lot number. */
   lots(saleId: SaleId, query: { readonly after?: string; readonly limit?: number } = {}): Promise<LotsBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}/lots`, query)
+    return callRoute(this, 'GET /sales/:id/lots', { id: saleId, query })
   }
 
   /** Requests a paddle, or returns the bidder's existing one. */
   enterSale(saleId: SaleId): Promise<PaddleBody> {
-    return this.#make(`/sales/${encodeURIComponent(saleId)}/paddle`, {})
+    return callRoute(this, 'POST /sales/:id/paddle', { id: saleId })
   }
 
   /** The caller's own paddle. Fails with `not_admitted` if the caller has none. */
   paddle(saleId: SaleId): Promise<PaddleBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}/paddle`)
+    return callRoute(this, 'GET /sales/:id/paddle', { id: saleId })
   }
 
   admitBidder(saleId: SaleId, decision: HttpRequestOf<'admitBidder'>): Promise<PaddleBody> {
-    return this.#make(`/sales/${encodeURIComponent(saleId)}/paddles`, decision)
+    return callRoute(this, 'POST /sales/:id/paddles', { id: saleId, body: decision })
   }
 
   /**
@@ -241,27 +248,27 @@ export class HouseHttp extends HttpRequester {
     saleId: SaleId,
     query: { readonly lot?: string; readonly after?: number; readonly limit?: number } = {},
   ): Promise<PaddlesBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}/paddles`, query)
+    return callRoute(this, 'GET /sales/:id/paddles', { id: saleId, query })
   }
 
   /** People whom the caller may see. A page may be empty and still have a `next`. */
   people(query: Partial<HttpQueryOf<'people'>> = {}): Promise<PeopleBody> {
-    return this.get('/people', query)
+    return callRoute(this, 'GET /people', { query })
   }
 
   /** Adds a walk-in. The problem `likely_duplicate` lists similar people in `duplicates`. */
   addPerson(person: HttpRequestOf<'addPerson'>, key?: RequestId): Promise<PersonBody> {
-    return this.#make('/people', person, key)
+    return callRoute(this, 'POST /people', { body: person, idempotencyKey: key })
   }
 
   /** Imports one batch of a guest list. `importGuests` in tables/import-guests.ts sends a whole list. */
   importPeople(batch: HttpRequestOf<'importPeople'>): Promise<PeopleImportedBody> {
-    return this.#make('/people/import', batch)
+    return callRoute(this, 'POST /people/import', { body: batch })
   }
 
   /** Records a change to a bidder's deposit. */
   recordDeposit(saleId: SaleId, deposit: HttpRequestOf<'recordDeposit'>): Promise<PaddleBody> {
-    return this.#make(`/sales/${encodeURIComponent(saleId)}/deposits`, deposit)
+    return callRoute(this, 'POST /sales/:id/deposits', { id: saleId, body: deposit })
   }
 
   /** A page of the deposits that bidders have paid and had refunded, for the sale's staff. */
@@ -269,17 +276,17 @@ export class HouseHttp extends HttpRequester {
     saleId: SaleId,
     query: { readonly after?: number; readonly limit?: number } = {},
   ): Promise<DepositsBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}/deposits`, query)
+    return callRoute(this, 'GET /sales/:id/deposits', { id: saleId, query })
   }
 
   /** Blocks a bidder from all sales, or lifts the block. */
   blockBidder(wanted: HttpRequestOf<'blockBidder'>): Promise<object> {
-    return this.#make('/blocks', wanted)
+    return callRoute(this, 'POST /blocks', { body: wanted })
   }
 
   /** A page of blocked bidders, ordered by id. */
   blocked(query: { readonly after?: SubjectId; readonly limit?: number } = {}): Promise<BlocksBody> {
-    return this.get('/blocks', query)
+    return callRoute(this, 'GET /blocks', { query })
   }
 
   /**
@@ -290,7 +297,7 @@ export class HouseHttp extends HttpRequester {
     saleId: SaleId,
     query: { readonly paddle?: number; readonly after?: string; readonly limit?: number } = {},
   ): Promise<PurchasesBody> {
-    return this.get(`/sales/${encodeURIComponent(saleId)}/purchases`, query)
+    return callRoute(this, 'GET /sales/:id/purchases', { id: saleId, query })
   }
 
   /**
@@ -298,78 +305,78 @@ export class HouseHttp extends HttpRequester {
    * `announce`.
    */
   direct(auctionId: AuctionId, act: string, body: object, key?: RequestId): Promise<AuctionView> {
-    return this.#make(`/auctions/${encodeURIComponent(auctionId)}/${act}`, body, key)
+    return this.send('POST', `/auctions/${encodeURIComponent(auctionId)}/${act}`, body, key)
   }
 
   issueToken(wanted: HttpRequestOf<'issueToken'>): Promise<TokenIssuedBody> {
-    return this.#make('/tokens', wanted)
+    return callRoute(this, 'POST /tokens', { body: wanted })
   }
 
   /** Issues a replacement for this client's token. Call it before the token expires. */
   renewToken(): Promise<TokenIssuedBody> {
-    return this.#make('/tokens/renew', {})
+    return callRoute(this, 'POST /tokens/renew')
   }
 
   revokeTokens(wanted: HttpRequestOf<'revokeTokens'>): Promise<TokensRevokedBody> {
-    return this.#make('/tokens/revoke', wanted)
+    return callRoute(this, 'POST /tokens/revoke', { body: wanted })
   }
 
   signInMethods(): Promise<SignInMethodsBody> {
-    return this.get('/sign-in')
+    return callRoute(this, 'GET /sign-in')
   }
 
   /** A one-time code for the token of this client, which must be an operator's. */
   createSignInCode(): Promise<SignInCodeBody> {
-    return this.#make('/sign-in/codes', {})
+    return callRoute(this, 'POST /sign-in/codes')
   }
 
   redeemSignInCode(code: string): Promise<SignedInBody> {
-    return this.#make('/sign-in/redeem', { code })
+    return callRoute(this, 'POST /sign-in/redeem', { body: { code } })
   }
 
   /** Mails a code if the address is known. The response does not say whether it is. */
   startEmailSignIn(email: string): Promise<EmailSignInStartedBody> {
-    return this.#makeWithoutWaiting('/sign-in/email/start', { email })
+    return callRoute(this, 'POST /sign-in/email/start', { body: { email }, reportsLimit: true })
   }
 
   finishEmailSignIn(email: string, code: string): Promise<EmailSignedInBody> {
-    return this.#makeWithoutWaiting('/sign-in/email/finish', { email, code })
+    return callRoute(this, 'POST /sign-in/email/finish', { body: { email, code }, reportsLimit: true })
   }
 
   createBuyerSignInLink(buyerId: SubjectId): Promise<SignInLinkBody> {
-    return this.#make(`/buyers/${encodeURIComponent(buyerId)}/sign-in-link`, {})
+    return callRoute(this, 'POST /buyers/:id/sign-in-link', { id: buyerId })
   }
 
   createOwnSignInLink(): Promise<SignInLinkBody> {
-    return this.#make('/sign-in/links', {})
+    return callRoute(this, 'POST /sign-in/links')
   }
 
   inviteStaff(member: HttpRequestOf<'inviteStaff'>): Promise<StaffInvitedBody> {
-    return this.#make('/staff', member)
+    return callRoute(this, 'POST /staff', { body: member })
   }
 
   staff(): Promise<StaffListBody> {
-    return this.get('/staff')
+    return callRoute(this, 'GET /staff')
   }
 
   createStaffSignInLink(id: SubjectId): Promise<SignInLinkBody> {
-    return this.#make(`/staff/${encodeURIComponent(id)}/sign-in-link`, {})
+    return callRoute(this, 'POST /staff/:id/sign-in-link', { id })
   }
 
   async removeStaff(id: SubjectId): Promise<void> {
-    await this.call('DELETE', `/staff/${encodeURIComponent(id)}`)
+    await callRoute(this, 'DELETE /staff/:id', { id })
   }
 
   startOidc(): Promise<OidcStartedBody> {
-    return this.#make('/sign-in/oidc/start', {})
+    return callRoute(this, 'POST /sign-in/oidc/start')
   }
 
   finishOidc(response: HttpRequestOf<'finishOidc'>): Promise<SignedInBody> {
-    return this.#make('/sign-in/oidc/finish', response)
+    return callRoute(this, 'POST /sign-in/oidc/finish', { body: response })
   }
 
   buyer(buyerId: SubjectId): Promise<BuyerProfileBody> {
-    return this.get(`/buyers/${encodeURIComponent(buyerId)}`)
+    return callRoute(this, 'GET /buyers/:id', { id: buyerId })
   }
 
   /** Uploads a JPEG, PNG or WebP file. The response is an entry for `item.images`. */
@@ -378,65 +385,65 @@ export class HouseHttp extends HttpRequester {
   }
 
   pushKey(): Promise<PushKeyBody> {
-    return this.get('/push')
+    return callRoute(this, 'GET /push')
   }
 
   /** Queues an invitation by e-mail. Sellers may invite only their own guests. */
   inviteBuyer(buyerId: string, body: HttpRequestOf<'inviteBuyer'> = {}): Promise<{ readonly queued: true }> {
-    return this.#make(`/buyers/${encodeURIComponent(buyerId)}/invitation`, body)
+    return callRoute(this, 'POST /buyers/:id/invitation', { id: buyerId, body })
   }
 
   mailStatus(): Promise<MailStatus> {
-    return this.get('/mail')
+    return callRoute(this, 'GET /mail')
   }
 
   sendTestMail(body: HttpRequestOf<'sendTestMail'>): Promise<TestMailResult> {
-    return this.#make('/mail/test', body)
+    return callRoute(this, 'POST /mail/test', { body })
   }
 
   deadLetters(): Promise<DeadLettersBody> {
-    return this.get('/dead-letters')
+    return callRoute(this, 'GET /dead-letters')
   }
 
   settleDeadLetter(id: string, action: 'retry' | 'drop'): Promise<DeadLetterSettledBody> {
-    return this.#make('/dead-letters', { id, action })
+    return callRoute(this, 'POST /dead-letters', { body: { id, action } })
   }
 
   servers(): Promise<ServersBody> {
-    return this.get('/house/servers')
+    return callRoute(this, 'GET /house/servers')
   }
 
   house(): Promise<HouseBody> {
-    return this.get('/house')
+    return callRoute(this, 'GET /house')
   }
 
   configureHouse(wanted: HttpRequestOf<'configureHouse'>): Promise<HouseBody> {
-    return this.#make('/house', wanted)
+    return callRoute(this, 'POST /house', { body: wanted })
   }
 
   showBackupStatus(): Promise<BackupStatusBody> {
-    return this.get('/house/backup')
+    return callRoute(this, 'GET /house/backup')
   }
 
   endDrill(): Promise<BackupStatusBody> {
-    return this.#make('/house/end-drill', {})
+    return callRoute(this, 'POST /house/end-drill')
   }
 
   shiftClock(wanted: HttpRequestOf<'shiftClock'>): Promise<HouseBody> {
-    return this.#make('/house/clock', wanted)
+    return callRoute(this, 'POST /house/clock', { body: wanted })
   }
 
   auctions(query: AuctionsQuery = {}): Promise<AuctionsBody> {
-    return this.get('/auctions', query)
+    return callRoute(this, 'GET /auctions', { query })
   }
 
   /** The unfinished auctions in which the caller has bid. Each includes the caller's standing as `you`. */
   ownBids(query: { readonly after?: string; readonly limit?: number } = {}): Promise<AuctionsBody> {
-    return this.get('/bids', query)
+    return callRoute(this, 'GET /bids', { query })
   }
 
   auction(auctionId: AuctionId): Promise<AuctionView> {
-    return this.get(`/auctions/${encodeURIComponent(auctionId)}`)
+    return callRoute(this, 'GET /auctions/:id', { id: auctionId })
   }
 
   /** A page of an auction's public bid history. `after` is an event's `seq`. */
@@ -444,7 +451,7 @@ export class HouseHttp extends HttpRequester {
     auctionId: AuctionId,
     query: { readonly after?: number; readonly limit?: number } = {},
   ): Promise<BidsBody> {
-    return this.get(`/auctions/${encodeURIComponent(auctionId)}/bids`, query)
+    return callRoute(this, 'GET /auctions/:id/bids', { id: auctionId, query })
   }
 
   /** A page of the named stream, such as `account` or `auction/ID`. */
@@ -465,7 +472,11 @@ export class HouseHttp extends HttpRequester {
   ): Promise<AuctionView> {
     // Version 0.1.0 took the key as the third argument.
     if (typeof terms === 'string') return this.manage(auctionId, action, {}, terms)
-    return this.#make(`/auctions/${encodeURIComponent(auctionId)}/${action}`, terms, key)
+    return callRoute(this, `POST /auctions/:id/${action}`, {
+      id: auctionId,
+      body: terms,
+      idempotencyKey: key,
+    })
   }
 
   /** Edits an auction or a lot. Omitted fields are unchanged, and null removes an optional field. */
@@ -474,7 +485,7 @@ export class HouseHttp extends HttpRequester {
     changes: HttpRequestOf<'editAuction'>,
     key?: RequestId,
   ): Promise<AuctionView> {
-    return this.send('PATCH', `/auctions/${encodeURIComponent(auctionId)}`, changes, key)
+    return callRoute(this, 'PATCH /auctions/:id', { id: auctionId, body: changes, idempotencyKey: key })
   }
 
   /**
@@ -487,16 +498,16 @@ export class HouseHttp extends HttpRequester {
     key?: RequestId,
   ): Promise<AuctionView> {
     const body = typeof terms === 'number' ? { byMs: terms } : terms
-    return this.#make(`/auctions/${encodeURIComponent(auctionId)}/extend`, body, key)
+    return callRoute(this, 'POST /auctions/:id/extend', { id: auctionId, body, idempotencyKey: key })
   }
 
   markets(): Promise<MarketsBody> {
-    return this.get('/markets')
+    return callRoute(this, 'GET /markets')
   }
 
   /** A book with its best `depth` levels. */
   book(bookId: string, depth: number): Promise<BookWithLevels> {
-    return this.get(`/books/${encodeURIComponent(bookId)}`, { depth })
+    return callRoute(this, 'GET /books/:id', { id: bookId, query: { depth } })
   }
 
   /** A page of a book's resting orders (see protocol/order-book.ts). */
@@ -504,12 +515,12 @@ export class HouseHttp extends HttpRequester {
     bookId: string,
     query: { readonly after?: string; readonly limit?: number } = {},
   ): Promise<OrdersBody> {
-    return this.get(`/books/${encodeURIComponent(bookId)}/orders`, query)
+    return callRoute(this, 'GET /books/:id/orders', { id: bookId, query })
   }
 
   /** One-minute trade summaries for the most recent minutes. */
   candles(bookId: string, limit: number): Promise<CandlesBody> {
-    return this.get(`/books/${encodeURIComponent(bookId)}/candles`, { limit })
+    return callRoute(this, 'GET /books/:id/candles', { id: bookId, query: { limit } })
   }
 
   /** The account of this client in a market. */
@@ -517,7 +528,7 @@ export class HouseHttp extends HttpRequester {
     marketId: string,
     query: { readonly after?: number; readonly limit?: number } = {},
   ): Promise<AccountBody> {
-    return this.get(`/accounts/${encodeURIComponent(marketId)}`, query)
+    return callRoute(this, 'GET /accounts/:market', { market: marketId, query })
   }
 
   /** Places, replaces or cancels orders. The request's `number` ensures that it takes effect only once. */
@@ -525,83 +536,69 @@ export class HouseHttp extends HttpRequester {
     path: '/orders' | '/orders/replace' | '/orders/cancel' | '/orders/cancel-all',
     body: object,
   ): Promise<OrderAnswer> {
-    return this.#make(path, body)
+    return this.send('POST', path, body)
   }
 
   /** Sends a batch of orders, replacements and cancellations. Either all are accepted or none is. */
   batch(body: object): Promise<BatchBody> {
-    return this.#make('/orders/batch', body)
+    return this.send('POST', '/orders/batch', body)
   }
 
   /** Sends an operator's command for a market, a book or an account. */
   async runMarket(path: string, body: object): Promise<void> {
-    await this.#make(path, body)
+    await this.send('POST', path, body)
   }
 
   /** The way of an order after a sale: to its buyer, its seller and operators. */
   saleOrder(id: string): Promise<SaleOrderBody> {
-    return this.get(`/after-sale/orders/${encodeURIComponent(id)}`)
+    return callRoute(this, 'GET /after-sale/orders/:id', { id })
   }
 
   /** The latest first: what the reader bought or, with itself as `seller`, sold; to operators those of everybody. */
   saleOrders(query: Partial<HttpQueryOf<'saleOrders'>> = {}): Promise<SaleOrdersBody> {
-    return this.get('/after-sale/orders', query)
+    return callRoute(this, 'GET /after-sale/orders', { query })
   }
 
   /** One page of the history of a period, as rows. */
   exportPage(table: TableName, query: Partial<HttpQueryOf<'export'>>): Promise<ExportBody> {
-    return this.get(`/exports/${table}`, query)
+    return callRoute(this, 'GET /exports/:table', { table, query })
   }
 
   reportRuns(): Promise<ReportRunsBody> {
-    return this.get('/report-runs')
+    return callRoute(this, 'GET /report-runs')
   }
 
   async noteReportRun(run: ReportRun): Promise<void> {
-    await this.#make('/report-runs', run)
+    await callRoute(this, 'POST /report-runs', { body: run })
   }
 
   logLines(query: Partial<HttpQueryOf<'logLines'>> = {}): Promise<LogLinesBody> {
-    return this.get('/log-lines', query)
+    return callRoute(this, 'GET /log-lines', { query })
   }
 
   parkedOrders(limit?: number): Promise<ParkedOrdersBody> {
-    return this.get('/after-sale/parked', { limit })
+    return callRoute(this, 'GET /after-sale/parked', { query: { limit } })
   }
 
   orderSaga(id: string): Promise<OrderSagaBody> {
-    return this.get(`/after-sale/orders/${encodeURIComponent(id)}/saga`)
+    return callRoute(this, 'GET /after-sale/orders/:id/saga', { id })
   }
 
   orderTotals(range: { readonly from?: number; readonly to?: number } = {}): Promise<OrderTotalsBody> {
-    return this.get('/after-sale/totals', range)
+    return callRoute(this, 'GET /after-sale/totals', { query: range })
   }
 
   /** The caller's second-chance offers. */
   offers(limit?: number): Promise<OffersBody> {
-    return this.get('/after-sale/offers', { limit })
+    return callRoute(this, 'GET /after-sale/offers', { query: { limit } })
   }
 
   /** Check `status` in the result: an offer that is no longer open does not change. */
   answerOffer(id: string, accept: boolean): Promise<OfferBody> {
-    return this.#make(`/after-sale/offers/${encodeURIComponent(id)}/answer`, { accept })
+    return callRoute(this, 'POST /after-sale/offers/:id/answer', { id, body: { accept } })
   }
 
   retryOrder(id: string): Promise<OrderRetriedBody> {
-    return this.#make(`/after-sale/orders/${encodeURIComponent(id)}/retry`, {})
+    return callRoute(this, 'POST /after-sale/orders/:id/retry', { id })
   }
-
-  #make<Answer>(path: string, body: unknown, key?: RequestId): Promise<Answer> {
-    return this.send('POST', path, body, key)
-  }
-
-  /** For a rate limit that lasts minutes, which the user must be told about. */
-  #makeWithoutWaiting<Answer>(path: string, body: unknown): Promise<Answer> {
-    return this.call('POST', path, { body: JSON.stringify(body), reportsLimit: true })
-  }
-}
-
-function endpointPath(buyerId: SubjectId, id?: string): string {
-  const all = `/buyers/${encodeURIComponent(buyerId)}/endpoints`
-  return id === undefined ? all : `${all}/${encodeURIComponent(id)}`
 }

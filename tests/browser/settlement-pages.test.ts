@@ -1,13 +1,7 @@
 /** Staff change a sale's results and settle with a consignor in Chromium. The saleroom journey covers the main path. */
 import { mkdirSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import {
-  addConsignor,
-  listConsignors,
-  recordPayout,
-  settleSale,
-  showStatement,
-} from '../../clients/core/billing/consignors.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import { answerOffer, listSaleOffers, voidPurchase } from '../../clients/core/billing/resale.ts'
 import type { SaleId } from '../../protocol/ids.ts'
@@ -203,10 +197,15 @@ test.runIf(here)(
   'on a phone in Spanish, staff edit terms and take back a payout for a returned lot',
   async () => {
     const commission = { bands: [{ from: 0, basisPoints: 1_000 }] }
-    const consignor = await addConsignor(http, { name: 'Inés Peña', code: 'IP', commission })
+    const consignor = await apiOf(http).addConsignor({ body: { name: 'Inés Peña', code: 'IP', commission } })
     const { id } = await sellLots(2, 'IP')
-    const { balance, lots } = (await settleSale(http, id)).statements[0] ?? expect.fail('no statement')
-    await recordPayout(http, id, consignor.id, { amount: balance, method: 'cash' })
+    const { balance, lots } =
+      (await apiOf(http).settleSale({ id })).statements[0] ?? expect.fail('no statement')
+    await apiOf(http).recordPayout({
+      id,
+      consignorId: consignor.id,
+      body: { amount: balance, method: 'cash' },
+    })
     await voidPurchase(http, lots[0]?.purchaseId ?? '', 'Returned')
 
     const page = await open(`manage/${id}/settlement`, 'es-PE')
@@ -216,7 +215,10 @@ test.runIf(here)(
     await expectAccessible(page, 'statement-es')
     await findButton(page, 'Registrar devolución').click()
     await waitForText(page, 'No queda nada por pagar.')
-    expect(await showStatement(http, id, consignor.id)).toMatchObject({ balance: 0, paidOut: balance / 2 })
+    expect(await apiOf(http).showStatement({ id, consignorId: consignor.id })).toMatchObject({
+      balance: 0,
+      paidOut: balance / 2,
+    })
 
     await page.goto(`${house.url}/#/manage/${id}`)
     await findPanel(page, 'Lotes sin vender').waitFor()
@@ -229,7 +231,7 @@ test.runIf(here)(
     const terms = { 'Tramo 2: por encima de': '1000', 'Tramo 2: porcentaje': '7,5', Mínimo: '5', Código: '' }
     await submitDialog(page, terms, 'Guardar')
     const bands = [...commission.bands, { from: 100_000, basisPoints: 750 }]
-    expect((await listConsignors(http)).consignors).toEqual([
+    expect((await apiOf(http).listConsignors()).consignors).toEqual([
       { id: consignor.id, name: 'Inés Peña', commission: { bands, minimum: 500 } },
     ])
   },

@@ -1,6 +1,6 @@
 /** Staff sell a margin-scheme chair, a zero-rated book and a painting with a royalty in Chromium, and read the quarter's tax. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { addConsignor } from '../../clients/core/billing/consignors.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
@@ -32,7 +32,9 @@ beforeAll(async () => {
   http = houseHttp(house.url, house.operatorToken())
   browser = await openChromium()
   page = await signIn(house.operatorToken())
-  await addConsignor(http, { name: 'Cleo', commission: { bands: [{ from: 0, basisPoints: 1_500 }] } })
+  await apiOf(http).addConsignor({
+    body: { name: 'Cleo', commission: { bands: [{ from: 0, basisPoints: 1_500 }] } },
+  })
   id = (
     await http.createSale({
       title: 'Weekly',

@@ -2,6 +2,7 @@
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid, readDesk } from '../../core/live-sales.ts'
 import { type Demo, isPerson, refusable, seatBidders, sellerId } from './bidders.ts'
@@ -17,7 +18,7 @@ export async function callLots(demo: Demo, sale: SaleBody): Promise<void> {
   const pause = (): Promise<unknown> => sleep(systemClock, everyMs / rounds, signal)
 
   async function sell({ id, status }: AuctionView): Promise<void> {
-    if (status === 'scheduled') await refusable(seller.direct(id, 'open', {}))
+    if (status === 'scheduled') await refusable(apiOf(seller).openLot({ id }))
     let desk = await readDesk(seller, id)
     for (
       let round = 0, before = -1;

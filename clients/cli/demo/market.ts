@@ -4,6 +4,7 @@
  * Order numbers start from the current time, so they keep increasing when the demo is restarted.
  */
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
+import { apiOf } from '../../core/api/index.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { type Demo, refusable } from './bidders.ts'
 
@@ -14,20 +15,20 @@ const tick = 5
 const pauseMsMax = 1_500
 
 export async function openMarket(operator: HouseHttp, runId: string): Promise<void> {
-  const ask = (path: string, body: object): Promise<unknown> => refusable(operator.runMarket(path, body))
-  await ask('/markets', { id: marketId, feesTo: 'house' })
-  await ask('/books', { id: bookId, base: 'SILVER', quote: 'EUR', tick })
+  const api = apiOf(operator)
+  await refusable(api.createMarket({ body: { id: marketId, feesTo: 'house' } }))
+  await refusable(api.createBook({ body: { id: bookId, base: 'SILVER', quote: 'EUR', tick } }))
   for (const subject of traders) {
-    await ask('/accounts', { marketId, subject })
+    await refusable(api.configureAccount({ body: { marketId, subject } }))
     for (const [asset, amount] of [
       ['EUR', 100_000_000],
       ['SILVER', 100_000],
     ] as const) {
       const id = `${runId}-${subject}-${asset}`
-      await ask('/transfers', { id, marketId, subject, asset, amount, direction: 'deposit' })
+      await refusable(api.moveFunds({ body: { id, marketId, subject, asset, amount, direction: 'deposit' } }))
     }
   }
-  await ask(`/books/${bookId}/phase`, { phase: 'continuous' })
+  await refusable(api.changePhase({ id: bookId, body: { phase: 'continuous' } }))
 }
 
 /** Trades until the demo is over. */
@@ -42,12 +43,14 @@ export async function trade({ as, random, signal }: Demo): Promise<void> {
     const away = (random.below(8) - 2) * tick
     number += 1
     await refusable(
-      random.pick(room).order('/orders', {
-        bookId,
-        number,
-        side: isBuyer ? 'buy' : 'sell',
-        price: isBuyer ? middle - away : middle + away,
-        quantity: 1 + random.below(20),
+      apiOf(random.pick(room)).placeOrder({
+        body: {
+          bookId,
+          number,
+          side: isBuyer ? 'buy' : 'sell',
+          price: isBuyer ? middle - away : middle + away,
+          quantity: 1 + random.below(20),
+        },
       }),
     )
     await sleep(systemClock, 200 + random.below(pauseMsMax), signal)

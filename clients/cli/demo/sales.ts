@@ -2,6 +2,7 @@
 import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { incrementsForMode } from '../../../protocol/sale-modes.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { saveAppeal, saveItem, setGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
 import { cents, type Demo, sellerId } from './bidders.ts'
@@ -73,7 +74,7 @@ function scheduleOf(kind: SaleKind, at: number, everyMs: number) {
 
 /** A live sale from an earlier run would wait for its auctioneer for ever, so the demo goes on with it. */
 async function findUnfinished(seller: HouseHttp): Promise<SaleBody | undefined> {
-  const { sales } = await seller.get<{ sales: SaleBody[] }>('/sales', { staffed: true, limit: 1_000 })
+  const { sales } = await apiOf(seller).listSales({ query: { staffed: 'true', limit: 1_000 } })
   for (const sale of sales.filter(({ mode }) => mode === 'live').slice(-1))
     if (!(await seller.lots(sale.id)).lots.every(isEnded)) return sale
   return undefined

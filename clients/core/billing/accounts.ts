@@ -1,29 +1,28 @@
 /** Calls for the accounts export, a sale's totals and its workbook. Source: docs/reference/billing.md, "Accounts". */
 import type { AccountsFormat, SaleTotalsBody } from '../../../protocol/billing/accounts.ts'
 import type { TaxReportBody } from '../../../protocol/billing/tax-report.ts'
+import { buildPath, callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 type FileBytes = Promise<Uint8Array<ArrayBuffer>>
 
-const salePath = (saleId: string, rest: string): string => `/sales/${encodeURIComponent(saleId)}/${rest}`
-
 export const fetchSaleTotals = (http: HouseHttp, saleId: string): Promise<SaleTotalsBody> =>
-  http.get(salePath(saleId, 'totals'))
+  callRoute(http, 'GET /sales/:id/totals', { id: saleId })
 
 /** The double-entry export of one sale or standalone auction. */
 export const fetchSaleAccounts = (http: HouseHttp, saleId: string, format: AccountsFormat): FileBytes =>
-  http.bytes(salePath(saleId, 'accounts'), { format })
+  http.bytes(buildPath('/sales/:id/accounts', { id: saleId }), { format })
 
 /** The double-entry export of all sales for a month such as `2026-12`, in the organisation's time zone. For operators and auditors. */
 export const fetchMonthAccounts = (http: HouseHttp, month: string, format: AccountsFormat): FileBytes =>
-  http.bytes('/accounts-export', { month, format })
+  http.bytes(buildPath('/accounts-export', {}), { month, format })
 
 /** An .xlsx workbook with the sheets Winners, Donors and Totals. */
 export const fetchSaleWorkbook = (http: HouseHttp, saleId: string): FileBytes =>
-  http.bytes(salePath(saleId, 'workbook'))
+  http.bytes(buildPath('/sales/:id/workbook', { id: saleId }))
 
 /** The tax of all sales between two days such as `2026-12-31`, inclusive. For operators, bookkeepers and auditors. */
 export const fetchTaxReport = (
   http: HouseHttp,
   period: { readonly from?: string; readonly to?: string },
-): Promise<TaxReportBody> => http.get('/tax-report', period)
+): Promise<TaxReportBody> => callRoute(http, 'GET /tax-report', { query: period })

@@ -11,6 +11,7 @@ import type {
   ChargesBody,
 } from '../../../protocol/billing/cards.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 type Http = Pick<HouseHttp, 'send'>
@@ -20,35 +21,35 @@ export interface ReturnAddress {
   readonly returnTo?: string
 }
 
-const invoicePath = (id: string): string => `/invoices/${encodeURIComponent(id)}`
-const salePath = (id: string): string => `/sales/${encodeURIComponent(id)}`
-
 /** Returns Stripe's page for the invoice's balance. Without `returnTo`, the buyer comes back to the invoice's `payUrl`. */
 export const openCardCheckout = (
   http: Http,
   invoiceId: string,
   back: ReturnAddress & { readonly wholeBill?: boolean } = {},
-): Promise<CardPageBody> => http.send('POST', `${invoicePath(invoiceId)}/card-checkout`, back)
+): Promise<CardPageBody> => callRoute(http, 'POST /invoices/:id/card-checkout', { id: invoiceId, body: back })
 
 /** Asks Stripe about the invoice's undecided payments now, and returns the invoice. */
 export const checkCardPayment = (http: Http, invoiceId: string): Promise<InvoiceBody> =>
-  http.send('POST', `${invoicePath(invoiceId)}/card-check`, {})
+  callRoute(http, 'POST /invoices/:id/card-check', { id: invoiceId })
 
 /** Returns Stripe's page on which the caller saves a card for a sale. The caller must have asked for a paddle. */
 export const openCardSetup = (http: Http, saleId: string, back: ReturnAddress = {}): Promise<CardPageBody> =>
-  http.send('POST', `${salePath(saleId)}/card-setup`, back)
+  callRoute(http, 'POST /sales/:id/card-setup', { id: saleId, body: back })
 
 /** Asks Stripe now whether the caller has saved a card. Staff may name another bidder. */
 export const checkSavedCard = (http: Http, saleId: string, bidderId?: string): Promise<CardCheckBody> =>
-  http.send('POST', `${salePath(saleId)}/card-check`, bidderId === undefined ? {} : { bidderId })
+  callRoute(http, 'POST /sales/:id/card-check', {
+    id: saleId,
+    body: bidderId === undefined ? {} : { bidderId },
+  })
 
 /** Charges the balance to the payer's saved card. */
 export const chargeInvoice = (
   http: Http,
   invoiceId: string,
 ): Promise<InvoiceBody & { readonly outcome: ChargeOutcome }> =>
-  http.send('POST', `${invoicePath(invoiceId)}/charge`, {})
+  callRoute(http, 'POST /invoices/:id/charge', { id: invoiceId })
 
 /** Charges every invoice of a sale that has a balance. The server finishes the pending ones by itself. */
 export const chargeAllInvoices = (http: Http, saleId: string): Promise<ChargesBody> =>
-  http.send('POST', `${salePath(saleId)}/charges`, {})
+  callRoute(http, 'POST /sales/:id/charges', { id: saleId })

@@ -17,6 +17,7 @@ import type {
 } from '../../../protocol/billing/giving.ts'
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
+import { buildPath, callRoute, type ReadPath } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 type Http = Pick<HouseHttp, 'get' | 'send'>
@@ -27,19 +28,17 @@ export interface PledgeFilter {
   readonly after?: string
 }
 
-const pathOf = (...parts: string[]): string => `/sales/${parts.map(encodeURIComponent).join('/')}`
-
 /** The sale's goal, appeals and fixed-price items. */
 export function getGiving(http: Http, saleId: string): Promise<GivingBody> {
-  return http.get(pathOf(saleId, 'giving'))
+  return callRoute(http, 'GET /sales/:id/giving', { id: saleId })
 }
 
 export function setGiving(http: Http, saleId: string, request: GivingRequest): Promise<GivingBody> {
-  return http.send('PATCH', pathOf(saleId, 'giving'), request)
+  return callRoute(http, 'PATCH /sales/:id/giving', { id: saleId, body: request })
 }
 
 export function getProgress(http: Http, saleId: string): Promise<ProgressBody> {
-  return http.get(pathOf(saleId, 'progress'))
+  return callRoute(http, 'GET /sales/:id/progress', { id: saleId })
 }
 
 /** Creates an appeal, or replaces the one with this id. */
@@ -50,13 +49,13 @@ export function saveAppeal(
   id?: string,
 ): Promise<AppealBody> {
   return id === undefined
-    ? http.send('POST', pathOf(saleId, 'appeals'), request)
-    : http.send('PUT', pathOf(saleId, 'appeals', id), request)
+    ? callRoute(http, 'POST /sales/:id/appeals', { id: saleId, body: request })
+    : callRoute(http, 'PUT /sales/:id/appeals/:appealId', { id: saleId, appealId: id, body: request })
 }
 
 /** Fails while the appeal has pledges. */
 export function removeAppeal(http: Http, saleId: string, id: string): Promise<void> {
-  return http.send('DELETE', pathOf(saleId, 'appeals', id))
+  return callRoute(http, 'DELETE /sales/:id/appeals/:appealId', { id: saleId, appealId: id })
 }
 
 /** Creates a fixed-price item, or replaces the one with this id. */
@@ -67,13 +66,13 @@ export function saveItem(
   id?: string,
 ): Promise<SaleItemBody> {
   return id === undefined
-    ? http.send('POST', pathOf(saleId, 'items'), request)
-    : http.send('PUT', pathOf(saleId, 'items', id), request)
+    ? callRoute(http, 'POST /sales/:id/items', { id: saleId, body: request })
+    : callRoute(http, 'PUT /sales/:id/items/:itemId', { id: saleId, itemId: id, body: request })
 }
 
 /** Fails while the item has orders. */
 export function removeItem(http: Http, saleId: string, id: string): Promise<void> {
-  return http.send('DELETE', pathOf(saleId, 'items', id))
+  return callRoute(http, 'DELETE /sales/:id/items/:itemId', { id: saleId, itemId: id })
 }
 
 /** Adds a donation to the giver's next invoice. Pass the same key when retrying. */
@@ -83,7 +82,7 @@ export function donate(
   request: DonationRequest,
   key?: RequestId,
 ): Promise<PledgeMadeBody> {
-  return http.send('POST', pathOf(saleId, 'donations'), request, key)
+  return callRoute(http, 'POST /sales/:id/donations', { id: saleId, body: request, idempotencyKey: key })
 }
 
 /** Adds units of an item to the buyer's next invoice. Pass the same key when retrying. */
@@ -93,11 +92,11 @@ export function orderItem(
   request: ItemOrderRequest,
   key?: RequestId,
 ): Promise<PledgeMadeBody> {
-  return http.send('POST', pathOf(saleId, 'item-orders'), request, key)
+  return callRoute(http, 'POST /sales/:id/item-orders', { id: saleId, body: request, idempotencyKey: key })
 }
 
 export function listDonations(http: Http, saleId: string, filter: PledgeFilter = {}): Promise<DonationsBody> {
-  return http.get(pathOf(saleId, 'donations'), filter)
+  return callRoute(http, 'GET /sales/:id/donations', { id: saleId, query: filter })
 }
 
 export function listItemOrders(
@@ -105,7 +104,7 @@ export function listItemOrders(
   saleId: string,
   filter: PledgeFilter = {},
 ): Promise<ItemOrdersBody> {
-  return http.get(pathOf(saleId, 'item-orders'), filter)
+  return callRoute(http, 'GET /sales/:id/item-orders', { id: saleId, query: filter })
 }
 
 /** All donations and orders that the caller may see, oldest first. It follows every page. */
@@ -128,13 +127,17 @@ export function cancelPledge(
   saleId: string,
   { id, kind }: Pick<PledgeBody, 'id' | 'kind'>,
 ): Promise<void> {
-  return http.send('DELETE', pathOf(saleId, kind === 'item' ? 'item-orders' : 'donations', id))
+  return callRoute(http, `DELETE /sales/:id/${kind === 'item' ? 'item-orders' : 'donations'}/:pledgeId`, {
+    id: saleId,
+    pledgeId: id,
+  })
 }
 
 /** The address that the QR codes lead to. */
 export function getPapers(http: Http, saleId: string): Promise<PapersBody> {
-  return http.get(pathOf(saleId, 'papers'))
+  return callRoute(http, 'GET /sales/:id/papers', { id: saleId })
 }
 
-/** The path of a printed paper, for `downloadFile`. */
-export const paperPath = (saleId: string, kind: PaperKind): string => pathOf(saleId, 'papers', kind)
+/** The path of a printed paper. */
+export const paperPath = (saleId: string, kind: PaperKind): ReadPath =>
+  buildPath('/sales/:id/papers/:kind', { id: saleId, kind })

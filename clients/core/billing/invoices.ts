@@ -27,6 +27,7 @@ import type {
   UndoPaymentRequest,
 } from '../../../protocol/billing/invoices.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
+import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 type Http = Pick<HouseHttp, 'get' | 'send'>
@@ -41,11 +42,8 @@ export interface InvoiceFilter {
   readonly limit?: number
 }
 
-const bookPath = (book: BookAddress): string =>
-  typeof book === 'string'
-    ? `/sales/${encodeURIComponent(book)}`
-    : `/auctions/${encodeURIComponent(book.auctionId)}`
-const invoicePath = (id: string): string => `/invoices/${encodeURIComponent(id)}`
+const locateBook = (book: BookAddress): readonly [collection: 'sales' | 'auctions', id: string] =>
+  typeof book === 'string' ? ['sales', book] : ['auctions', book.auctionId]
 
 /** Issues an invoice to each buyer who has purchases or lines without one. A repeat issues nothing. */
 export function issueInvoices(
@@ -54,7 +52,8 @@ export function issueInvoices(
   request: IssueInvoicesRequest = {},
   key?: RequestId,
 ): Promise<InvoicesIssuedBody> {
-  return http.send('POST', `${bookPath(book)}/invoices`, request, key)
+  const [collection, id] = locateBook(book)
+  return callRoute(http, `POST /${collection}/:id/invoices`, { id, body: request, idempotencyKey: key })
 }
 
 export function listInvoices(
@@ -62,7 +61,8 @@ export function listInvoices(
   book: BookAddress,
   filter: InvoiceFilter = {},
 ): Promise<InvoicesBody> {
-  return http.get(`${bookPath(book)}/invoices`, filter)
+  const [collection, id] = locateBook(book)
+  return callRoute(http, `GET /${collection}/:id/invoices`, { id, query: filter })
 }
 
 /** Like `listInvoices`, but follows every page. */
@@ -87,21 +87,21 @@ export function listBuyerInvoices(
   buyerId: string,
   page: Pick<InvoiceFilter, 'after'> = {},
 ): Promise<InvoicesBody> {
-  return http.get(`/buyers/${encodeURIComponent(buyerId)}/invoices`, page)
+  return callRoute(http, 'GET /buyers/:id/invoices', { id: buyerId, query: page })
 }
 
 export function getInvoice(http: Http, id: string): Promise<InvoiceBody> {
-  return http.get(invoicePath(id))
+  return callRoute(http, 'GET /invoices/:id', { id })
 }
 
 /** Finds buyers by paddle number, name or e-mail address. An empty search lists those who still have to pay. */
 export function searchCheckout(http: Http, saleId: string, q: string): Promise<CheckoutBody> {
-  return http.get(`${bookPath(saleId)}/checkout`, { q })
+  return callRoute(http, 'GET /sales/:id/checkout', { id: saleId, query: { q } })
 }
 
 /** Returns the checkout entry of one buyer, as a list of at most one. */
 export function getCheckout(http: Http, saleId: string, bidderId: string): Promise<CheckoutBody> {
-  return http.get(`${bookPath(saleId)}/checkout`, { bidderId })
+  return callRoute(http, 'GET /sales/:id/checkout', { id: saleId, query: { bidderId } })
 }
 
 /** Adds a line to the buyer's next invoice. */
@@ -111,12 +111,12 @@ export function addInvoiceLine(
   request: InvoiceLineRequest,
   key?: RequestId,
 ): Promise<ExtraLineBody> {
-  return http.send('POST', `${bookPath(saleId)}/invoice-lines`, request, key)
+  return callRoute(http, 'POST /sales/:id/invoice-lines', { id: saleId, body: request, idempotencyKey: key })
 }
 
 /** Removes a line that is not on an invoice yet. */
 export function removeInvoiceLine(http: Http, saleId: string, lineId: string): Promise<void> {
-  return http.send('DELETE', `${bookPath(saleId)}/invoice-lines/${encodeURIComponent(lineId)}`)
+  return callRoute(http, 'DELETE /sales/:id/invoice-lines/:lineId', { id: saleId, lineId })
 }
 
 /** Throws a `ProblemError` with the code `balance_changed`, `over_balance` or `reference_used`. */
@@ -126,7 +126,7 @@ export function recordPayment(
   request: PaymentRequest,
   key?: RequestId,
 ): Promise<PaymentRecordedBody> {
-  return http.send('POST', `${invoicePath(invoiceId)}/payments`, request, key)
+  return callRoute(http, 'POST /invoices/:id/payments', { id: invoiceId, body: request, idempotencyKey: key })
 }
 
 /** Records one payment over a buyer's open invoices, oldest first. */
@@ -136,7 +136,7 @@ export function payAccount(
   request: AccountPaymentRequest,
   key?: RequestId,
 ): Promise<AccountPaidBody> {
-  return http.send('POST', `${bookPath(saleId)}/payments`, request, key)
+  return callRoute(http, 'POST /sales/:id/payments', { id: saleId, body: request, idempotencyKey: key })
 }
 
 /** Takes back a payment or a refund, on every invoice that it covers. */
@@ -147,12 +147,12 @@ export function undoPayment(
   request: UndoPaymentRequest,
   key?: RequestId,
 ): Promise<InvoiceBody> {
-  return http.send(
-    'POST',
-    `${invoicePath(invoiceId)}/payments/${encodeURIComponent(paymentId)}/undo`,
-    request,
-    key,
-  )
+  return callRoute(http, 'POST /invoices/:id/payments/:paymentId/undo', {
+    id: invoiceId,
+    paymentId,
+    body: request,
+    idempotencyKey: key,
+  })
 }
 
 /** Returns the invoice that the payment has left. */
@@ -163,12 +163,12 @@ export function movePayment(
   request: MovePaymentRequest,
   key?: RequestId,
 ): Promise<InvoiceBody> {
-  return http.send(
-    'POST',
-    `${invoicePath(invoiceId)}/payments/${encodeURIComponent(paymentId)}/move`,
-    request,
-    key,
-  )
+  return callRoute(http, 'POST /invoices/:id/payments/:paymentId/move', {
+    id: invoiceId,
+    paymentId,
+    body: request,
+    idempotencyKey: key,
+  })
 }
 
 /** Returns the new invoice. */
@@ -178,7 +178,7 @@ export function reissueInvoice(
   request: ReissueRequest,
   key?: RequestId,
 ): Promise<InvoiceBody> {
-  return http.send('POST', `${invoicePath(invoiceId)}/reissue`, request, key)
+  return callRoute(http, 'POST /invoices/:id/reissue', { id: invoiceId, body: request, idempotencyKey: key })
 }
 
 /** Records money that was given back, up to what was paid. */
@@ -188,7 +188,7 @@ export function recordRefund(
   request: RefundRequest,
   key?: RequestId,
 ): Promise<PaymentRecordedBody> {
-  return http.send('POST', `${invoicePath(invoiceId)}/refunds`, request, key)
+  return callRoute(http, 'POST /invoices/:id/refunds', { id: invoiceId, body: request, idempotencyKey: key })
 }
 
 export function issueCreditNote(
@@ -197,7 +197,11 @@ export function issueCreditNote(
   request: CreditNoteRequest,
   key?: RequestId,
 ): Promise<CreditNoteIssuedBody> {
-  return http.send('POST', `${invoicePath(invoiceId)}/credit-notes`, request, key)
+  return callRoute(http, 'POST /invoices/:id/credit-notes', {
+    id: invoiceId,
+    body: request,
+    idempotencyKey: key,
+  })
 }
 
 /** Marks lots as handed over. */
@@ -207,10 +211,14 @@ export function recordCollection(
   request: CollectionRequest = {},
   key?: RequestId,
 ): Promise<InvoiceBody> {
-  return http.send('POST', `${invoicePath(invoiceId)}/collection`, request, key)
+  return callRoute(http, 'POST /invoices/:id/collection', {
+    id: invoiceId,
+    body: request,
+    idempotencyKey: key,
+  })
 }
 
 /** The takings of one day (YYYY-MM-DD; default: today) by cashier and method. */
 export function getTill(http: Http, saleId: string, day?: string): Promise<TillBody> {
-  return http.get(`${bookPath(saleId)}/till`, day === undefined ? {} : { day })
+  return callRoute(http, 'GET /sales/:id/till', { id: saleId, query: day === undefined ? {} : { day } })
 }

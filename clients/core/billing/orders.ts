@@ -1,7 +1,8 @@
 /** HTTP calls with which staff move an after-sale order on. */
 import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/after-sale.ts'
+import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 /** Marks a step that has no provider. Repeating a mark changes nothing. */
 export const markOrder = (http: HouseHttp, id: string, mark: OrderMarkRequest): Promise<SaleOrderBody> =>
-  http.send('POST', `/after-sale/orders/${encodeURIComponent(id)}/mark`, mark)
+  callRoute(http, 'POST /after-sale/orders/:id/mark', { id, body: mark })

@@ -1,11 +1,14 @@
 /** HTTP calls that list the payment problems of a sale or of all sales, and settle one by hand. */
 import type { PaymentProblemsBody, ResolutionRequest } from '../../../protocol/billing/payment-problems.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
+import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 /** Without `saleId`, it lists the problems of every sale and auction that the caller runs. */
 export const listPaymentProblems = (http: HouseHttp, saleId?: string): Promise<PaymentProblemsBody> =>
-  http.get(`${saleId === undefined ? '' : `/sales/${encodeURIComponent(saleId)}`}/payment-problems`)
+  saleId === undefined
+    ? callRoute(http, 'GET /payment-problems')
+    : callRoute(http, 'GET /sales/:id/payment-problems', { id: saleId })
 
 /** Resolves to the problems that are left in the same sale. */
 export const resolvePaymentProblem = (
@@ -14,4 +17,8 @@ export const resolvePaymentProblem = (
   resolution: ResolutionRequest,
   key?: RequestId,
 ): Promise<PaymentProblemsBody> =>
-  http.send('POST', `/payment-problems/${encodeURIComponent(problemId)}/resolution`, resolution, key)
+  callRoute(http, 'POST /payment-problems/:id/resolution', {
+    id: problemId,
+    body: resolution,
+    idempotencyKey: key,
+  })

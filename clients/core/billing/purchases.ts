@@ -1,5 +1,6 @@
 /** HTTP calls that list purchases. `http.purchases` lists those of a sale. */
 import type { PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
+import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 
 export type PurchaseQuery = { readonly include?: 'void'; readonly after?: string; readonly limit?: number }
@@ -9,11 +10,11 @@ export const listAuctionPurchases = (
   http: HouseHttp,
   auctionId: string,
   query: PurchaseQuery = {},
-): Promise<PurchaseRecordsBody> => http.get(`/auctions/${encodeURIComponent(auctionId)}/purchases`, query)
+): Promise<PurchaseRecordsBody> => callRoute(http, 'GET /auctions/:id/purchases', { id: auctionId, query })
 
 /** For that person, or an operator. A page may be short without being the last. */
 export const listBuyerPurchases = (
   http: HouseHttp,
   buyerId: string,
   query: PurchaseQuery = {},
-): Promise<PurchaseRecordsBody> => http.get(`/buyers/${encodeURIComponent(buyerId)}/purchases`, query)
+): Promise<PurchaseRecordsBody> => callRoute(http, 'GET /buyers/:id/purchases', { id: buyerId, query })

@@ -11,9 +11,8 @@ import type {
   SecondChanceBody,
 } from '../../../protocol/billing/resale.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
+import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
-
-const part = encodeURIComponent
 
 /** Voids the purchase, and records a new one with the right buyer or price. */
 export const correctPurchase = (
@@ -22,44 +21,47 @@ export const correctPurchase = (
   correction: CorrectionRequest,
   key?: RequestId,
 ): Promise<PurchaseChangeBody> =>
-  http.send('POST', `/purchases/${part(purchaseId)}/correction`, correction, key)
+  callRoute(http, 'POST /purchases/:id/correction', { id: purchaseId, body: correction, idempotencyKey: key })
 
 export const voidPurchase = (
   http: HouseHttp,
   purchaseId: string,
   reason: string,
   key?: RequestId,
-): Promise<PurchaseChangeBody> => http.send('POST', `/purchases/${part(purchaseId)}/void`, { reason }, key)
+): Promise<PurchaseChangeBody> =>
+  callRoute(http, 'POST /purchases/:id/void', { id: purchaseId, body: { reason }, idempotencyKey: key })
 
 /** Finds who would have won without the buyer of this purchase, and at what price. Changes nothing. */
 export const findSecondChance = (http: HouseHttp, purchaseId: string): Promise<SecondChanceBody> =>
-  http.get(`/purchases/${part(purchaseId)}/second-chance`)
+  callRoute(http, 'GET /purchases/:id/second-chance', { id: purchaseId })
 
 export const makeOffer = (
   http: HouseHttp,
   auctionId: string,
   offer: OfferRequest,
   key?: RequestId,
-): Promise<PurchaseOffer> => http.send('POST', `/auctions/${part(auctionId)}/offers`, offer, key)
+): Promise<PurchaseOffer> =>
+  callRoute(http, 'POST /auctions/:id/offers', { id: auctionId, body: offer, idempotencyKey: key })
 
 export const listSaleOffers = (http: HouseHttp, saleId: string): Promise<PurchaseOffersBody> =>
-  http.get(`/sales/${part(saleId)}/offers`)
+  callRoute(http, 'GET /sales/:id/offers', { id: saleId })
 
 export const listAuctionOffers = (http: HouseHttp, auctionId: string): Promise<PurchaseOffersBody> =>
-  http.get(`/auctions/${part(auctionId)}/offers`)
+  callRoute(http, 'GET /auctions/:id/offers', { id: auctionId })
 
 export const listBuyerOffers = (http: HouseHttp, buyerId: string): Promise<PurchaseOffersBody> =>
-  http.get(`/buyers/${part(buyerId)}/offers`)
+  callRoute(http, 'GET /buyers/:id/offers', { id: buyerId })
 
 export const answerOffer = (
   http: HouseHttp,
   offerId: string,
   accept: boolean,
   key?: RequestId,
-): Promise<PurchaseOffer> => http.send('POST', `/offers/${part(offerId)}/answer`, { accept }, key)
+): Promise<PurchaseOffer> =>
+  callRoute(http, 'POST /offers/:id/answer', { id: offerId, body: { accept }, idempotencyKey: key })
 
 export const withdrawOffer = (http: HouseHttp, offerId: string, key?: RequestId): Promise<PurchaseOffer> =>
-  http.send('DELETE', `/offers/${part(offerId)}`, {}, key)
+  callRoute(http, 'DELETE /offers/:id', { id: offerId, idempotencyKey: key })
 
 /** Puts an unsold lot up for auction again, under a new number in the same sale. */
 export const relistAuction = (
@@ -67,7 +69,8 @@ export const relistAuction = (
   auctionId: string,
   changes: RelistRequest = {},
   key?: RequestId,
-): Promise<RelistedBody> => http.send('POST', `/auctions/${part(auctionId)}/relist`, changes, key)
+): Promise<RelistedBody> =>
+  callRoute(http, 'POST /auctions/:id/relist', { id: auctionId, body: changes, idempotencyKey: key })
 
 /** Moves the purchases of a person who registered twice to one paddle. */
 export const mergePaddles = (
@@ -75,7 +78,8 @@ export const mergePaddles = (
   saleId: string,
   merge: MergeRequest,
   key?: RequestId,
-): Promise<PurchaseChangeBody> => http.send('POST', `/sales/${part(saleId)}/paddles/merge`, merge, key)
+): Promise<PurchaseChangeBody> =>
+  callRoute(http, 'POST /sales/:id/paddles/merge', { id: saleId, body: merge, idempotencyKey: key })
 
 /** Sets whether a buyer pays tax in a sale, and corrects the purchases that the buyer has already made there. */
 export const setTaxExempt = (
@@ -86,4 +90,8 @@ export const setTaxExempt = (
   key?: RequestId,
   options: { readonly reinvoice?: boolean } = {},
 ): Promise<unknown> =>
-  http.send('POST', `/sales/${part(saleId)}/paddles`, { bidderId, taxExempt, ...options }, key)
+  callRoute(http, 'POST /sales/:id/paddles', {
+    id: saleId,
+    body: { bidderId, taxExempt, ...options },
+    idempotencyKey: key,
+  })

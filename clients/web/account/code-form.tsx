@@ -3,7 +3,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { EmailCodeCheckedBody } from '../../../protocol/identity.ts'
+import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError, messageOf } from '../base/errors.ts'
@@ -29,15 +30,12 @@ export async function requestCode({ http }: App, email: string): Promise<void> {
 
 async function signInWithCode(
   app: App,
-  body: object,
+  body: HttpRequestOf<'checkEmailCode'>,
   next: string | undefined,
   onConfirmed?: () => void,
 ): Promise<void> {
   const isNew = app.identity === undefined
-  const check = app.http.call<EmailCodeCheckedBody>('POST', '/sign-in/email/check', {
-    body: JSON.stringify(body),
-    reportsLimit: true,
-  })
+  const check = callRoute(app.http, 'POST /sign-in/email/check', { body, reportsLimit: true })
   const request = check.then(async ({ account, choices, staff }) => {
     const question = t`This address also belongs to a member of staff. Sign in as staff instead of as a bidder?`
     const isStaff =

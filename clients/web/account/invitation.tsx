@@ -2,8 +2,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { InvitationBody } from '../../../protocol/identity.ts'
-import type { SignedInAccount } from '../../../protocol/sign-in.ts'
-import { connectHttp, newId, ProblemError } from '../../core/index.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { connectHttp, type HouseHttp, newId, ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { houseUrlOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
@@ -20,22 +20,21 @@ const isRefused = (error: unknown): boolean => error instanceof ProblemError && 
 const attemptKey = 'martillo.invitation-attempt'
 
 /** An acceptance whose response was lost may have ended this device's token, so a refusal is tried again without it. */
-async function post<Body>(app: App, path: string, body: object): Promise<Body> {
+async function callOrAnonymously<Body>(app: App, call: (http: HouseHttp) => Promise<Body>): Promise<Body> {
   try {
-    return await app.http.send<Body>('POST', path, body)
+    return await call(app.http)
   } catch (error) {
     if (!isRefused(error) || app.identity === undefined) throw error
-    return await connectHttp(houseUrlOf(location.href)).send<Body>('POST', path, body)
+    return await call(connectHttp(houseUrlOf(location.href)))
   }
 }
 
 export async function openInvitation(app: App, invitation: string): Promise<void> {
   const attempt = localStore.getItem(attemptKey) ?? newId()
   try {
-    const found = await post<InvitationBody>(app, '/sign-in/invitation/preview', {
-      invitation,
-      attempt,
-    })
+    const found = await callOrAnonymously(app, (http) =>
+      callRoute(http, 'POST /sign-in/invitation/preview', { body: { invitation, attempt } }),
+    )
     if (found.id === app.identity?.id) return
     openDialog(app, t`Invitation for ${found.name}`, (close) => (
       <Invitation {...found} invitation={invitation} attempt={attempt} close={close} />
@@ -68,7 +67,10 @@ function Invitation({ attempt, close, email, invitation, name, status }: Invitat
   async function accept(): Promise<void> {
     localStore.setItem(attemptKey, attempt)
     try {
-      await app.signInWith(post<SignedInAccount>(app, '/sign-in/invitation', { invitation, attempt }), next)
+      const accepted = callOrAnonymously(app, (http) =>
+        callRoute(http, 'POST /sign-in/invitation', { body: { invitation, attempt } }),
+      )
+      await app.signInWith(accepted, next)
       finish()
       app.say(t`Welcome, ${name}.`, 'good')
     } catch (error) {

@@ -1,7 +1,8 @@
 /** Asks the owner of an address which of its people they are, and whether another record is theirs too. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AccountChoice, SignedInAccount } from '../../../protocol/sign-in.ts'
+import type { AccountChoice } from '../../../protocol/sign-in.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
@@ -54,9 +55,9 @@ function WhoAreYou({
     const question = t`Are these all you: ${names}? They become one account with one bill. This cannot be undone.`
     if (alsoMine.length > 0 && !(await app.ask(question, t`Yes, they are all me`))) return
     // The code may have ended the token that `app.http` sends.
-    const content = { body: JSON.stringify({ proof, id, alsoMine }), isAnonymous: true } as const
+    const input = { body: { proof, id, alsoMine }, isAnonymous: true as const }
     try {
-      await app.signInWith(app.http.call<SignedInAccount>('POST', '/sign-in/email/choose', content), next)
+      await app.signInWith(callRoute(app.http, 'POST /sign-in/email/choose', input), next)
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.status !== 401) throw error
       throw new InputError(t`This has expired. Close it, and ask for a new code.`)

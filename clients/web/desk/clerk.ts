@@ -9,6 +9,7 @@
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { Amount } from '../../../protocol/money.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid } from '../../core/live-sales.ts'
 import type { App } from '../base/app.ts'
@@ -209,11 +210,17 @@ export class Clerk {
       }
       case 'ask':
         if (!isTyped) return this.#ask(lot, { kind: 'ask' })
-        return this.#send(http.direct(id, 'asking-bid', { amount: this.#readAmount(lot) }), price)
+        return this.#send(apiOf(http).setAskingBid({ id, body: { amount: this.#readAmount(lot) } }), price)
       case 'less':
-        return this.#send(http.direct(id, 'asking-bid', { amount: findLowerAsk(lot), expect }), price)
+        return this.#send(
+          apiOf(http).setAskingBid({ id, body: { amount: findLowerAsk(lot) ?? lot.askingBid, expect } }),
+          price,
+        )
       case 'warn':
-        return this.#send(http.direct(id, 'announce', { kind: 'fair_warning', text: t`Fair warning` }), price)
+        return this.#send(
+          apiOf(http).announce({ id, body: { kind: 'fair_warning', text: t`Fair warning` } }),
+          price,
+        )
       case 'hammer':
         if (!lot.live) return this.#send(http.manage(id, 'close', { expect }))
         if (isTyped) return this.#hammer(lot, this.#readPaddle())
@@ -226,8 +233,8 @@ export class Clerk {
       case 'undo':
         return this.#send(
           isEnded(lot)
-            ? http.direct(id, 'reopen', {}).catch(explainReopening)
-            : http.direct(id, 'retract-bid', { expect }),
+            ? apiOf(http).reopenLot({ id }).catch(explainReopening)
+            : apiOf(http).retractBid({ id, body: { expect } }),
         )
       case 'extend':
         return this.#send(http.extend(id, { byMs: minuteMs, expect: { closesAt } }), price)
@@ -286,7 +293,7 @@ export class Clerk {
   async #open(next: AuctionView): Promise<Outcome> {
     const running = next.live && this.#rostrum.lots.staged.find(isRunning)
     if (running) throw new InputError(explainUnavailable(keyOfAct.open, running))
-    const { lot } = await this.#send(this.#http.direct(next.id, 'open', {}))
+    const { lot } = await this.#send(apiOf(this.#http).openLot({ id: next.id }))
     this.#rostrum.choose(lot.id)
     const isUnforeseen = lot.price !== null && this.queue.peek().length > 1
     return { lot, surprise: isUnforeseen ? t`Lot ${numberOf(lot)} opened with an absentee bid.` : undefined }

@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -221,7 +222,7 @@ export function AnnounceForm({ lot }: { readonly lot: AuctionView }): JSX.Elemen
     // The shortcuts work again once the focus has left the field.
     document.getElementById(fieldIds.entry)?.focus()
     try {
-      await app.http.direct(lot.id, 'announce', { text: said })
+      await apiOf(app.http).announce({ id: lot.id, body: { text: said } })
     } catch (error) {
       text.value ||= said
       app.say(explainRefusal(error), 'bad')

@@ -1,5 +1,6 @@
 /** Saves a file from the server, such as an invoice, and warns if a PDF has characters that could not be drawn. */
 import type { JSX } from 'preact'
+import type { ReadPath } from '../../core/api/call.ts'
 import { downloadFile } from '../../core/billing/documents.ts'
 import type { App } from '../base/app.ts'
 import { language, t } from '../base/text.ts'
@@ -7,7 +8,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { download } from '../proofs/parts.ts'
 
-async function saveFile(app: App, path: string, query: object, saveAs?: string): Promise<void> {
+async function saveFile(app: App, path: ReadPath, query: object, saveAs?: string): Promise<void> {
   const { name, type, bytes, missingGlyphs } = await downloadFile(app.http, path, { language, ...query })
   download(saveAs ?? name, [new Blob([bytes], { type })])
   if (missingGlyphs.length > 0)
@@ -22,8 +23,8 @@ interface DownloadButtonProps {
   /** Completes the label for screen readers. */
   readonly about?: string
   readonly class?: string
-  /** For a PDF, one of `documentPaths`. It is written in the language of the page. */
-  readonly path: string
+  /** A PDF is written in the language of the page. */
+  readonly path: ReadPath
   readonly query?: object
   /** The file's name, for a response that gives none. */
   readonly saveAs?: string

@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
 import { createDateFormat } from '../../../protocol/local-formats.ts'
-import { documentPaths } from '../../core/billing/documents.ts'
+import { buildPath } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
 import { language, locale, t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
@@ -114,7 +114,7 @@ export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRow
             class="button button-small"
             label="PDF"
             about={note.number}
-            path={documentPaths.creditNote(id, note.id)}
+            path={buildPath('/invoices/:id/credit-notes/:noteId/pdf', { id, noteId: note.id })}
           />
         </AmountRow>
       ))}
@@ -187,7 +187,13 @@ export function Collection({ text, lines }: CollectionProps): JSX.Element | null
 }
 
 export function ReceiptButton({ invoice: { id, number } }: InvoiceProps): JSX.Element {
-  return <DownloadButton label={t`Receipt (PDF)`} about={number} path={documentPaths.receipt(id)} />
+  return (
+    <DownloadButton
+      label={t`Receipt (PDF)`}
+      about={number}
+      path={buildPath('/invoices/:id/receipt', { id })}
+    />
+  )
 }
 
 /** The invoice as a PDF, and its receipt once something has been paid. */
@@ -197,7 +203,7 @@ export function InvoiceDocuments({ invoice }: InvoiceProps): JSX.Element {
       <DownloadButton
         label={t`Invoice (PDF)`}
         about={invoice.number}
-        path={documentPaths.invoice(invoice.id)}
+        path={buildPath('/invoices/:id/pdf', { id: invoice.id })}
       />
       {invoice.paid > 0 && <ReceiptButton invoice={invoice} />}
     </>

@@ -9,6 +9,7 @@ import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { listInvoices } from '../../core/billing/invoices.ts'
 import { listBuyerOffers } from '../../core/billing/resale.ts'
 import { ifMissing } from '../account/buyer-panels.ts'
@@ -104,7 +105,7 @@ function OwnPurchase({ auction, you, identity, onChanged, onStanding }: LotPurch
 /** Returns an auction's live purchases, or else the last cancelled one, which can still go to the underbidder. */
 async function listChangeable({ http }: App, auctionId: string): Promise<readonly PurchaseRecord[]> {
   const pages = await allPages<string, PurchaseRecordsBody>((page) =>
-    http.get(`/auctions/${encodeURIComponent(auctionId)}/purchases`, { ...page, include: 'void' }),
+    callRoute(http, 'GET /auctions/:id/purchases', { id: auctionId, query: { ...page, include: 'void' } }),
   )
   const all = pages.flatMap(({ purchases }) => purchases)
   const live = all.filter(({ status }) => status === 'live')

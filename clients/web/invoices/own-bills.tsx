@@ -3,8 +3,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { BillBody } from '../../../protocol/door.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { openCardCheckout } from '../../core/billing/cards.ts'
-import { checkOut, listBills } from '../../core/door.ts'
 import { InputError } from '../base/errors.ts'
 import { money } from '../base/money-text.ts'
 import { isShownHere } from '../base/rehearsal.ts'
@@ -21,7 +21,9 @@ import { formatSigned } from './words.ts'
 
 export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const { http } = useApp()
-  const load = useReloaded('account', buyerId, () => listBills(http, buyerId))
+  const load = useReloaded('account', buyerId, () =>
+    callRoute(http, 'GET /buyers/:id/bills', { id: buyerId }),
+  )
   return (
     <Loaded from={load}>
       {({ bills }) =>
@@ -76,7 +78,12 @@ function Payment({ bill, reload }: BillProps): JSX.Element {
   /** Resolves with the invoice to pay, if there is one. */
   async function invoice(coverFee: boolean): Promise<string | undefined> {
     try {
-      return (await checkOut(app.http, id, { coverFee, ...(balance > 0 && { balance }) })).invoiceId
+      return (
+        await callRoute(app.http, 'POST /sales/:id/self-checkout', {
+          id,
+          body: { coverFee, ...(balance > 0 && { balance }) },
+        })
+      ).invoiceId
     } catch (error) {
       throw findCode(error) === 'balance_changed'
         ? new InputError(t`Your bill has just changed. Please check it again.`)

@@ -4,6 +4,7 @@ import { groupBy } from 'es-toolkit'
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
@@ -25,13 +26,13 @@ export async function hasInvoices({ http }: App): Promise<boolean> {
 export async function readOwnPurchases(app: App, auctionId?: string): Promise<readonly PurchaseRecord[]> {
   const buyerId = app.identity?.id
   if (buyerId === undefined || !app.identity?.roles.includes('bidder') || !(await hasInvoices(app))) return []
-  const path =
-    auctionId === undefined
-      ? `/buyers/${encodeURIComponent(buyerId)}`
-      : `/auctions/${encodeURIComponent(auctionId)}`
+  const owner = auctionId === undefined ? 'buyers' : 'auctions'
   try {
     const pages = await allPages<string, PurchaseRecordsBody>((page) =>
-      app.http.get(`${path}/purchases`, { ...page, include: 'void' }),
+      callRoute(app.http, `GET /${owner}/:id/purchases`, {
+        id: auctionId ?? buyerId,
+        query: { ...page, include: 'void' },
+      }),
     )
     return pages
       .flatMap(({ purchases }) => purchases.filter(({ id }) => isShownHere(id)))

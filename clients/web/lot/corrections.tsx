@@ -3,6 +3,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { VersionsBody } from '../../../protocol/ledger/answers.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
@@ -34,9 +35,8 @@ export function CorrectionList({ auction }: { readonly auction: AuctionView }): 
   const versions = useLoad(async () => {
     const [oldest] = corrections
     if (oldest === undefined) return []
-    const path = `/auctions/${encodeURIComponent(id)}/versions`
     const pages = await allPages<number, VersionsBody>(({ after }) =>
-      http.get(path, { after: after ?? oldest.version - 2 }),
+      callRoute(http, 'GET /auctions/:id/versions', { id, query: { after: after ?? oldest.version - 2 } }),
     )
     return pages.flatMap((page) => page.versions)
   }, [corrections.at(-1)?.version])

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
 import { messageOf } from '../base/errors.ts'
 import { hashOf } from '../base/route.ts'
@@ -72,7 +73,7 @@ function listControls(http: HouseHttp, auction: AuctionView): readonly Control[]
       label: t`Reopen`,
       // The server still refuses a lot that is paid for.
       isOffered: isEnded(auction) && canReopen,
-      work: () => http.direct(id, 'reopen', {}).catch(explainReopening),
+      work: () => callRoute(http, 'POST /auctions/:id/reopen', { id }).catch(explainReopening),
       done: t`The lot has been reopened.`,
       question: t`Reopen this lot? Its result will be cancelled and everyone who bid will be notified.`,
     },

@@ -1,11 +1,14 @@
 /** Lists the sales on which a member of staff may work. */
 import type { SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 
 /** Returns the sales newest first. */
 export async function loadHeldSales({ http }: App): Promise<readonly SaleBody[]> {
-  const pages = await allPages<string, SalesBody>((query) => http.get('/sales', { ...query, staffed: true }))
+  const pages = await allPages<string, SalesBody>((query) =>
+    apiOf(http).listSales({ query: { ...query, staffed: 'true' } }),
+  )
   return pages
     .flatMap(({ sales }) => sales)
     .reverse()

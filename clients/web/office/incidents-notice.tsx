@@ -1,6 +1,7 @@
 /** Shows the open incidents above every office page, and lets staff resume or close them. */
 import type { JSX } from 'preact'
-import type { IncidentBody, IncidentsBody } from '../../../protocol/incidents.ts'
+import type { IncidentBody } from '../../../protocol/incidents.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
@@ -20,7 +21,7 @@ function describeEffect({ held, kind, paused }: IncidentBody): string {
 export function IncidentsNotice(): JSX.Element | null {
   const app = useApp()
   const isOperator = useIsOperator()
-  const { data, reload } = useReloaded('incidents', 'all', () => app.http.get<IncidentsBody>('/incidents'))
+  const { data, reload } = useReloaded('incidents', 'all', () => apiOf(app.http).listIncidents())
   if (data === undefined || data.incidents.length === 0) return null
   const { incidents } = data
   const shown = [
@@ -29,13 +30,13 @@ export function IncidentsNotice(): JSX.Element | null {
   ]
 
   async function resume({ id }: IncidentBody): Promise<void> {
-    await app.http.send('POST', `/incidents/${encodeURIComponent(id)}/resume`)
+    await apiOf(app.http).resumeIncident({ id })
     await reload()
   }
   async function close({ id, kind }: IncidentBody): Promise<void> {
     const question = t`Close this incident for good? If the error has not been fixed, the same request can interrupt the sale again.`
     if (kind === 'command' && !(await app.ask(question, t`Close incident`))) return
-    await app.http.send('DELETE', `/incidents/${encodeURIComponent(id)}`)
+    await apiOf(app.http).closeIncident({ id })
     await reload()
   }
   return (

@@ -1,6 +1,7 @@
 /** Warns above every office page while a limit of the server is turning guests away. */
 import type { JSX } from 'preact'
-import type { ReachedLimit, ReachedLimitsBody } from '../../../protocol/reached-limits.ts'
+import type { ReachedLimit } from '../../../protocol/reached-limits.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useReloaded } from '../base/ui/use-pushed.ts'
@@ -17,7 +18,7 @@ const labels: Readonly<Record<ReachedLimit['kind'], string>> = {
 
 export function LimitsNotice(): JSX.Element | null {
   const { http } = useApp()
-  const { data } = useReloaded('limits', 'all', () => http.get<ReachedLimitsBody>('/house/limits'))
+  const { data } = useReloaded('limits', 'all', () => apiOf(http).listReachedLimits())
   if (!data?.limits.length) return null
   return (
     <Panel title={t`A limit is turning guests away`}>

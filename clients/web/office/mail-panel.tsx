@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { MailRetry, MailStatus } from '../../../protocol/mail.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { InputError } from '../base/errors.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -128,7 +129,7 @@ function Failures({
   async function retryAll(): Promise<void> {
     if (!(await app.ask(t`Send every failed message again? A sent message cannot be taken back.`, t`Send`)))
       return
-    await app.http.send('POST', '/mail/retry', {})
+    await apiOf(app.http).retryMail()
     await reload()
   }
   function actions({ id, kind, retrying, name, buyerId }: Failure): JSX.Element {

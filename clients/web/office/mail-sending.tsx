@@ -1,6 +1,6 @@
 /** Warns before a mailing that a pause or the daily quota would delay, or whose links work only locally. */
 import type { JSX } from 'preact'
-import type { MailSending } from '../../../protocol/mail.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLoad } from '../base/ui/load.tsx'
@@ -16,7 +16,7 @@ const warnOfLocalLinks = (url: string): string =>
 
 /** Resolves with whether to send one message. It asks only if the message's links would work only locally. */
 export async function confirmLocalLinks(app: ReturnType<typeof useApp>): Promise<boolean> {
-  const { localUrl } = await app.http.get<MailSending>('/mail/sending')
+  const { localUrl } = await apiOf(app.http).showMailSending()
   return localUrl === undefined || (await app.ask(warnOfLocalLinks(localUrl), t`Send anyway`))
 }
 
@@ -29,7 +29,7 @@ interface QuotaWarningProps {
 export function QuotaWarning({ of, count }: QuotaWarningProps): JSX.Element {
   const { http } = useApp()
   const { data: warnings = [] } = useLoad(async () => {
-    const { localUrl, pausedBy, quota } = await http.get<MailSending>('/mail/sending')
+    const { localUrl, pausedBy, quota } = await apiOf(http).showMailSending()
     const [room, wanted] = quota ? [quota[of], await count()] : [0, 0]
     return [
       localUrl && warnOfLocalLinks(localUrl),

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { nameLengthMax } from '../../../protocol/limits.ts'
 import type { SignInLinkBody, StaffMemberBody, StaffRole } from '../../../protocol/sign-in.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
@@ -42,7 +43,7 @@ export function StaffPage(): JSX.Element {
   async function revokeLinks({ id, name }: StaffMemberBody): Promise<void> {
     const question = t`Sign out every guest who used a QR code from ${name}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.`
     if (!(await app.ask(question, t`Revoke guest links`))) return
-    await app.http.call('DELETE', `/staff/${encodeURIComponent(id)}/guest-links`)
+    await apiOf(app.http).revokeGuestLinks({ id })
     app.say(t`The links are revoked.`, 'good')
   }
   const actions = (member: StaffMemberBody): JSX.Element => (

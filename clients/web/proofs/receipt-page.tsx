@@ -5,9 +5,9 @@
  */
 import type { JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
@@ -35,8 +35,8 @@ const reasons: Readonly<Record<string, string>> = {
 async function loadReceipts({ http }: App, id: AuctionId) {
   try {
     const { currency, title } = await http.auction(id)
-    const { lost, receipt } = await http.get<OutcomeBody>(`/auctions/${encodeURIComponent(id)}/outcome`)
-    const keys = trustedKeys.read() ?? (await http.get<LedgerBody>('/ledger')).policy
+    const { lost, receipt } = await callRoute(http, 'GET /auctions/:id/outcome', { id })
+    const keys = trustedKeys.read() ?? (await callRoute(http, 'GET /ledger')).policy
     const policy = readPolicy(browserCrypto.sha256, keys)
     const verify = async (text: string) => ({ text, ...(await verifyText(browserCrypto, policy, text)) })
     const own = await verify(receipt)

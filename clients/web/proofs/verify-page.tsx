@@ -6,10 +6,10 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import type { LedgerBody } from '../../../protocol/ledger/answers.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { requireText } from '../../../protocol/ledger/promised.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Field, TextField } from '../base/ui/form.tsx'
@@ -65,7 +65,7 @@ export function VerifyPage(): JSX.Element {
     if (verdict.value === pending) verdict.value = result
   }
   async function fetchKeys(): Promise<void> {
-    keys.value = (await http.get<LedgerBody>('/ledger')).policy
+    keys.value = (await callRoute(http, 'GET /ledger')).policy
     clear()
   }
 

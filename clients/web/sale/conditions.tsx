@@ -2,6 +2,7 @@
 import { Fragment, type JSX } from 'preact'
 import type { ConditionsBody } from '../../../protocol/ledger/answers.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -47,7 +48,7 @@ export function Conditions({ sale }: { readonly sale: SaleBody }): JSX.Element {
   const { data: versions = [] } = useLoad(async () => {
     if (conditionsVersion === 1) return []
     const pages = await allPages<number, ConditionsBody>(({ after }) =>
-      http.get(`/sales/${encodeURIComponent(id)}/conditions`, { after }),
+      callRoute(http, 'GET /sales/:id/conditions', { id, query: { after } }),
     )
     return pages.flatMap((page) => page.versions)
   }, [conditionsVersion])

@@ -6,10 +6,11 @@
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { CardPrices, CardTexts, CatalogueIndex, CatalogueSummary } from '../../../protocol/browsing.ts'
+import type { CatalogueSummary } from '../../../protocol/browsing.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { cardsMax, readLotRanges, writeLotRanges } from '../../../protocol/lot-ranges.ts'
 import { lotIdOf } from '../../../protocol/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
 import type { LotApp } from '../base/app.ts'
 import { Rereading } from '../base/rereading.ts'
@@ -71,7 +72,10 @@ export class ShownLots extends SaleLots {
   async search(
     query: object,
   ): Promise<{ readonly ids: readonly AuctionId[]; readonly summary: CatalogueSummary }> {
-    const { lots, summary } = await this.#get<CatalogueIndex>('', query)
+    const { lots, summary } = await callRoute(this.#app.http, 'GET /sales/:id/index', {
+      id: this.#saleId,
+      query,
+    })
     return {
       summary,
       ids: (readLotRanges(lots, summary.count) ?? []).map((lot) => lotIdOf(this.#saleId, lot)),
@@ -117,10 +121,6 @@ export class ShownLots extends SaleLots {
     this.releaseWatches()
   }
 
-  #get<Body>(path: string, query: object): Promise<Body> {
-    return this.#app.http.get(`/sales/${encodeURIComponent(this.#saleId)}/index${path}`, query)
-  }
-
   async #readSummary(): Promise<void> {
     let summary = this.#pushed
     if (summary?.version !== this.#version) {
@@ -161,8 +161,11 @@ export class ShownLots extends SaleLots {
     if (ids.length === 0) return
     const lots = writeLotRanges(ids.map((id) => id.slice(this.#saleId.length + 1)))
     const [texts, prices] = await Promise.all([
-      this.#get<CardTexts>('/texts', { lots, version: this.#version }),
-      this.#get<CardPrices>('/prices', { lots }),
+      callRoute(this.#app.http, 'GET /sales/:id/index/texts', {
+        id: this.#saleId,
+        query: { lots, version: this.#version },
+      }),
+      callRoute(this.#app.http, 'GET /sales/:id/index/prices', { id: this.#saleId, query: { lots } }),
     ])
     for (const price of prices.lots) {
       const text = texts.lots.find(({ id }) => id === price.id)

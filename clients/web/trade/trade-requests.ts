@@ -5,6 +5,7 @@
  * account is reloaded after every change.
  */
 import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange-answers.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ClientError, placeOrder } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import type { NewOrder } from './trade-model.ts'
@@ -73,7 +74,7 @@ export class TradeRequests {
   }
 
   async cancel({ bookId, number, session }: OwnOrderBody): Promise<void> {
-    await this.#app.http.order('/orders/cancel', { bookId, number, session })
+    await callRoute(this.#app.http, 'POST /orders/cancel', { body: { bookId, number, session } })
   }
 
   /** Cancels all of the trader's existing orders in a book. */
@@ -81,7 +82,10 @@ export class TradeRequests {
     const { marketId } = this.#options
     const { numbers } = await this.#app.http.account(marketId, { limit: 1 })
     for (const [session, upTo] of numbers.entries())
-      if (upTo > 0) await this.#app.http.order('/orders/cancel-all', { marketId, bookId, session, upTo })
+      if (upTo > 0)
+        await callRoute(this.#app.http, 'POST /orders/cancel-all', {
+          body: { marketId, bookId, session, upTo },
+        })
   }
 
   leave(): void {

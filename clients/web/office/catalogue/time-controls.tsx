@@ -130,7 +130,7 @@ function ReopenDialog({ catalogue: { sale }, section, reload, onClose }: DialogP
       ...(section && { section }),
       endedWithinMs: readMinutes('within', within.value),
       forMs: readMinutes('minutes', minutes.value),
-      ...readReason(reason.value, true),
+      reason: readReason(reason.value, true).reason ?? '',
     }).finally(reload)
     const reopened = t`Lots reopened: ${result.changed}.`
     if (result.skippedCount > 0)

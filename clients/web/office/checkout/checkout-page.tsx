@@ -3,7 +3,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { CheckoutBody } from '../../../../protocol/billing/invoices.ts'
-import { documentPaths } from '../../../core/billing/documents.ts'
+import { buildPath } from '../../../core/api/call.ts'
 import { searchCheckout } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t } from '../../base/text.ts'
@@ -40,7 +40,7 @@ export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Eleme
       actions={
         <DownloadButton
           label={t`Pick-up list (PDF)`}
-          path={documentPaths.pickUpList(saleId)}
+          path={buildPath('/sales/:id/pick-up-list', { id: saleId })}
           query={{ language }}
         />
       }

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import { useContext, useRef } from 'preact/hooks'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceLineBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
-import { sendInvoice } from '../../../core/billing/documents.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { recordCollection, recordPayment, recordRefund } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -217,7 +217,7 @@ function Invoice({
   }
   async function send(): Promise<void> {
     if (invoice.payUrl !== undefined && !(await confirmLocalLinks(app))) return
-    await sendInvoice(app.http, id)
+    await apiOf(app.http).sendInvoice({ id })
     app.say(t`The invoice is queued for sending.`, 'good')
   }
   const { lineActions, paymentActions } = useRowActions({ invoice, reload }, open)

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { copySale, hideSale } from '../../../core/copies.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -38,7 +38,9 @@ export function SaleCopyActions({
   }
   const isOver = !sale.draft && lots.every(({ terms }) => hasEnded(terms))
   async function toggleHidden(): Promise<void> {
-    const { hidden } = await hideSale(app.http, sale.id, !sale.hidden).finally(reload)
+    const { hidden } = await apiOf(app.http)
+      .hideSale({ id: sale.id, body: { hidden: !sale.hidden } })
+      .finally(reload)
     app.say(
       hidden
         ? t`The sale is hidden from the public lists. Its links and invoices still work.`
@@ -103,7 +105,9 @@ function CopyForm({
       ...(lots.value !== 'none' && changes.read()),
       ...(atMs !== null && (isLive ? { opensAt: atMs } : { closesAt: atMs })),
     }
-    const copied = await sendOnce(request, (key) => copySale(app.http, sale.id, request, key))
+    const copied = await sendOnce(request, (key) =>
+      apiOf(app.http).copySale({ id: sale.id, body: request, idempotencyKey: key }),
+    )
     reportSkipped(app, copied)
     app.go(hashOf({ page: 'manage', id: copied.id }))
   }

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { UnderbidsBody } from '../../../../protocol/copies.ts'
 import { lotIdOf } from '../../../../protocol/lots.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { listUnderbids, sellSecond } from '../../../core/copies.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -64,7 +64,7 @@ export function SecondOneButton(props: SecondProps): JSX.Element | null {
 
 export function SecondOne(props: SecondProps): JSX.Element {
   const { http } = useApp()
-  const ranking = useLoad(() => listUnderbids(http, props.sale.id))
+  const ranking = useLoad(() => apiOf(http).listUnderbids({ id: props.sale.id }))
   const chosen = useSignal(props.lot)
   const lot = chosen.value
   return (
@@ -127,7 +127,9 @@ function SecondForm({
       price: requireAmount('price', price, currency),
       accepted: hasAgreed.value,
     }
-    const offer = await sendOnce(request, (key) => sellSecond(app.http, lotIdOf(sale.id, lot), request, key))
+    const offer = await sendOnce(request, (key) =>
+      apiOf(app.http).sellSecond({ id: lotIdOf(sale.id, lot), body: request, idempotencyKey: key }),
+    )
     const name = offer.name ?? offer.bidderId
     app.say(
       request.accepted

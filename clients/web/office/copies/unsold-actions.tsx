@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { UnsoldLotsBody } from '../../../../protocol/copies.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { markLots, moveLots } from '../../../core/copies.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -40,7 +40,8 @@ function MarkButton(
   const { action, label, lots, onChanged, question, sale } = props
   async function mark(): Promise<void> {
     if (question !== undefined && !(await app.ask(question, t`Bring back`))) return
-    reportSkipped(app, await markLots(app.http, sale.id, action, lots).finally(onChanged))
+    const marked = apiOf(app.http)[`${action}Lots`]({ id: sale.id, body: { lots: [...lots] } })
+    reportSkipped(app, await marked.finally(onChanged))
   }
   return <ActionButton class="button button-small" label={label} {...nameRow(props)} onPress={mark} />
 }
@@ -97,7 +98,9 @@ function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
     const target = targets.data?.find(({ id }) => id === to.value)
     if (target === undefined) throw new FieldError('to', t`Choose the sale that gets the lots.`)
     const request = { to: target.id, lots: [...lots], ...changes.read() }
-    const result = await sendOnce(request, (key) => moveLots(app.http, sale.id, request, key))
+    const result = await sendOnce(request, (key) =>
+      apiOf(app.http).moveLots({ id: sale.id, body: request, idempotencyKey: key }),
+    )
     if (result.changed > 0) app.say(t`Lots moved: ${result.changed}.`, 'good')
     reportSkipped(app, result)
     await onChanged()

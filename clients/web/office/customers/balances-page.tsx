@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
-import { listDebtors } from '../../../core/billing/customers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -36,7 +36,7 @@ const showCustomer = ({ email, name, personId, phone }: Customer): JSX.Element =
 
 export function BalancesPage(): JSX.Element {
   const { http } = useApp()
-  const load = useLoad(() => listDebtors(http))
+  const load = useLoad(() => apiOf(http).listDebtors())
   const search = useSignal('')
   const wanted = search.value.trim()
   const matches = matchPerson(wanted)

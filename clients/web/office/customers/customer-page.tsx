@@ -8,14 +8,8 @@ import type {
   OpenItem,
 } from '../../../../protocol/billing/customers.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { showStatement } from '../../../core/billing/consignors.ts'
-import {
-  accountPath,
-  payCustomerAccount,
-  setOff,
-  showAccount,
-  showHistory,
-} from '../../../core/billing/customers.ts'
+import { buildPath } from '../../../core/api/call.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/http.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'
@@ -39,8 +33,11 @@ import { formatDay, History, listPayments, RecordLink } from './history.tsx'
 export function CustomerPage({ personId }: { readonly personId: string }): JSX.Element {
   const { http, identity } = useApp()
   const isOperator = useIsOperator()
-  const load = useReloaded('customer', personId, () => showAccount(http, personId))
-  const history = useLoad(async () => load.data && showHistory(http, personId), [load.data])
+  const load = useReloaded('customer', personId, () => apiOf(http).showCustomerAccount({ id: personId }))
+  const history = useLoad(
+    async () => load.data && apiOf(http).showCustomerHistory({ id: personId }),
+    [load.data],
+  )
   const paying = useSignal<CustomerBalance | undefined>(undefined)
   function closePayment(): void {
     paying.value = undefined
@@ -51,7 +48,10 @@ export function CustomerPage({ personId }: { readonly personId: string }): JSX.E
       {(account) => (
         <>
           <PageHead title={account.name ?? personId}>
-            <DownloadButton label={t`Statement of account`} path={`${accountPath(personId)}/pdf`} />
+            <DownloadButton
+              label={t`Statement of account`}
+              path={buildPath('/people/:id/account/pdf', { id: personId })}
+            />
           </PageHead>
           <Contact {...account} />
           {!isOperator && maySell(identity) && (
@@ -104,7 +104,9 @@ async function warnOfUnpaidLots(
     (item) => item.kind === 'statement' && item.amount < 0 && item.currency === currency,
   )
   try {
-    const statements = await Promise.all(proceeds.map(({ bookId }) => showStatement(http, bookId, personId)))
+    const statements = await Promise.all(
+      proceeds.map(({ bookId }) => apiOf(http).showStatement({ id: bookId, consignorId: personId })),
+    )
     const unpaid = statements
       .flatMap(({ lots }) => lots)
       .filter(({ status, isPaid }) => status === 'sold' && !isPaid).length
@@ -136,7 +138,9 @@ function BalancePanel({
     const request = { currency, owed }
     const warning = await warnOfUnpaidLots(app.http, account, currency)
     if (await app.ask(`${question} ${warning}`.trim(), label))
-      await sendOnce(request, (key) => setOff(app.http, account.personId, request, key)).finally(onChanged)
+      await sendOnce(request, (key) =>
+        apiOf(app.http).setOff({ id: account.personId, body: request, idempotencyKey: key }),
+      ).finally(onChanged)
   }
   return (
     <Panel title={t`Balance in ${currency}`}>
@@ -200,7 +204,9 @@ function PaymentDialog({
       owed,
       ...(saleId.value !== '' && { saleIds: [saleId.value as SaleId] }),
     }
-    await sendOnce(request, (key) => payCustomerAccount(app.http, personId, request, key))
+    await sendOnce(request, (key) =>
+      apiOf(app.http).payCustomerAccount({ id: personId, body: request, idempotencyKey: key }),
+    )
     const recorded = t`Recorded ${money(tender.amount, currency)}.`
     app.say(change > 0 ? `${recorded} ${t`Change: ${money(change, currency)}`}` : recorded, 'good')
     onClose()

@@ -1,7 +1,7 @@
 /** Tells staff that a person owes money outside the record that they are looking at. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { OtherDebts } from '../../../../protocol/billing/other-debts.ts'
-import { showAccount } from '../../../core/billing/customers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { ProblemError } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { money } from '../../base/money-text.ts'
@@ -47,7 +47,7 @@ export function AccountWarning({ personId }: { readonly personId: string }): JSX
   const { http } = useApp()
   const { data } = useLoad(async (): Promise<OtherDebts | undefined> => {
     try {
-      const { balances } = await showAccount(http, personId)
+      const { balances } = await apiOf(http).showCustomerAccount({ id: personId })
       const amounts = balances.flatMap(({ currency, owed: amount }) =>
         amount > 0 ? { currency, amount } : [],
       )

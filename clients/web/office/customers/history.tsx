@@ -5,7 +5,7 @@ import type { CustomerAccountBody, CustomerEntry, OpenItem } from '../../../../p
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
 import { createDateFormat } from '../../../../protocol/local-formats.ts'
-import { undoTransfer } from '../../../core/billing/customers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
@@ -148,7 +148,9 @@ function UndoDialog({
       reason: reason.value.trim() || (bounced.value ? t`Bounced` : t`Keyed by mistake`),
       bounced: bounced.value,
     }
-    await sendOnce(why, (key) => undoTransfer(http, personId, transferId, why, key))
+    await sendOnce(why, (key) =>
+      apiOf(http).undoCustomerTransfer({ id: personId, transferId, body: why, idempotencyKey: key }),
+    )
     onClose()
   }
   return (

@@ -6,7 +6,7 @@ import type { DoorGuestBody } from '../../../../protocol/door.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { getDoor } from '../../../core/door.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, TextField } from '../../base/ui/form.tsx'
@@ -47,7 +47,8 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
   const hidesArrived = useSignal(false)
   const shown = useSignal<DoorGuestBody | 'walk-in' | undefined>(undefined)
   const q = useSettled(search.value)
-  const read = () => getDoor(http, sale.id, { q, ...(hidesArrived.value && { show: 'awaited' }) })
+  const read = () =>
+    apiOf(http).showDoor({ id: sale.id, query: { q, ...(hidesArrived.value && { show: 'awaited' }) } })
   const load = useReloaded('office', sale.id, read, [q, hidesArrived.value])
   // The last search stays for the rest of the party, and typing replaces it.
   useEffect(() => {

@@ -7,8 +7,7 @@ import type { DoorGuestBody } from '../../../../protocol/door.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { foldWords, isStandIn } from '../../../../protocol/same-guest.ts'
-import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
-import { checkIn, undoCheckIn } from '../../../core/door.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -45,7 +44,7 @@ export function GuestDialog({
     step.value = next
   }
   async function undo(): Promise<void> {
-    await undoCheckIn(app.http, sale.id, guest.id)
+    await apiOf(app.http).undoCheckIn({ id: sale.id, subject: guest.id })
     onClose()
     app.say(
       t`The check-in is undone. Its sign-in code no longer works, and a phone that used it is signed out. Any bids stay until staff remove them.`,
@@ -148,7 +147,9 @@ function DetailsForm({
       await http
         .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
         .catch(explain)
-    const saved = await sendOnce(request, (key) => checkIn(http, sale.id, request, key).catch(explain))
+    const saved = await sendOnce(request, (key) =>
+      apiOf(http).checkIn({ id: sale.id, body: request, idempotencyKey: key }).catch(explain),
+    )
     await offerSignOut(app, guest, saved.email ?? '')
     onSaved(saved)
   }
@@ -185,8 +186,8 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
   const { email, id, name, sharedPaddle } = guest
   const { http } = useApp()
   const load = useLoad(() =>
-    http
-      .send<SignInLinkBody>('POST', `/buyers/${encodeURIComponent(id)}/sign-in-link`, { saleId: sale.id })
+    apiOf(http)
+      .createBuyerSignInLink({ id, body: { saleId: sale.id } })
       .catch((error: unknown) => {
         if (findCode(error) === 'role_missing') return null
         throw error

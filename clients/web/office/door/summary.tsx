@@ -4,8 +4,8 @@ import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
 import type { DoorBody } from '../../../../protocol/door.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { cancelPledge, listAllPledges } from '../../../core/billing/giving.ts'
-import { approvePledge, getDoor } from '../../../core/door.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { removeSaleBids } from '../../../core/live-sales.ts'
 import { money } from '../../base/money-text.ts'
@@ -32,7 +32,7 @@ export function DoorSummary({
 }): JSX.Element {
   const { http } = useApp()
   const load = useReloaded('office', saleId, () =>
-    Promise.all([http.sale(saleId as SaleId), getDoor(http, saleId)]),
+    Promise.all([http.sale(saleId as SaleId), apiOf(http).showDoor({ id: saleId })]),
   )
   return (
     <Loaded from={load}>
@@ -117,7 +117,7 @@ function WaitingPledge({
   const sum = money(total, currency)
   async function approve(): Promise<void> {
     const question = t`Count ${sum} from ${name}? It goes on their bill and on the projector.`
-    if (await app.ask(question, t`Approve`)) await approvePledge(http, sale.id, id)
+    if (await app.ask(question, t`Approve`)) await apiOf(http).approvePledge({ id: sale.id, pledgeId: id })
   }
   /** This pledge goes last, so that its button stays if a step fails. */
   async function block(): Promise<void> {

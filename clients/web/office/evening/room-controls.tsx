@@ -5,6 +5,7 @@ import type { EveningBody } from '../../../../protocol/evening.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../../protocol/limits.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -23,14 +24,13 @@ const screens = [
 export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { http, say } = useApp()
   const evening = usePushed('evening', saleId)
-  const path = `/sales/${encodeURIComponent(saleId)}`
-  const switchTo = (screen: string) => (): void =>
-    void http
-      .send('POST', `${path}/projector`, { screen })
+  const switchTo = (screen: (typeof screens)[number][0]) => (): void =>
+    void apiOf(http)
+      .switchProjector({ id: saleId, body: { screen } })
       .catch((error: unknown) => say(messageOf(error), 'bad'))
   return (
     <>
-      <Announce path={`${path}/announce`} evening={evening} practice={isPractice(saleId)} />
+      <Announce saleId={saleId} evening={evening} practice={isPractice(saleId)} />
       <Panel title={t`Projector`}>
         <div class="actions">
           <fieldset class="segments" aria-label={t`The projector shows`}>
@@ -59,12 +59,12 @@ export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
 }
 
 function Announce({
-  path,
+  saleId,
   evening,
   practice,
 }: {
   readonly practice: boolean
-  readonly path: string
+  readonly saleId: string
   readonly evening: EveningBody | undefined
 }): JSX.Element {
   const app = useApp()
@@ -78,7 +78,7 @@ function Announce({
       ? t`E-mail “${text.value}”? In a practice sale, only staff get e-mail.`
       : t`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
     if (byMail.value && !(await app.ask(question, t`Announce`))) return
-    await app.http.send('POST', path, { text: text.value, email: byMail.value })
+    await apiOf(app.http).announceSale({ id: saleId, body: { text: text.value, email: byMail.value } })
     text.value = ''
     byMail.value = false
   }
@@ -87,7 +87,10 @@ function Announce({
       {shown && (
         <div class="actions" role="status">
           <p class="office-name">{t`On screen now: ${shown.text}`}</p>
-          <ActionButton label={t`Take it down`} onPress={() => app.http.send('DELETE', path, {})} />
+          <ActionButton
+            label={t`Take it down`}
+            onPress={() => apiOf(app.http).endAnnouncement({ id: saleId })}
+          />
         </div>
       )}
       <Form submit={t`Announce`} onSubmit={announce}>

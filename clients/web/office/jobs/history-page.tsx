@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../../protocol/sale-staff.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -49,7 +50,7 @@ export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Elemen
   const zone = useLoad(() => http.sale(saleId as SaleId)).data?.timeZone
   const history = useLoad(async () => {
     const pages = await allPages<string, SaleHistoryBody>((query) =>
-      http.get(`/sales/${encodeURIComponent(saleId)}/history`, query),
+      apiOf(http).listSaleHistory({ id: saleId, query }),
     )
     return pages.flatMap(({ currency, entries }) => entries.map((entry) => toRow(entry, currency))).reverse()
   })

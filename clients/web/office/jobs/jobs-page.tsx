@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { isId } from '../../../../protocol/ids.ts'
 import { type SaleJob, saleJobs } from '../../../../protocol/permissions.ts'
-import type { SaleStaffBody } from '../../../../protocol/sale-staff.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -31,8 +31,7 @@ const duties: Readonly<Record<SaleJob, string>> = {
 
 export function JobsPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const { http } = useApp()
-  const path = `/sales/${encodeURIComponent(saleId)}/staff`
-  const list = useLoad(() => http.get<SaleStaffBody>(path))
+  const list = useLoad(() => apiOf(http).listSaleStaff({ id: saleId }))
   const edited = useSignal<Member | undefined>(undefined)
   const edit = (member: Member) => async (): Promise<void> => {
     edited.value = member
@@ -78,18 +77,18 @@ export function JobsPage({ saleId }: { readonly saleId: string }): JSX.Element {
           <ActionButton label={t`Add by account name`} onPress={edit({ id: '' })} />
         </div>
       </Panel>
-      {edited.value && <JobsDialog path={path} member={edited.value} onClose={close} />}
+      {edited.value && <JobsDialog saleId={saleId} member={edited.value} onClose={close} />}
     </SaleFrame>
   )
 }
 
 interface JobsDialogProps {
-  readonly path: string
+  readonly saleId: string
   readonly member: Member
   readonly onClose: () => void
 }
 
-function JobsDialog({ path, member, onClose }: JobsDialogProps): JSX.Element {
+function JobsDialog({ saleId, member, onClose }: JobsDialogProps): JSX.Element {
   const { http } = useApp()
   const account = useSignal(member.id)
   const jobs = useSignal(member.jobs ?? [])
@@ -104,7 +103,7 @@ function JobsDialog({ path, member, onClose }: JobsDialogProps): JSX.Element {
   async function save(): Promise<void> {
     const id = account.value.trim()
     if (!isId(id)) throw new FieldError('account', t`Enter an account name, without spaces.`)
-    await http.send('PUT', `${path}/${encodeURIComponent(id)}`, { jobs: jobs.value })
+    await apiOf(http).setSaleStaff({ id: saleId, subject: id, body: { jobs: jobs.value } })
     onClose()
   }
   return (

@@ -1,6 +1,7 @@
 /** The switch that shows "Donated by" on the pages and table cards of a sale's lots. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -16,7 +17,9 @@ export function DonorCredit({ saleId }: { readonly saleId: string }): JSX.Elemen
   const isOn = sale.data?.showsDonors === true
   if (sale.data === undefined || !may('sale.edit') || (isSaleroom() && !isOn)) return null
   const toggle = () =>
-    http.send('PATCH', `/sales/${encodeURIComponent(saleId)}`, { showsDonors: !isOn }).then(sale.reload)
+    apiOf(http)
+      .editSale({ id: saleId, body: { showsDonors: !isOn } })
+      .then(sale.reload)
   return (
     <Panel title={t`Credit the donors`}>
       <p>

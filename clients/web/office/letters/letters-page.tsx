@@ -5,6 +5,8 @@ import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
 import type { LetterBody } from '../../../../protocol/billing/letters.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
+import { buildPath } from '../../../core/api/call.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
@@ -66,12 +68,7 @@ export function LettersPage({ saleId }: { readonly saleId: string }): JSX.Elemen
               {isPractice(saleId) && t`In a practice sale, only staff get e-mail.`}
             </p>
             {kinds.map((kind) => (
-              <LetterPanel
-                key={kind}
-                kind={kind}
-                path={`/sales/${encodeURIComponent(saleId)}/letters/${kind}`}
-                hasMail={email}
-              />
+              <LetterPanel key={kind} kind={kind} saleId={saleId} hasMail={email} />
             ))}
           </>
         )}
@@ -82,15 +79,19 @@ export function LettersPage({ saleId }: { readonly saleId: string }): JSX.Elemen
 
 interface PanelProps {
   readonly kind: LetterKind
-  readonly path: string
+  readonly saleId: string
   readonly hasMail: boolean
 }
 
 function LetterPanel(props: PanelProps): JSX.Element {
   const { http } = useApp()
-  const letter = useLoad(() => http.get<LetterBody>(props.path, { language }), [props.path])
+  const { kind, saleId } = props
+  const letter = useLoad(
+    () => apiOf(http).showLetter({ id: saleId, kind, query: { language } }),
+    [saleId, kind],
+  )
   return (
-    <Panel title={wordsByKind[props.kind].title}>
+    <Panel title={wordsByKind[kind].title}>
       <Loaded from={letter}>{(data) => <Mailing {...props} letter={data} reload={letter.reload} />}</Loaded>
     </Panel>
   )
@@ -110,11 +111,13 @@ function warnOfDebts(recipients: readonly Recipient[], { currency }: LetterBody)
     : t`Buyers who have not paid in full: ${debts.length}, with ${total} unpaid. The letter thanks them for the whole amount.`
 }
 
-function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Element {
+function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.Element {
   const app = useApp()
   const isEditing = useSignal(false)
   const { recipients } = letter
   const words = wordsByKind[kind]
+  const address = { id: saleId, kind }
+  const pdf = buildPath('/sales/:id/letters/:kind/pdf', address)
   const count = (wanted: Recipient['status']): number =>
     recipients.filter(({ status }) => status === wanted).length
   const [due, queued] = [count('due'), count('queued')]
@@ -129,7 +132,9 @@ function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Ele
     const warning = warnOfDebts(only ? [only] : recipients.filter(({ status }) => status === 'due'), letter)
     if (!(await app.ask([question, invoicing, warning].filter(Boolean).join(' '), t`Send`))) return
     const body = only ? { recipientId: only.id, again: only.status === 'queued' } : {}
-    const result = await app.http.send<{ queued: number }>('POST', `${path}/send`, body).finally(reload)
+    const result = await apiOf(app.http)
+      .sendLetters({ ...address, body })
+      .finally(reload)
     app.say(
       result.queued === 0
         ? t`This letter has just gone out, so it was not sent again.`
@@ -151,7 +156,7 @@ function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Ele
         <p class="hint">{t`You can remind the same people again tomorrow.`}</p>
       )}
       {debts && <p class="office-warning">{debts}</p>}
-      <LetterPreview path={path} letter={letter} />
+      <LetterPreview address={address} letter={letter} />
       {hasMail && due > 0 && (
         <QuotaWarning of={kind === 'reminder' ? 'billingLeft' : 'noticesLeft'} count={() => due} />
       )}
@@ -160,11 +165,11 @@ function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Ele
           <ActionButton class="button button-primary" label={words.send} onPress={() => send()} />
         )}
         <button type="button" class="button" onClick={setEditing(true)}>{t`Change the words`}</button>
-        {recipients.length > 0 && <DownloadButton label={t`Print all letters`} path={`${path}/pdf`} />}
+        {recipients.length > 0 && <DownloadButton label={t`Print all letters`} path={pdf} />}
         {hasMail && unreached > count('practice') && (
           <DownloadButton
             label={t`Print for those without e-mail`}
-            path={`${path}/pdf`}
+            path={pdf}
             query={{ only: 'without-email' }}
           />
         )}
@@ -173,7 +178,7 @@ function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Ele
       {isEditing.value && (
         <WordingDialog
           title={words.title}
-          path={path}
+          address={address}
           letter={letter}
           reload={reload}
           onClose={setEditing(false)}

@@ -2,7 +2,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { letterSubjectLengthMax, letterTextLengthMax } from '../../../../protocol/billing/letter-terms.ts'
-import type { LetterBody, LetterPreview as Preview } from '../../../../protocol/billing/letters.ts'
+import type { LetterBody } from '../../../../protocol/billing/letters.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -10,14 +11,17 @@ import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 
 interface LetterProps {
-  readonly path: string
+  readonly address: { readonly id: string; readonly kind: string }
   readonly letter: LetterBody
 }
 
-export function LetterPreview({ letter, path }: LetterProps): JSX.Element {
+export function LetterPreview({ address, letter }: LetterProps): JSX.Element {
   const { http } = useApp()
   const recipientId = (letter.recipients.find(({ status }) => status === 'due') ?? letter.recipients[0])?.id
-  const preview = useLoad(() => http.get<Preview>(`${path}/preview`, { language, recipientId }), [letter])
+  const preview = useLoad(
+    () => apiOf(http).previewLetter({ ...address, query: { language, recipientId } }),
+    [letter],
+  )
   return (
     <Loaded from={preview}>
       {({ subject, text }) => (
@@ -37,19 +41,23 @@ interface WordingProps extends LetterProps {
   readonly onClose: () => void
 }
 
-export function WordingDialog({ letter, onClose, path, reload, title }: WordingProps): JSX.Element {
+export function WordingDialog({ address, letter, onClose, reload, title }: WordingProps): JSX.Element {
   const app = useApp()
   const [subject, text] = [useSignal(letter.subject), useSignal(letter.text)]
   const isChanged = (): boolean => subject.value !== letter.subject || text.value !== letter.text
   const mayDiscard = (): Promise<boolean> => app.ask(t`Discard the words that you wrote?`, t`Discard them`)
   async function save(): Promise<void> {
-    if (isChanged()) await app.http.send('PUT', path, { subject: subject.value.trim(), text: text.value })
+    if (isChanged())
+      await apiOf(app.http).setLetter({
+        ...address,
+        body: { subject: subject.value.trim(), text: text.value },
+      })
     await reload()
     onClose()
   }
   async function reset(): Promise<void> {
     if (!(await mayDiscard())) return
-    await app.http.send('DELETE', path)
+    await apiOf(app.http).resetLetter(address)
     await reload()
     onClose()
   }

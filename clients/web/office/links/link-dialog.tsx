@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { LinkBody } from '../../../../protocol/billing/links.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { PaddlesBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -22,8 +23,6 @@ interface Props {
   readonly saleId: SaleId
   readonly onClose: () => void
 }
-
-const pathOf = (saleId: SaleId): string => `/sales/${encodeURIComponent(saleId)}/links`
 
 function explainRefusal(error: unknown): never {
   if (findCode(error) !== 'not_the_seller') throw error
@@ -46,7 +45,7 @@ function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const [bidderId, withId] = [joining.value, holder.value]
   const isChosen = bidderId !== '' && withId !== '' && bidderId !== withId
   const send = (dryRun: boolean): Promise<LinkBody> =>
-    app.http.send<LinkBody>('POST', pathOf(saleId), { bidderId, withId, dryRun }).catch(explainRefusal)
+    apiOf(app.http).linkPeople({ id: saleId, body: { bidderId, withId, dryRun } }).catch(explainRefusal)
   const preview = useLoad(async () => (isChosen ? send(true) : undefined), [bidderId, withId]).data
   async function link(): Promise<void> {
     if (!isChosen) throw new FieldError('withId', t`Choose two different people.`)
@@ -99,7 +98,7 @@ function Preview({ contestedLots, invoices, paddle, pledges, purchases }: LinkBo
 function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Person }): JSX.Element {
   const { http } = useApp()
   async function unlink(): Promise<void> {
-    await http.call('DELETE', `${pathOf(saleId)}/${encodeURIComponent(person.bidderId)}`)
+    await apiOf(http).unlinkPerson({ id: saleId, subject: person.bidderId })
     onClose()
   }
   return (

@@ -1,12 +1,8 @@
 /** The platform fee, what each independent seller is owed, and the site's webhooks. A seller sees their own statements. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type {
-  PlatformFeeBody,
-  SellerStatementsBody,
-  SellersBody,
-  SiteWebhookBody,
-} from '../../../../protocol/billing/marketplace.ts'
+import type { PlatformFeeBody, SellerStatementsBody } from '../../../../protocol/billing/marketplace.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -23,7 +19,7 @@ import { Table } from '../table.tsx'
 export function MarketplacePage(): JSX.Element {
   const { http, identity } = useApp()
   const isOperator = useIsOperator()
-  const fee = useLoad<PlatformFeeBody>(() => http.get('/marketplace/fee'))
+  const fee = useLoad(() => apiOf(http).showPlatformFee())
   return (
     <>
       <PageHead title={t`Marketplace`} />
@@ -47,8 +43,10 @@ function FeeForm({ fee }: PlatformFeeBody): JSX.Element {
   async function save(): Promise<string> {
     const first =
       percent.value.trim() === '' ? null : { from: 0, basisPoints: readPercent('fee', percent.value) }
-    await http.send('POST', '/marketplace/fee', {
-      fee: first && { ...fee, bands: [first, ...(fee?.bands.slice(1) ?? [])] },
+    await apiOf(http).setPlatformFee({
+      body: {
+        fee: first && { ...fee, bands: [first, ...(fee?.bands.slice(1) ?? [])] },
+      },
     })
     return t`Saved.`
   }
@@ -68,7 +66,7 @@ function FeeForm({ fee }: PlatformFeeBody): JSX.Element {
 
 function Sellers(): JSX.Element {
   const { http } = useApp()
-  const list = useLoad<SellersBody>(() => http.get('/marketplace/sellers'))
+  const list = useLoad(() => apiOf(http).listSellers())
   const chosen = useSignal('')
   return (
     <Loaded from={list}>
@@ -96,8 +94,9 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
   const isOperator = useIsOperator()
   const openId = useSignal('')
   const list = useLoad(async () => {
-    const path = `/marketplace/sellers/${encodeURIComponent(sellerId)}/statements`
-    const pages = await allPages<number, SellerStatementsBody>(({ after = 0 }) => http.get(path, { after }))
+    const pages = await allPages<number, SellerStatementsBody>(({ after = 0 }) =>
+      apiOf(http).listSellerStatements({ subject: sellerId, query: { after } }),
+    )
     return pages
       .flatMap(({ statements }) => statements)
       .sort((x, y) => Number(x.balance === 0) - Number(y.balance === 0))
@@ -150,16 +149,15 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
 
 function SiteWebhooks(): JSX.Element {
   const { http } = useApp()
-  const path = '/marketplace/webhooks'
-  const list = useLoad<{ webhooks: SiteWebhookBody[] }>(() => http.get(path))
+  const list = useLoad(() => apiOf(http).listSiteWebhooks())
   const [address, secret] = [useSignal(''), useSignal('')]
   async function add(): Promise<void> {
-    const added: SiteWebhookBody = await http.send('POST', path, { url: address.value.trim() })
+    const added = await apiOf(http).addSiteWebhook({ body: { url: address.value.trim() } })
     address.value = ''
     secret.value = added.secret ?? ''
     await list.reload()
   }
-  const remove = (id: string) => () => http.call('DELETE', `${path}/${id}`).then(list.reload)
+  const remove = (id: string) => () => apiOf(http).removeSiteWebhook({ webhookId: id }).then(list.reload)
   return (
     <Panel title={t`Webhooks of your site`}>
       <Loaded from={list}>

@@ -2,8 +2,9 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PersonBody } from '../../../../protocol/guests.ts'
-import type { LikelyDuplicatesBody, PeopleMergedBody } from '../../../../protocol/identity.ts'
+import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -85,8 +86,7 @@ const compareButton = (choose: FinderProps['choose'], pair: Pair): JSX.Element =
 
 function Likely({ choose, sale }: FinderProps): JSX.Element {
   const { http } = useApp()
-  const query = sale ? `?saleId=${encodeURIComponent(sale.id)}` : ''
-  const list = useLoad(() => http.call<LikelyDuplicatesBody>('GET', `/people/duplicates${query}`))
+  const list = useLoad(() => apiOf(http).listDuplicates({ query: { saleId: sale?.id } }))
   return (
     <Loaded from={list}>
       {({ isComplete, pairs }) => (
@@ -164,9 +164,12 @@ function Preview({ choose, onDone, pair }: PreviewProps): JSX.Element {
   const { http } = useApp()
   const [kept, duplicate] = pair
   const send = (options: object): Promise<PeopleMergedBody> =>
-    http.send('POST', `/buyers/${encodeURIComponent(kept.id)}/merge`, {
-      duplicateId: duplicate.id,
-      ...options,
+    apiOf(http).mergePeople({
+      id: kept.id,
+      body: {
+        duplicateId: duplicate.id,
+        ...options,
+      },
     })
   const preview = useLoad(() => send({ dryRun: true }))
   async function merge(version: string): Promise<void> {

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import type { PersonBody } from '../../../../protocol/guests.ts'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -184,8 +184,11 @@ function PersonActions({
     />
   )
   async function showCode(): Promise<void> {
-    const link = await http.send<SignInLinkBody>('POST', `/buyers/${encodeURIComponent(id)}/sign-in-link`, {
-      saleId: dialogs.sale?.id,
+    const link = await apiOf(http).createBuyerSignInLink({
+      id,
+      body: {
+        saleId: dialogs.sale?.id,
+      },
     })
     dialogs.open(
       <Dialog title={name} onClose={dialogs.onClose}>

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AccountsFormat } from '../../../../protocol/billing/accounts.ts'
 import { formatLocalTime } from '../../../../protocol/local-time.ts'
+import { buildPath, type ReadPath } from '../../../core/api/call.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -19,7 +20,7 @@ const formatWords: Readonly<Record<AccountsFormat, string>> = {
   journal: t`Accounts as a journal`,
 }
 
-function FormatButtons({ path, query }: { readonly path: string; readonly query?: object }): JSX.Element {
+function FormatButtons({ path, query }: { readonly path: ReadPath; readonly query?: object }): JSX.Element {
   return (
     <div class="actions">
       {Object.entries(formatWords).map(([format, label]) => (
@@ -35,17 +36,16 @@ function FormatButtons({ path, query }: { readonly path: string; readonly query?
 }
 
 export function SaleAccounts({ saleId }: { readonly saleId: string }): JSX.Element {
-  const path = `/sales/${encodeURIComponent(saleId)}`
   return (
     <Panel title={t`Export this sale`}>
       <div class="actions">
         <DownloadButton
           label={isSaleroom() ? t`Winners and totals` : t`Winners, donors and totals`}
-          path={`${path}/workbook`}
+          path={buildPath('/sales/:id/workbook', { id: saleId })}
         />
         <span class="hint">{t`An Excel workbook with contact details.`}</span>
       </div>
-      <FormatButtons path={`${path}/accounts`} />
+      <FormatButtons path={buildPath('/sales/:id/accounts', { id: saleId })} />
       <p class="hint">{t`The accounts are double-entry. The journal is plain text, for hledger or Ledger.`}</p>
     </Panel>
   )
@@ -92,7 +92,10 @@ function MonthFields({ zone }: { readonly zone: string }): JSX.Element {
         />
         <SelectField label={t`Year`} name="year" value={year} options={years.map((one) => [one, one])} />
       </div>
-      <FormatButtons path="/accounts-export" query={{ month: `${year.value}-${month.value}` }} />
+      <FormatButtons
+        path={buildPath('/accounts-export', {})}
+        query={{ month: `${year.value}-${month.value}` }}
+      />
     </>
   )
 }

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { Commission, ConsignorBody } from '../../../../protocol/billing/consignors.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
-import { addConsignor, changeConsignor, listConsignors } from '../../../core/billing/consignors.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { maySell } from '../../base/identity.ts'
 import { plainAmount } from '../../base/money-text.ts'
 import { locale, t } from '../../base/text.ts'
@@ -43,7 +43,7 @@ export function ConsignorsPage(): JSX.Element {
   const chosenCurrency = useSignal('')
   const list = useLoad(async () => {
     if (chosenCurrency.value === '') chosenCurrency.value = (await loadHeldSales(app))[0]?.currency ?? 'USD'
-    return (await listConsignors(app.http)).consignors
+    return (await apiOf(app.http).listConsignors()).consignors
   })
   const search = useSignal('')
   const edited = useSignal<Partial<ConsignorBody> | undefined>(undefined)
@@ -159,8 +159,11 @@ export function ConsignorDialog({ consignor, currency, onClose }: ConsignorDialo
     const commission = readCommission()
     const added = { name: '', ...changes, commission }
     const saved = await (id === undefined
-      ? sendOnce(added, (key) => addConsignor(app.http, added, key))
-      : changeConsignor(app.http, id, { ...changes, ...(!isSame(commission, stored) && { commission }) })
+      ? sendOnce(added, (key) => apiOf(app.http).addConsignor({ body: added, idempotencyKey: key }))
+      : apiOf(app.http).changeConsignor({
+          id,
+          body: { ...changes, ...(!isSame(commission, stored) && { commission }) },
+        })
     ).catch(blameField)
     app.say(t`Saved ${saved.name}.`, 'good')
     onClose()

@@ -2,6 +2,7 @@
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { PurchaseBody, PurchasesBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { allPages } from '../../base/all-pages.ts'
 import type { App } from '../../base/app.ts'
@@ -31,9 +32,12 @@ export async function listPurchases(
   includesVoid: boolean,
 ): Promise<readonly PurchaseBody[]> {
   const pages = await allPages<string, PurchasesBody>((query) =>
-    http.get(`/sales/${encodeURIComponent(id)}/purchases`, {
-      ...query,
-      ...(includesVoid && { include: 'void' }),
+    apiOf(http).listPurchases({
+      id,
+      query: {
+        ...query,
+        ...(includesVoid && { include: 'void' }),
+      },
     }),
   )
   return pages.flatMap((page) => page.purchases)

@@ -5,9 +5,8 @@ import type { JSX } from 'preact'
 import type { SaleTotalsBody } from '../../../../protocol/billing/accounts.ts'
 import type { StatementBody, StatementsBody } from '../../../../protocol/billing/consignors.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
-import { listStatements, settleSale } from '../../../core/billing/consignors.ts'
-import { sendStatement } from '../../../core/billing/documents.ts'
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -29,7 +28,7 @@ import { UnmatchedNames } from './unmatched-names.tsx'
 export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
   const { http, identity } = useApp()
   const totals = useLoad(() => fetchSaleTotals(http, id))
-  const statements = useLoad(() => listStatements(http, id))
+  const statements = useLoad(() => apiOf(http).listStatements({ id }))
   const invoices = useLoad(() => listAllInvoices(http, id))
   const isSimulated = invoices.data?.some(({ payments }) =>
     payments.some(({ provider }) => provider === 'simulated'),
@@ -162,7 +161,7 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
   async function settle(): Promise<void> {
     const question = t`Record the statements in the ledger? Each consignor can then check theirs. If a statement changes later, settle again.`
     if (!(await app.ask(question, t`Settle`))) return
-    await settleSale(app.http, saleId).finally(onChanged)
+    await apiOf(app.http).settleSale({ id: saleId }).finally(onChanged)
     app.say(t`The sale is settled.`, 'good')
   }
   async function sendAll(): Promise<void> {
@@ -171,9 +170,9 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
     for (const { consignorId, email, name } of statements) {
       if (email === undefined) failures.push(t`${name} has no e-mail address. Print the PDF instead.`)
       else
-        await sendStatement(app.http, saleId, consignorId).catch((error: unknown) =>
-          failures.push(`${name}: ${messageOf(error)}`),
-        )
+        await apiOf(app.http)
+          .sendStatement({ id: saleId, consignorId })
+          .catch((error: unknown) => failures.push(`${name}: ${messageOf(error)}`))
     }
     mailReport.value = [t`Statements queued for e-mail: ${statements.length - failures.length}.`, ...failures]
   }

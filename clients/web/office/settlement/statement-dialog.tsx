@@ -3,14 +3,8 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PayoutBody, PayoutMethod, StatementBody } from '../../../../protocol/billing/consignors.ts'
 import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
-import {
-  addExpense,
-  recordPayout,
-  removeExpense,
-  statementPath,
-  undoPayout,
-} from '../../../core/billing/consignors.ts'
-import { documentPaths, sendStatement } from '../../../core/billing/documents.ts'
+import { buildPath } from '../../../core/api/call.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { paperPath } from '../../../core/billing/giving.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -53,7 +47,7 @@ export function StatementDialog(
   const { saleId, consignorId, currency, email, terms } = statement
   const app = useApp()
   async function send(): Promise<void> {
-    await sendStatement(app.http, saleId, consignorId)
+    await apiOf(app.http).sendStatement({ id: saleId, consignorId })
     app.say(t`The statement is queued for ${email ?? ''}.`, 'good')
   }
   return (
@@ -62,13 +56,13 @@ export function StatementDialog(
         <div class="actions">
           <DownloadButton
             label={t`Download PDF`}
-            path={documentPaths.statement(saleId, consignorId)}
+            path={buildPath('/sales/:id/statements/:consignorId/pdf', { id: saleId, consignorId })}
             query={{ language }}
           />
           {isSettled(statement) && (
             <DownloadButton
               label={t`Download proof`}
-              path={`${statementPath(saleId, consignorId)}/proof`}
+              path={buildPath('/sales/:id/statements/:consignorId/proof', { id: saleId, consignorId })}
               saveAs={`statement-proof-${statement.code ?? (statement.name || consignorId)}.json`}
             />
           )}
@@ -139,7 +133,9 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
       amount: requireAmount('expense-amount', amount, currency),
       ...(rate.value.trim() !== '' && { taxBasisPoints: readPercent('expense-tax', rate.value, 4) }),
     }
-    await sendOnce(expense, (key) => addExpense(http, saleId, consignorId, expense, key))
+    await sendOnce(expense, (key) =>
+      apiOf(http).addExpense({ id: saleId, consignorId, body: expense, idempotencyKey: key }),
+    )
     description.value = ''
     amount.value = ''
     rate.value = ''
@@ -164,7 +160,11 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
                     class="button button-small"
                     label={t`Remove`}
                     about={expense.description}
-                    onPress={() => removeExpense(http, saleId, consignorId, expense.id).finally(onChanged)}
+                    onPress={() =>
+                      apiOf(http)
+                        .removeExpense({ id: saleId, consignorId, expenseId: expense.id })
+                        .finally(onChanged)
+                    }
                   />
                 </Permitted>
               ),
@@ -199,7 +199,9 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
   async function undo({ amount, id }: PayoutBody): Promise<void> {
     const question = t`Take ${formatSigned(amount, currency)} off this statement? Do this only if it was keyed wrongly or never arrived.`
     if (await app.ask(question, t`Undo`))
-      await undoPayout(app.http, saleId, consignorId, id, t`Keyed by mistake`).finally(onChanged)
+      await apiOf(app.http)
+        .undoPayout({ id: saleId, consignorId, payoutId: id, body: { reason: t`Keyed by mistake` } })
+        .finally(onChanged)
   }
   const unpaid = statement.lots.filter(({ status, isPaid }) => status === 'sold' && !isPaid).length
   return (
@@ -284,7 +286,14 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
       !(await app.ask(t`This reference has already been used for another payment.`, t`Record it too`))
     )
       return
-    await sendOnce(payout, (key) => recordPayout(app.http, saleId, consignorId, { ...payout, again }, key))
+    await sendOnce(payout, (key) =>
+      apiOf(app.http).recordPayout({
+        id: saleId,
+        consignorId,
+        body: { ...payout, again },
+        idempotencyKey: key,
+      }),
+    )
     app.say(t`Recorded ${formatSigned(payout.amount, currency)}.`, 'good')
     await onChanged()
   }

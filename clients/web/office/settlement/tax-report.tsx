@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { TaxedKind, TaxReportBody } from '../../../../protocol/billing/tax-report.ts'
 import { formatLocalDate } from '../../../../protocol/calendar.ts'
+import { buildPath } from '../../../core/api/call.ts'
 import { fetchTaxReport } from '../../../core/billing/accounts.ts'
 import { locale, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -111,10 +112,14 @@ function Report({
       <div class="actions">
         <DownloadButton
           label={t`Tax report as Excel`}
-          path="/tax-report/file"
+          path={buildPath('/tax-report/file', {})}
           query={{ from, to, format: 'xlsx' }}
         />
-        <DownloadButton label={t`Tax report as CSV`} path="/tax-report/file" query={{ from, to }} />
+        <DownloadButton
+          label={t`Tax report as CSV`}
+          path={buildPath('/tax-report/file', {})}
+          query={{ from, to }}
+        />
       </div>
     </>
   )

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { ConsignorBody, UnmatchedBody } from '../../../../protocol/billing/consignors.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { listConsignors } from '../../../core/billing/consignors.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -103,7 +103,7 @@ function AssignDialog(props: {
 }): JSX.Element {
   const { saleId, name, onClose } = props
   const app = useApp()
-  const list = useLoad(async () => (await listConsignors(app.http)).consignors)
+  const list = useLoad(async () => (await apiOf(app.http).listConsignors()).consignors)
   const chosenId = useSignal('')
   async function assign(consignors: readonly ConsignorBody[]): Promise<void> {
     const chosen = consignors.find(({ id }) => id === chosenId.value)

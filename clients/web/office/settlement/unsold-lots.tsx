@@ -3,8 +3,8 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PurchaseOffer } from '../../../../protocol/billing/resale.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { withdrawOffer } from '../../../core/billing/resale.ts'
-import { listUnsoldLots } from '../../../core/copies.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -35,7 +35,7 @@ type Action = 'offer' | 'underbidder' | 'relist'
 export function UnsoldPanel(props: UnsoldProps): JSX.Element {
   const { http } = useApp()
   const { catalogue, purchases, zone, onChanged } = props
-  const left = useLoad(() => listUnsoldLots(http, catalogue.sale.id), [purchases])
+  const left = useLoad(() => apiOf(http).listUnsoldLots({ id: catalogue.sale.id }), [purchases])
   return (
     <Kept from={left}>
       {({ lots }) => {

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { Readiness, ReadinessCheck } from '../../../../protocol/readiness.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { poll } from '../../base/polled.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -75,9 +76,7 @@ function compareWithDevice({ auctionTime, checks }: Readiness): readonly Readine
 
 export function ReadyPage(): JSX.Element {
   const { http } = useApp()
-  const { data: checks, error } = usePolled(() =>
-    http.get<Readiness>('/house/readiness').then(compareWithDevice),
-  )
+  const { data: checks, error } = usePolled(() => apiOf(http).showReadiness().then(compareWithDevice))
   return (
     <>
       <PageHead title={t`Ready for guests?`}>
@@ -112,7 +111,7 @@ export function ReadinessNotice(): JSX.Element | false {
   useLayoutEffect(
     () =>
       poll({
-        ask: () => http.get<Readiness>('/house/readiness'),
+        ask: () => apiOf(http).showReadiness(),
         pauseMs: () => bannerPollMs,
         fail: () => undefined,
         show({ checks }) {

@@ -1,6 +1,6 @@
 /** The operator's page for mail, card payments and the continuous backup. */
 import type { JSX } from 'preact'
-import type { SetupStatus } from '../../../../protocol/setup.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
@@ -11,7 +11,7 @@ import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
 export function SetupPage(): JSX.Element {
   const { http } = useApp()
-  const setup = useLoad(() => http.get<SetupStatus>('/house/setup'))
+  const setup = useLoad(() => apiOf(http).showSetup())
   return (
     <>
       <PageHead title={t`Setup`}>

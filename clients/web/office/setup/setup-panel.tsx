@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SetupPart, SetupStatus } from '../../../../protocol/setup.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { ProblemError } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -76,6 +77,8 @@ interface SetupPanelProps extends PartProps<SetupPart> {
   readonly children: ComponentChildren
 }
 
+const operations = { mail: 'setUpMail', cards: 'setUpCards', backup: 'setUpBackup' } as const
+
 export function SetupPanel(props: SetupPanelProps): JSX.Element {
   const { part, passed, question, reload, status } = props
   const app = useApp()
@@ -84,8 +87,9 @@ export function SetupPanel(props: SetupPanelProps): JSX.Element {
   async function submit(): Promise<string | undefined> {
     const dryRun = isTest.current
     if (!dryRun && question && !(await app.ask(question, t`Save`))) return undefined
-    await app.http
-      .send('POST', `/house/setup/${part}`, { ...props.readBody(), dryRun })
+    // The fields are read by name, so only the server can check them.
+    await apiOf(app.http)
+      [operations[part]]({ body: { ...props.readBody(), dryRun } as never })
       .catch((error: unknown) => {
         const isRefusal = error instanceof ProblemError && error.problem.code === 'terms_invalid'
         throw isRefusal
@@ -101,7 +105,7 @@ export function SetupPanel(props: SetupPanelProps): JSX.Element {
       !(await app.ask(t`Turn this off? To turn it on again, you must enter its settings again.`, t`Turn off`))
     )
       return
-    await app.http.send('POST', '/house/setup/off', { part })
+    await apiOf(app.http).turnOffSetup({ body: { part } })
     await reload()
   }
   const buttons = (
