@@ -3,36 +3,8 @@ import { z } from 'zod'
 import { email, language } from './contact-fields.ts'
 import { instantMs, saleId, subjectId } from './fields.ts'
 import type { SubjectId } from './ids.ts'
+import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
 import { lineOf, notificationId, type OutboxPosition } from './notifications.ts'
-
-/** The kinds that follow from one event in a book. */
-const letterMailKinds = [
-  'RECEIPT',
-  'REMINDER',
-  'THANKS',
-  'DONOR_THANKS',
-  'ANNOUNCEMENT',
-  'SECTION_WON',
-] as const
-export const isLetterMail = (kind: MailKind): boolean => letterMailKinds.some((one) => one === kind)
-
-/** The kinds whose text is written from a sale's books. */
-export const billingMailKinds = ['INVOICE', 'OFFER', 'STATEMENT', ...letterMailKinds] as const
-
-export const mailKinds = [
-  'INVITATION',
-  'PADDLE_APPROVED',
-  'OUTBID',
-  'CLOSING_SOON',
-  'WON_AUCTION',
-  'WIN_UNDONE',
-  'WIN_REPRICED',
-  'BIDS_REMOVED',
-  'LOT_CORRECTED',
-  'CONDITIONS_CORRECTED',
-  ...billingMailKinds,
-] as const
-export type MailKind = (typeof mailKinds)[number]
 
 /** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
 export const signInCodeKind = 'SIGN_IN_CODE'
@@ -125,22 +97,6 @@ export const closingNoticeMs = 10 * 60_000
 
 /** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */
 export const lotsRememberedByMail = 500
-
-/** Unsubscribing does not stop records of money, or requests to pay. */
-export const isAlwaysSent = (kind: MailKind): boolean =>
-  kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER'
-
-/** An address gets only invitations until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
-export function mayReceiveMail(
-  person:
-    | { readonly emailStatus?: string; readonly mailOptOut?: boolean; readonly isRetained?: boolean }
-    | undefined,
-  kind: MailKind,
-): boolean {
-  if (person?.emailStatus === undefined || person.isRetained === true) return false
-  if (person.mailOptOut === true && !isAlwaysSent(kind)) return false
-  return kind === 'INVITATION' || person.emailStatus !== 'unverified'
-}
 
 /** What the queue holds for one e-mail. It has no name or address. */
 export interface MailNotice {

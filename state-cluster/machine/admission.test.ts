@@ -15,7 +15,7 @@ vi.mock('./registry.ts', async (original) => {
   const { domains } = await original<typeof import('./registry.ts')>()
   const { tally } = await import('./testing/tally.ts')
   const feature = ({ by }: { readonly by: number }) => (by > 100 ? 'test_feature' : undefined)
-  const later = { ...tally, commands: tally.commands.map((command) => ({ ...command, feature })) }
+  const later = { ...tally, commands: tally.commands?.map((command) => ({ ...command, feature })) }
   return { domains: [...domains, later] }
 })
 
@@ -69,7 +69,7 @@ describe('commands before they are proposed', () => {
   })
 
   it('COMPAT8: a house of before the exchange refuses all of it', () => {
-    const commands = exchange.commands.map(({ type }) => ({ type }) as Command)
+    const commands = (exchange.commands ?? []).map(({ type }) => ({ type }) as Command)
     expect(commands.length).toBeGreaterThan(10)
     expect(commands.some((command) => isApplicable(command, group))).toBe(false)
   })

@@ -17,7 +17,6 @@ import type {
 import type { Lanes } from './core/plain.ts'
 import { refuse } from './core/refuse.ts'
 import type { RefusedRequest } from './core/requested.ts'
-import type { TracedEvent } from './events.ts'
 import { computeMigratedDigest } from './migrated-digest.ts'
 import { domains } from './registry.ts'
 import { idHash, type RequestRecord } from './request-memory.ts'
@@ -142,4 +141,9 @@ function hasContent({ digestA, digestB, reply }: RequestRecord, { a, b }: Lanes)
   if (digestA === a && digestB === b) return true
   const isUnread = (digestA === 0 && digestB === 0) || (a === 0 && b === 0)
   return isUnread && !reply.ok && reply.code === 'terms_invalid'
+}
+
+export interface TracedEvent {
+  readonly trace: string
+  readonly event: StreamEvent
 }

@@ -2,22 +2,30 @@
  * The core of the state machine: applies one committed log entry to the state.
  *
  * It runs the commands in order and deduplicates retried requests. Each command's rules are in a file under
- * domains/, whose header lists its replies, events and outbox entries.
+ * engine/ or office/, whose header lists its replies, events and outbox entries.
  *
  * Invariant: the result depends on the state, the entry and what earlier entries published (past.ts), so replicas that
  * applied the same entries are equal.
  * Source: docs/reference/spec.md ENTRY1–ENTRY3, ENTRY5, REQUEST1, REQUEST2, REQUEST5–REQUEST8; docs/internals/design.md "Two pure cores and one shell".
  */
-import { EntryContext } from './apply-context.ts'
+
+import type { ServerId } from '../../protocol/ids.ts'
+import { EntryContext, type TracedEvent } from './apply-context.ts'
 import type { MachineEntry } from './commands.ts'
 import { fail } from './core/assert.ts'
-import type { Command, CommandDefinition, Reply, RequestedCommand, RequestRules } from './core/domain.ts'
+import type {
+  Command,
+  CommandDefinition,
+  Reply,
+  RequestedCommand,
+  RequestRules,
+  StreamEvent,
+} from './core/domain.ts'
 import { stampMsMax } from './core/limits.ts'
 import { hashPlain, type Lanes } from './core/plain.ts'
 import { refuse } from './core/refuse.ts'
 import { paceArchive } from './engine/auctions/archive-pace.ts'
 import { refuseHeld } from './engine/incidents/holds.ts'
-import type { Applied } from './events.ts'
 import { domains } from './registry.ts'
 import { digestOf, idHash } from './request-memory.ts'
 import { digestCommand } from './stand-in.ts'
@@ -30,8 +38,9 @@ export const entryVersion = 1
 /** An entry forgets at most this many expired requests, and two more for each command. */
 const expiryPerEntry = 64
 
-const atBeginOfEntry = domains.flatMap(({ beginEntry }) => (beginEntry === undefined ? [] : [beginEntry]))
-const atEndOfEntry = domains.flatMap(({ endEntry }) => (endEntry === undefined ? [] : [endEntry]))
+// The office begins an entry first and ends it last, so its books are open whenever the engine calls it.
+const atBeginOfEntry = domains.flatMap(({ beginEntry }) => beginEntry ?? []).reverse()
+const atEndOfEntry = domains.flatMap(({ endEntry }) => endEntry ?? [])
 
 /**
  * Applies one entry, mutating `state`. Replies are in command order, and events in the order of publication.
@@ -186,4 +195,21 @@ function mayBeForgotten(
     sentMs - limits.requestTransitMs <= requests.forgottenUntilMs(atMs) ||
     sentMs - limits.requestOwnTransitMs <= requests.ownForgottenUntilMs(subject)
   return isOld && !rules.wasNeverAccepted(state, command)
+}
+
+/** The result of applying one entry. */
+export interface Applied {
+  /** One reply for each command that ran, in order. The leader proposes the rest again (ENTRY5). */
+  readonly replies: readonly Reply[]
+  /** The events have consecutive positions in the group's history, starting at `firstPosition`. */
+  readonly events: readonly StreamEvent[]
+  readonly firstPosition: number
+  /** How many outbox entries this entry put in the outbox, or moved to another server's part of it. */
+  readonly outboxCount: number
+  /** Servers that own more auctions or outbox entries after this entry; mostly none. */
+  readonly gained: readonly ServerId[]
+  /** The trace contexts of traced requests; usually none. */
+  readonly traces: readonly string[]
+  /** The events that those requests caused. */
+  readonly traced?: readonly TracedEvent[] | undefined
 }

@@ -12,7 +12,7 @@ it('ENTRY3, HASH1, PURCHASE5: random billing commands break no rule, and a resto
   const accepted = new Set<string>()
   for (let seed = first; seed <= last; seed++)
     expect(() => playBilling(seed, 300, accepted), `seed ${seed}`).not.toThrow()
-  const types = [invoices, resale, consignors, cards, giving].flatMap(({ commands }) =>
+  const types = [invoices, resale, consignors, cards, giving].flatMap(({ commands = [] }) =>
     commands.map(({ type }) => type),
   )
   if (last - first < 7) return

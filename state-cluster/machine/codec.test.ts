@@ -7,14 +7,15 @@ import { apply } from './apply.ts'
 import { decodeCommand, decodeEntry, encodeCommand, encodeEntry, type MachineEntry } from './commands.ts'
 import { InvariantError } from './core/assert.ts'
 import type { Command, Reply } from './core/domain.ts'
+import { decodeEvent, decodeHistory, encodeEvent, encodeHistory, keyOfEvent } from './core/events.ts'
+import { streamCodes, streamKindOf } from './core/streams.ts'
 import { auctionKind, bidderKind } from './engine/auctions/auction.ts'
+import { epochsKind } from './engine/auctions/epochs.ts'
+import { serverKind } from './engine/auctions/servers.ts'
 import { termsKind } from './engine/auctions/stored-terms.ts'
 import { exchange } from './engine/exchange/index.ts'
-import { epochsKind } from './engine/owners/epochs.ts'
-import { serverKind } from './engine/owners/servers.ts'
-import { decodeEvent, decodeHistory, encodeEvent, encodeHistory, keyOfEvent } from './events.ts'
 import { emptyState, rows } from './state.ts'
-import { commandCodes, rejectionCodes, replyCodec, streamCodes, streamKindOf } from './tables.ts'
+import { commandCodes, rejectionCodes, replyCodec } from './tables.ts'
 import { accessCommands } from './testing/access.ts'
 import { cardCommands } from './testing/cards.ts'
 import { recordChargeClasses } from './testing/charge-classes.ts'
@@ -173,7 +174,7 @@ describe('entries', () => {
       )
     }
     // Those of the exchange go the same way in its own tests.
-    const others = new Set(exchange.commands.map(({ type }) => type))
+    const others = new Set((exchange.commands ?? []).map(({ type }) => type))
     const all = Object.keys(commandCodes).filter((type) => !others.has(type))
     expect([...seen].sort()).toEqual(all.sort())
   })

@@ -15,8 +15,8 @@ import type { ServerId, SubjectId } from '../../protocol/ids.ts'
 import { refusalOf, refusalOfNewer } from './admission.ts'
 import { decodeEntry, type EntryTuple, encodeEntry, type MachineEntry } from './commands.ts'
 import type { Command } from './core/domain.ts'
+import { decodeEvent, encodeEvent } from './core/events.ts'
 import { hashPlain, hexOf } from './core/plain.ts'
-import { decodeEvent, encodeEvent } from './events.ts'
 import { domains } from './registry.ts'
 import { buildStandIn } from './stand-in.ts'
 import { stateHash } from './state.ts'
@@ -743,7 +743,10 @@ describe('histories', () => {
         for (const { type } of [...events, ...replies.filter((reply) => reply.ok)]) seen.add(type)
       }
     }
-    const all = domains.flatMap(({ events = {}, replies }) => [...replies, ...Object.values(events).flat()])
+    const all = domains.flatMap(({ events = {}, replies = [] }) => [
+      ...replies,
+      ...Object.values(events).flat(),
+    ])
     // No history has these yet. Record a new reply or event instead of adding it here.
     expect(all.map(({ type }) => type).filter((type) => !seen.has(type))).toEqual([
       'auction_removed',

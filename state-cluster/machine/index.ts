@@ -11,7 +11,9 @@
  */
 
 export { isApplicable, laneOf, mayRepeat, refusalOf, refusalOfNewer } from './admission.ts'
+export type { Applied } from './apply.ts'
 export { apply, entryVersion } from './apply.ts'
+export type { TracedEvent } from './apply-context.ts'
 export {
   type Bounded,
   decodeCommand,
@@ -35,11 +37,29 @@ export type {
   Reply,
   StreamEvent,
 } from './core/domain.ts'
+export {
+  decodeEvent,
+  decodeHistory,
+  encodeEvent,
+  encodeHistory,
+  fedPartOf,
+  keyOfEvent,
+  type PlacedEvent,
+  type StreamId,
+} from './core/events.ts'
 export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './core/features.ts'
 export { type Lane, laneCodec } from './core/group.ts'
 export { type Limits, limits, stampMsMax } from './core/limits.ts'
 export { type Read, ReadRefusedError, type ReadScope, type ReadSource, requireEvents } from './core/read.ts'
 export { requestRowKinds } from './core/request-log.ts'
+export {
+  isPrivate,
+  isPublic,
+  rulesOfStream,
+  streamCodes,
+  streamKindOf,
+  streamRulesOf,
+} from './core/streams.ts'
 export type {
   Arrival,
   AuctionTerms,
@@ -71,7 +91,6 @@ export { saleFault } from './engine/auctions/sales/create-sale.ts'
 export type { SalePatch } from './engine/auctions/sales/drafts/commands.ts'
 export { patchSale } from './engine/auctions/sales/drafts/edit-sale.ts'
 export type { StaffTerms } from './engine/auctions/sales/drafts/reads.ts'
-export type { WrittenBidView } from './engine/auctions/sales/live/reads.ts'
 export { lotFault } from './engine/auctions/sales/lots.ts'
 export { isLedBy, placeOfSale } from './engine/auctions/sales/sales.ts'
 export { placeFault } from './engine/auctions/sales/schedule.ts'
@@ -111,19 +130,6 @@ export { type Replayed, replayAuction } from './engine/ledger/replay.ts'
 export type { Leaf, LedgerHead, LedgerReader, ProvenLeaf } from './engine/ledger/view.ts'
 export { type Deadline, deadlinesOf } from './engine/owners/deadlines.ts'
 export { type OwnersView, type OwnerView, ownersView, ownersViewCodec } from './engine/owners/view.ts'
-export type { TracedEvent } from './events.ts'
-export {
-  type Applied,
-  decodeEvent,
-  decodeHistory,
-  encodeEvent,
-  encodeHistory,
-  fedPartOf,
-  keyOfEvent,
-  type PlacedEvent,
-  type StreamId,
-} from './events.ts'
-export type { ExportCursor } from './exports/scan.ts'
 export { packedLotsLength, packLots } from './office/billing/cards/lots.ts'
 export type { SavedCardView } from './office/billing/cards/rows.ts'
 export type {
@@ -139,6 +145,7 @@ export { type Consignor, namesKept } from './office/billing/consignors/register.
 export type { AccountEntryView } from './office/billing/customers/history.ts'
 export type { PositionView } from './office/billing/customers/position.ts'
 export type { Debt } from './office/billing/debts.ts'
+export { isBillingEvent } from './office/billing/events.ts'
 export { reopenedReason } from './office/billing/follow-auctions.ts'
 export type { GivingView, LotWithoutBids, PledgeView } from './office/billing/giving/reads.ts'
 export { bookIdOfAuction, bookIdOfRecord } from './office/billing/ids.ts'
@@ -157,6 +164,8 @@ export type { OfferView } from './office/billing/resale/reads.ts'
 export { findUnloadable } from './office/billing/stored-records.ts'
 export type { BillingBookView, PurchaseView } from './office/billing/view.ts'
 export type { LeftLot } from './office/copies/reads.ts'
+export type { WrittenBidView } from './office/desk/reads.ts'
+export type { ExportCursor } from './office/exports/scan.ts'
 export { type OutboxEntry, outboxEntry as outboxEntryCodec, outboxPage } from './outbox.ts'
 export { readOfCode, reads } from './reads.ts'
 export { restoring } from './restore.ts'
@@ -172,16 +181,5 @@ export {
   takeFinished,
 } from './state.ts'
 export { type MachineStats, stats } from './stats.ts'
-export {
-  commandCodes,
-  isBillingEvent,
-  isPrivate,
-  isPublic,
-  rejectionCodes,
-  replyCodec,
-  rulesOfStream,
-  streamCodes,
-  streamKindOf,
-  streamRulesOf,
-} from './tables.ts'
+export { commandCodes, rejectionCodes, replyCodec } from './tables.ts'
 export { violationsOf } from './violations.ts'

@@ -8,8 +8,8 @@
  * Source: docs/reference/spec.md ARCHIVE3.
  */
 import type { PastPort, StreamEvent, StreamKinds } from './core/domain.ts'
-import type { PlacedEvent, StreamId } from './events.ts'
-import { streamCodes } from './tables.ts'
+import type { PlacedEvent, StreamId } from './core/events.ts'
+import { streamCodes } from './core/streams.ts'
 
 /** The history up to the last applied entry. */
 interface PastHistory {

@@ -19,39 +19,14 @@ import {
   word,
 } from '../../lib/wire/codec.ts'
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
+import { placedEvent } from './core/events.ts'
 import { type Read, readLimit, readOfGroup } from './core/read.ts'
-import { commitmentReads } from './engine/auctions/commitments/reads.ts'
-import { rankReads } from './engine/auctions/ranks/reads.ts'
-import { auctionReads } from './engine/auctions/reads.ts'
-import { keptAfter, retentionReads } from './engine/auctions/retention/reads.ts'
-import { batchReads } from './engine/auctions/sales/batch-reads.ts'
-import { draftReads } from './engine/auctions/sales/drafts/reads.ts'
-import { liveReads } from './engine/auctions/sales/live/reads.ts'
-import { saleReads } from './engine/auctions/sales/reads.ts'
-import { buyerReads } from './engine/buyers/reads.ts'
-import { exchangeReads } from './engine/exchange/reads.ts'
-import { houseReads } from './engine/house/reads.ts'
-import { incidentReads } from './engine/incidents/reads.ts'
-import { ledgerReads } from './engine/ledger/reads.ts'
-import { versionReads } from './engine/ledger/version-reads.ts'
-import { ownerReads } from './engine/owners/reads.ts'
-import { placedEvent } from './events.ts'
-import { exportPage } from './exports/scan.ts'
-import { accessReads } from './office/access/reads.ts'
-import { bookEvents } from './office/billing/book-events.ts'
-import { cardReads } from './office/billing/cards/reads.ts'
-import { consignorReads } from './office/billing/consignors/reads.ts'
-import { customerReads } from './office/billing/customers/reads.ts'
-import { givingReads } from './office/billing/giving/reads.ts'
-import { guestReads } from './office/billing/guests/reads.ts'
-import { invoiceReads } from './office/billing/invoices/reads.ts'
-import { letterReads } from './office/billing/letters/reads.ts'
-import { billingReads } from './office/billing/reads.ts'
-import { resaleReads } from './office/billing/resale/reads.ts'
-import { copyReads } from './office/copies/reads.ts'
-import { intentReads } from './office/intents/reads.ts'
+import { streamCodes } from './core/streams.ts'
+import { keptAfter } from './engine/auctions/retention/reads.ts'
+import { engineReads } from './engine/index.ts'
+import { officeReads } from './office/index.ts'
 import { outboxEntry, outboxPage } from './outbox.ts'
-import { streamCodes } from './tables.ts'
+import type { State } from './state.ts'
 
 /** The most events in one response. */
 const streamEventsMax = 10_000
@@ -67,7 +42,7 @@ const outbox = readOfGroup({
   }),
   answer: list(outboxEntry),
   scope: ({ groupId }) => ({ groupId }),
-  run: ({ state }, { after, limit, serverId }) => outboxPage(state, serverId, after, limit),
+  run: ({ state }, { after, limit, serverId }) => outboxPage(state as State, serverId, after, limit),
 })
 
 /**
@@ -110,35 +85,8 @@ const stream = readOfGroup({
 export const reads = {
   outbox,
   stream,
-  ...houseReads,
-  ...retentionReads,
-  ...buyerReads,
-  ...ownerReads,
-  ...auctionReads,
-  ...rankReads,
-  ...commitmentReads,
-  exportPage,
-  ...saleReads,
-  ...draftReads,
-  ...batchReads,
-  ...liveReads,
-  ...exchangeReads,
-  ...ledgerReads,
-  ...versionReads,
-  ...accessReads,
-  ...consignorReads,
-  ...billingReads,
-  bookEvents,
-  ...resaleReads,
-  ...invoiceReads,
-  ...cardReads,
-  ...givingReads,
-  ...copyReads,
-  ...letterReads,
-  ...guestReads,
-  ...incidentReads,
-  ...intentReads,
-  ...customerReads,
+  ...engineReads,
+  ...officeReads,
 }
 
 const byCode = new Map<number, Read<unknown, unknown>>(

@@ -51,8 +51,8 @@ function loadersOf(state: State): ReadonlyMap<number, RowLoader> {
     [groupKind, ...Object.values(requestRowKinds), outboxRowKind].map((kind) => [kind, trunk]),
   )
   for (const domain of domains) {
-    const loader = domain.loader(state)
-    for (const kind of domain.rowKinds) loaders.set(kind, loader)
+    const loader = domain.loader?.(state)
+    if (loader !== undefined) for (const kind of domain.rowKinds ?? []) loaders.set(kind, loader)
   }
   return loaders
 }

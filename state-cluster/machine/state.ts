@@ -13,6 +13,7 @@ import { Changes, type Row, type RowChange, type Stored } from './core/changes.t
 import type { StateParts } from './core/domain.ts'
 import { Group } from './core/group.ts'
 import { type Limits, limits as productionLimits } from './core/limits.ts'
+import { office } from './office/index.ts'
 import { Outbox } from './outbox.ts'
 import { Past } from './past.ts'
 import { domains } from './registry.ts'
@@ -54,8 +55,8 @@ export function emptyState(limits: Limits = productionLimits): State {
     outbox: new Outbox(changes, group, limits),
     past: new Past(),
   }
-  const state = trunk as State
-  for (const domain of domains) Object.assign(state, domain.parts(state))
+  const state = { ...trunk, office } as State
+  for (const domain of domains) Object.assign(state, domain.parts?.(state))
   return state
 }
 
@@ -93,7 +94,7 @@ export function* rows(state: State): Generator<Row> {
 /** The objects that are these rows. */
 export function* storedObjects(state: State): Generator<Stored> {
   if (state.group.flags !== 0) yield state.group
-  for (const domain of domains) yield* domain.rows(state)
+  for (const domain of domains) yield* domain.rows?.(state) ?? []
   yield* state.requests.blocks()
   yield* state.refusals.blocks()
   yield* state.outbox.blocks()

@@ -15,32 +15,25 @@ import {
   optional,
   record,
   text,
-  type UnionCodec,
   union,
   type Variant,
   word,
 } from '../../lib/wire/codec.ts'
+import { joinByName, joinVariants, requireByteKinds } from './core/codes.ts'
 import {
   type Accepted,
   accepted,
-  type BookEvent,
   type Command,
   type CommandDefinition,
-  codesPerDomain,
-  type Domain,
   type OutboxKind,
   type OutboxKindRules,
-  type PrivateEvent,
-  type PublicEvent,
   type Rejected,
   type Rejection,
   type RejectionCode,
   type Reply,
-  type StreamEvent,
-  type StreamKinds,
-  type StreamRules,
 } from './core/domain.ts'
 import type { Group } from './core/group.ts'
+import { registerStreams } from './core/streams.ts'
 import { domains } from './registry.ts'
 
 /** The core's own rejections. */
@@ -57,47 +50,16 @@ const rejections: Readonly<Record<string, Rejection>> = {
   state_changed: { code: 5, mayTurn: true },
 }
 
-function inRange({ firstCode, name }: Domain, codes: readonly number[]): void {
-  const wrong = codes.find((code) => code < firstCode || code >= firstCode + codesPerDomain)
-  if (wrong !== undefined) throw new Error(`code ${wrong} is not in the range of ${name}`)
-}
-
-function joined<V extends Variant>(pick: (domain: Domain) => readonly V[]): readonly V[] {
-  return domains.flatMap((domain) => {
-    const variants = pick(domain)
-    inRange(
-      domain,
-      variants.map(({ code }) => code),
-    )
-    return variants
-  })
-}
-
-function joinedByName<T extends { readonly code: number }>(
-  pick: (domain: Domain) => Readonly<Record<string, T>>,
-): ReadonlyMap<string, T> {
-  const all = new Map<string, T>()
-  for (const domain of domains) {
-    const table = pick(domain)
-    inRange(
-      domain,
-      Object.values(table).map(({ code }) => code),
-    )
-    for (const [name, one] of Object.entries(table)) all.set(name, one)
-  }
-  return all
-}
-
 const codesOf = <Name extends string>(table: ReadonlyMap<string, { readonly code: number }>): Codec<Name> =>
   word<Name>(Object.fromEntries([...table].map(([name, { code }]) => [name, code])) as Record<Name, number>)
 
-const commands = joined<CommandDefinition>((domain) => domain.commands)
+const commands = joinVariants<CommandDefinition>(domains, (domain) => domain.commands)
 const definitions = new Map<string, CommandDefinition>(commands.map((one) => [one.type, one]))
 const rejectionRules = new Map([
   ...Object.entries(rejections),
-  ...joinedByName((domain) => domain.rejections ?? {}),
+  ...joinByName(domains, (domain) => domain.rejections),
 ])
-export const outboxKinds = joinedByName<OutboxKindRules>((domain) => domain.outboxKinds ?? {})
+export const outboxKinds = joinByName<OutboxKindRules>(domains, (domain) => domain.outboxKinds)
 
 /** The stable codes of commands. */
 export const commandCodes = Object.fromEntries(commands.map(({ code, type }) => [type, code])) as Readonly<
@@ -130,7 +92,7 @@ const rejected = record('rejection', {
 })
 const acceptedCodec = union('reply', [
   accepted('done', 0, {}),
-  ...joined<Variant<Accepted>>((domain) => domain.replies),
+  ...joinVariants<Variant<Accepted>>(domains, (domain) => domain.replies),
 ])
 
 /** A rejection is `[1, code, askingBid, closesAt, seq, isBusy, field, incident]`, and an accepted reply is `[code, …]`. */
@@ -146,83 +108,8 @@ export const replyCodec: Codec<Reply> = {
 
 export const outboxKindCodec: Codec<OutboxKind> = codesOf(outboxKinds)
 
-const streams = joinedByName<StreamRules>((domain) => domain.streams ?? {})
-
-// Storage keys have one byte for the kind of a row or stream.
-for (const kinds of [
-  domains.flatMap(({ rowKinds }) => rowKinds),
-  [...streams.values()].map(({ code }) => code),
-]) {
-  const wrong = kinds.find((kind, at) => kind > 255 || kinds.indexOf(kind) < at)
-  if (wrong !== undefined) throw new Error(`kind ${wrong} of a row or stream is taken, or above 255`)
-}
-
-const events = new Map<string, readonly Variant<StreamEvent>[]>()
-for (const name of streams.keys())
-  events.set(
-    name,
-    joined((domain) => eventsIn(domain, name)),
-  )
-
-function eventsIn({ events = {} }: Domain, stream: string): readonly Variant<StreamEvent>[] {
-  return (events as Readonly<Record<string, readonly Variant<StreamEvent>[]>>)[stream] ?? []
-}
-
-export const eventCodec: UnionCodec<StreamEvent> = union<StreamEvent>('event', [...events.values()].flat())
-
-const rulesByType = new Map<string, StreamRules>()
-const kindByType = new Map<string, string>()
-const rulesByEventCode: (StreamRules | undefined)[] = []
-for (const [name, variants] of events)
-  for (const { code, type } of variants) {
-    const rules = streams.get(name) as StreamRules
-    rulesByType.set(type, rules)
-    kindByType.set(type, name)
-    rulesByEventCode[code] = rules
-  }
-
-/** The kind of stream that an event belongs to. */
-export function streamKindOf(event: StreamEvent): keyof StreamKinds {
-  return kindByType.get(event.type) as keyof StreamKinds
-}
-
-/** The rules of the event's kind of stream. */
-export function streamRulesOf(event: StreamEvent): StreamRules {
-  return rulesByType.get(event.type) as StreamRules
-}
-
-/** The kind of stream that the tuple of an event belongs to; `undefined`: it is none of this build. */
-export function streamRulesOfTuple(tuple: unknown): StreamRules | undefined {
-  const code: unknown = Array.isArray(tuple) ? tuple[0] : undefined
-  return typeof code === 'number' ? rulesByEventCode[code] : undefined
-}
-
-/** The codes of the kinds of streams. */
-export const streamCodes = Object.fromEntries(
-  [...streams].map(([name, { code }]) => [name, code]),
-) as Readonly<Record<keyof StreamKinds, number>>
-
-const rulesByStreamCode = new Map([...streams.values()].map((rules) => [rules.code, rules]))
-
-/** The rules of a kind of stream, by its code. */
-export function rulesOfStream(code: number): StreamRules | undefined {
-  return rulesByStreamCode.get(code)
-}
-
-/** Whether it is an event of an auction that all may see. Nothing else decides this. */
-export function isPublic(event: StreamEvent): event is PublicEvent {
-  return streamRulesOf(event).audience === 'all' && 'auctionId' in event
-}
-
-/** Whether it is an event of an auction for one subject. */
-export function isPrivate(event: StreamEvent): event is PrivateEvent {
-  return streamRulesOf(event).audience === 'subject' && 'auctionId' in event
-}
-
-/** Whether it is an event of a book of purchases and invoices. */
-export function isBillingEvent(event: StreamEvent): event is BookEvent {
-  return streamKindOf(event) === 'billing'
-}
+requireByteKinds(domains.flatMap(({ rowKinds = [] }) => rowKinds))
+registerStreams(domains)
 
 /** Rejections by code, for the pages that list them. */
 export const rejectionCodes = [...rejectionRules.keys()] as readonly RejectionCode[]

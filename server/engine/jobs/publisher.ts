@@ -12,7 +12,8 @@ import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { type CancelTimer, sleep } from '../../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../../protocol/auction-view.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../../protocol/ids.ts'
-import { billingMailKinds, type MailKind, type MailMessage, mailEndpoint } from '../../../protocol/mail.ts'
+import { type MailMessage, mailEndpoint } from '../../../protocol/mail.ts'
+import { billingMailKinds, type MailKind } from '../../../protocol/mail-kinds.ts'
 import {
   lineOf,
   matchingAuctionsMax,

@@ -1,14 +1,8 @@
 /** Turns an outbox entry into e-mail notices for the queue. A notice has no address: the notifier looks that up at delivery. */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
-import {
-  buildMailMessage,
-  isLetterMail,
-  type MailKind,
-  type MailMessage,
-  mailKinds,
-  mayReceiveMail,
-} from '../../../protocol/mail.ts'
+import { buildMailMessage, type MailMessage } from '../../../protocol/mail.ts'
+import { isLetterMail, type MailKind, mailKinds, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { type OutboxEntry, reads } from '../../../state-cluster/index.ts'
 import { listEarlierBidders } from '../../engine/jobs/corrections.ts'

@@ -10,13 +10,8 @@ import type { Mail, Mailer } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
-import {
-  billingMailKinds,
-  isAlwaysSent,
-  type MailMessage,
-  type MailNotice,
-  mayReceiveMail,
-} from '../../../protocol/mail.ts'
+import type { MailMessage, MailNotice } from '../../../protocol/mail.ts'
+import { billingMailKinds, isAlwaysSent, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'

@@ -208,20 +208,20 @@ export const codesPerDomain = 16
 export interface Domain {
   readonly name: string
   readonly firstCode: number
-  readonly commands: readonly CommandDefinition[]
-  readonly replies: readonly Variant<Accepted>[]
+  readonly commands?: readonly CommandDefinition[]
+  readonly replies?: readonly Variant<Accepted>[]
   readonly streams?: Readonly<Partial<Record<keyof StreamKinds, StreamRules>>>
   /** The domain's events by kind of stream. The stream may belong to another domain. */
   readonly events?: Readonly<Partial<Record<keyof StreamKinds, readonly Variant<StreamEvent>[]>>>
   readonly rejections?: Readonly<Record<string, Rejection>>
   readonly outboxKinds?: Readonly<Record<string, OutboxKindRules>>
   /** Creates the domain's part of a new state, which already has the parts of earlier domains. */
-  parts(state: DomainState): Partial<StateParts>
+  parts?(state: DomainState): Partial<StateParts>
   /** Its rows, in a fixed order. */
-  rows(state: DomainState): Iterable<Stored>
+  rows?(state: DomainState): Iterable<Stored>
   /** The codes of the row kinds that `loader` receives. */
-  readonly rowKinds: readonly number[]
-  loader(state: DomainState): RowLoader
+  readonly rowKinds?: readonly number[]
+  loader?(state: DomainState): RowLoader
   /** Runs before each entry's commands. `silentMs` is the time since the previous entry. */
   beginEntry?(context: ApplyContext, silentMs: number): void
   /** At the end of each entry. */

@@ -10,10 +10,8 @@
 
 import { type Codec, integer } from '../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
-import type { LedgerReader } from '../engine/ledger/view.ts'
-import type { PlacedEvent, StreamId } from '../events.ts'
-import type { State } from '../state.ts'
-import type { PublicEvent } from './domain.ts'
+import type { DomainState, PublicEvent } from './domain.ts'
+import type { PlacedEvent, StreamId } from './events.ts'
 
 /** The codec of a read's `limit` argument. */
 export const readLimit = integer(0, 100_000)
@@ -38,9 +36,7 @@ export function requireEvents(auctionId: AuctionId, lastSeq: number, from: numbe
 
 /** What one group has applied. */
 export interface ReadSource {
-  readonly state: State
-  /** Absent until the ledger is opened. */
-  readonly ledger?: LedgerReader | undefined
+  readonly state: DomainState
   /** Public events of an auction with from ≤ seq < to. Throws `ReadRefusedError` if one has not happened. */
   events(auctionId: AuctionId, from: number, to: number): readonly PublicEvent[]
   /** The position of an event of an auction. Throws `ReadRefusedError` if it has not happened. */

@@ -6,8 +6,6 @@
  */
 
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { Auction } from '../engine/auctions/auction.ts'
-import { askingBidAt } from '../engine/auctions/visibility.ts'
 import type { DomainState, Rejected, RejectionCode } from './domain.ts'
 
 export function refuse(code: RejectionCode): Rejected {
@@ -19,20 +17,13 @@ export function refuseMissing({ auctions }: DomainState, id: AuctionId): Rejecte
   return refuse(auctions.endOfRemoved(id) === undefined ? 'auction_not_found' : 'auction_closed')
 }
 
-/** Rejects a bid that is too low or changes nothing. Includes the asking bid, by default the public one. */
-export function refuseBid(
-  code: RejectionCode,
-  auction: Auction,
-  atMs: number,
-  askingBid = askingBidAt(auction, atMs),
-): Rejected {
-  return { ok: false, code, askingBid, seq: auction.seq }
-}
-
 /** For an auction whose status does not allow the command: adds the deadline. */
 export function refuseByTime(
   code: 'auction_not_open' | 'auction_closed' | 'not_paused' | 'reveal_early' | 'reveal_late',
-  auction: Auction,
+  auction: { readonly closesAtMs: number; readonly seq: number },
 ): Rejected {
   return { ok: false, code, closesAt: auction.closesAtMs, seq: auction.seq }
 }
+
+/** `state_changed` has many causes here. The server explains each by its `field`. */
+export const refuseState = (field: string): Rejected => ({ ok: false, code: 'state_changed', field })

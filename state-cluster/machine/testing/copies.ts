@@ -69,4 +69,4 @@ export function playCopies(): EntryTuple[] {
 export const copyCommands = (): Command[] =>
   playCopies()
     .flatMap((entry) => decodeEntry(entry).commands)
-    .filter(({ type }) => copies.commands.some((one) => one.type === type))
+    .filter(({ type }) => copies.commands?.some((one) => one.type === type))

@@ -4,9 +4,9 @@
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PublicEvent, StreamEvent } from '../core/domain.ts'
+import { keyOfEvent, type PlacedEvent, type StreamId } from '../core/events.ts'
 import { type ReadSource, requireEvents } from '../core/read.ts'
-import { keyOfEvent, type PlacedEvent, type StreamId } from '../events.ts'
-import { streamCodes, streamRulesOf } from '../tables.ts'
+import { streamCodes, streamRulesOf } from '../core/streams.ts'
 
 export class MemoryHistory implements Omit<ReadSource, 'state'> {
   /** By kind and key. */

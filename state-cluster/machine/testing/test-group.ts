@@ -4,13 +4,12 @@
  * As in a replica, an entry's events are in the history before the next entry is applied.
  * Source: docs/reference/spec.md ARCHIVE3.
  */
-import { apply } from '../apply.ts'
+import { type Applied, apply } from '../apply.ts'
 import type { MachineEntry } from '../commands.ts'
 import type { Row } from '../core/changes.ts'
 import { knownFeatures } from '../core/features.ts'
 import type { Limits } from '../core/limits.ts'
 import type { ReadSource } from '../core/read.ts'
-import type { Applied } from '../events.ts'
 import { emptyState, rows, type State } from '../state.ts'
 import { MemoryHistory } from './memory-history.ts'
 import { restored } from './restored.ts'

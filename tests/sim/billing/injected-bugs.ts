@@ -1,8 +1,9 @@
 /** Bugs that are put into the production code from outside, to show that the auditor finds them. */
 import { vi } from 'vitest'
 import { Changes } from '../../../state-cluster/machine/core/changes.ts'
+import * as commission from '../../../state-cluster/machine/office/billing/consignors/commission.ts'
 import { Giving } from '../../../state-cluster/machine/office/billing/giving/giving.ts'
-import { hooks } from '../../../state-cluster/machine/office/billing/hooks.ts'
+import * as follow from '../../../state-cluster/machine/office/billing/invoices/follow.ts'
 import { Invoices } from '../../../state-cluster/machine/office/billing/invoices/invoice.ts'
 import { Series } from '../../../state-cluster/machine/office/billing/invoices/series.ts'
 
@@ -25,7 +26,7 @@ export const injectedBugs: readonly InjectedBug[] = [
   {
     name: 'a voided purchase stays on its invoice',
     finding: /^invoiced lots/,
-    inject: () => void vi.spyOn(hooks, 'afterVoid', 'get').mockReturnValue([]),
+    inject: () => void vi.spyOn(follow, 'creditVoided').mockReturnValue(undefined),
   },
   {
     name: 'a repeated payment counts twice',
@@ -53,9 +54,9 @@ export const injectedBugs: readonly InjectedBug[] = [
     name: 'the commission is one cent short',
     finding: /^purchases/,
     inject() {
-      const { commissionOn } = hooks
-      vi.spyOn(hooks as Required<typeof hooks>, 'commissionOn').mockImplementation((...facts) => {
-        const right = commissionOn?.(...facts)
+      const { commissionOn } = commission
+      vi.spyOn(commission, 'commissionOn').mockImplementation((...facts) => {
+        const right = commissionOn(...facts)
         return right && { ...right, commission: Math.max(0, right.commission - 1) }
       })
     },

@@ -9,7 +9,7 @@
  * Source: docs/reference/spec.md BID2, BUYNOW1–BUYNOW3.
  */
 import type { ApplyContext, Reply } from '../../core/domain.ts'
-import { refuse, refuseBid, refuseMissing } from '../../core/refuse.ts'
+import { refuse, refuseMissing } from '../../core/refuse.ts'
 import { refuseUnseen } from './binding.ts'
 import type { BuyNow } from './commands.ts'
 import { sell } from './lifecycle.ts'
@@ -17,6 +17,7 @@ import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
 import { refuseBeyondLimit } from './sales/admission.ts'
 import { sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
+import { refuseBid } from './visibility.ts'
 
 export function buyNow(context: ApplyContext, sent: BuyNow): Reply {
   const command = sendAsParty(context.state, sent)

@@ -16,7 +16,6 @@ import {
   id,
   isIdText,
   list,
-  mapped,
   mark,
   number,
   optional,
@@ -32,22 +31,16 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { OwnTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import { flattenTable, type IncrementTable, tableOfFlat } from '../../../../protocol/money.ts'
 import type { FeatureName } from '../../core/features.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { reason } from '../house/acts.ts'
+import { increments } from '../house/increments.ts'
 import { type Versions, versions } from './bid-versions.ts'
 
 /** `exact` is a plain bid. `max` is a hidden maximum up to which Martillo bids on the bidder's behalf. */
 export type BidKind = 'max' | 'exact'
 
 export const bidKind: Codec<BidKind> = word<BidKind>({ max: 0, exact: 1 })
-
-/** An increment table as a flat list of bands. terms.ts checks that the table is valid. */
-export const increments: Codec<IncrementTable> = mapped(list(number), {
-  to: flattenTable,
-  from: (numbers) => tableOfFlat(numbers) ?? corrupt('a band without its step'),
-})
 
 export const softClose = record('soft close', {
   windowMs: number,

@@ -12,7 +12,6 @@
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
-import { recordWithdrawals } from '../ledger/versions.ts'
 import { findAnnouncedClose } from './announced-close.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from './auction.ts'
 import { beginReveal, dropUnrevealed, forfeitsOf, publishForfeit } from './commitments/reveal-phase.ts'
@@ -26,6 +25,7 @@ import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { listExtendedTogether } from './sales/sections/extend-together.ts'
 import { openBids } from './sealed-bids.ts'
+import { recordWithdrawals } from './versions.ts'
 import { isBeyond } from './visibility.ts'
 
 /*

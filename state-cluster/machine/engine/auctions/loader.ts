@@ -10,12 +10,12 @@ import { corrupt } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
 import type { Row } from '../../core/changes.ts'
 import type { DomainState, RowLoader } from '../../core/domain.ts'
-import { Server } from '../owners/servers.ts'
 import { type Auction, auctionKind, type Bidder, isFinal } from './auction.ts'
 import { ByOrdinal } from './by-ordinal.ts'
 import { hasBid } from './last-bid.ts'
 import { madeKind } from './made.ts'
 import { auctionOf, auctionRow, bidderAt, bidderOf, termsOf } from './rows.ts'
+import { Server } from './servers.ts'
 import { Terms, termsKind } from './stored-terms.ts'
 
 /** Stops a corrupt key from allocating a huge list of bidders. */

@@ -9,7 +9,7 @@
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PrivateEvent, StreamEvent } from '../../core/domain.ts'
 import type { ReadSource } from '../../core/read.ts'
-import { isPrivate, streamCodes } from '../../tables.ts'
+import { isPrivate, streamCodes } from '../../core/streams.ts'
 import { keptAfter } from './retention/reads.ts'
 import { findOwnRow } from './sales/party.ts'
 import type { OwnSince } from './view.ts'

@@ -17,8 +17,9 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../protocol/money.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext, Rejected, Reply } from '../../core/domain.ts'
-import { refuse, refuseBid, refuseByTime, refuseMissing } from '../../core/refuse.ts'
+import { refuse, refuseByTime, refuseMissing } from '../../core/refuse.ts'
 import { type Auction, aliasOf, Bidder, isUnnamed } from './auction.ts'
+import { type BidOrigin, bidOrigins } from './bid-origins.ts'
 import { pickVersions } from './bid-versions.ts'
 import { currentVersions, refuseUnseen } from './binding.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
@@ -37,12 +38,14 @@ import { isUnnamedId, nameBidder } from './sales/live/names.ts'
 import { findParty, sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
 import { keepSealed } from './sealed-bids.ts'
-import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.ts'
+import { isBeyond, refuseBid, standingIn, visibleBids, visibleReserve } from './visibility.ts'
 
-/** Who places a bid: the bidder, the staff of a sale for the room, the telephone or a written bid, or the server for an absentee bidder as the lot opens. */
-type BidOrigin = 'bidder' | 'room' | 'telephone' | 'book' | 'absentee'
-
-export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigin = 'bidder'): Reply {
+export function placeBid(
+  context: ApplyContext,
+  sent: PlaceBid,
+  from: keyof typeof bidOrigins = 'bidder',
+): Reply {
+  const origin: BidOrigin = bidOrigins[from]
   const command = sendAsParty(context.state, sent)
   const { amount, kind, quantity, subject } = command
   if (!isAmount(amount)) return refuse('amount_invalid')
@@ -50,15 +53,12 @@ export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigi
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
   const unseen = refuseUnseen(context.state, auction, command.seen)
   if (unseen !== undefined) return unseen
-  if (origin === 'bidder' && isRoomOnly(context.state, auction)) return refuse('room_only')
+  if (!origin.reachesRoom && isRoomOnly(context.state, auction)) return refuse('room_only')
   if (command.mustNotLower && wouldLower(auction, command)) return refuse('would_lower')
-  const isFromBook = origin === 'book'
-  if (kind === 'max' && !isFromBook && (quantity ?? 1) === 1 && takesAbsenteeBids(auction))
+  if (kind === 'max' && origin.mayWait && (quantity ?? 1) === 1 && takesAbsenteeBids(auction))
     return leaveBid(context, auction, command)
-  const isFloor = origin === 'room' || origin === 'telephone'
-  const via = (isFloor || isFromBook) && context.state.group.has('corrections') ? origin : undefined
-  const isCalled = auction.terms.isLive === true ? isFloor || isFromBook : isFromBook && kind === 'exact'
-  const maySplit = isCalled && via !== undefined
+  const via = origin.via !== undefined && context.state.group.has('corrections') ? origin.via : undefined
+  const isCalled = origin.isCalled(auction.terms.isLive === true, kind)
   // The caller has checked that the lot is open for a bid without a paddle.
   const refusal =
     isCalled && isUnnamedId(subject) ? undefined : refuseUnlessBiddable(context, auction, subject)
@@ -70,8 +70,8 @@ export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigi
   const atMs = clockTimeOf(auction, context.atMs)
   // A quantity of 1 is valid in every format.
   if (quantity !== undefined && quantity !== 1 && format.hasUnits !== true) return refuse('quantity_invalid')
-  const isAbsentee = origin === 'absentee'
-  const hidden = isFloor ? refuseOverHiddenAmount(auction, bidder, context.atMs) : undefined
+  const hidden =
+    origin.hiddenAmount === 'refused' ? refuseOverHiddenAmount(auction, bidder, context.atMs) : undefined
   if (hidden !== undefined) return hidden
   const decision = format.decideBid(auction, {
     bidder,
@@ -79,23 +79,18 @@ export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigi
     kind,
     atMs,
     quantity,
-    isAbsentee,
+    isAbsentee: origin.opensLot,
     isCalled,
-    maySplit,
-    isFromBook,
+    maySplit: isCalled && via !== undefined,
+    isFromBook: origin.hiddenAmount === 'ignored',
   })
   if (!decision.isAccepted) return refuseBid(decision.code, auction, context.atMs, decision.askingBid)
   if (isFull(context, auction, known, amount)) return refuse('limit_exceeded')
-  // An absentee bid has already been capped at the limit.
-  const beyond = isAbsentee
-    ? undefined
-    : refuseBeyondLimit(
-        context.state,
-        auction,
-        subject,
-        isFromBook ? amount : decision.maxBid,
-        isFloor || isFromBook,
-      )
+  const counted = origin.limited === 'amount' ? amount : decision.maxBid
+  const beyond =
+    origin.limited === 'nothing'
+      ? undefined
+      : refuseBeyondLimit(context.state, auction, subject, counted, origin.via !== undefined)
   if (beyond !== undefined) return beyond
   if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
   if (format.isSealed) return keepSealed(context, auction, command, decision)
@@ -103,7 +98,15 @@ export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigi
   const { highBidder: before, price: priceBefore } = auction
   const { leads, price, maxBid } = decision
   // The fields are listed by name because a spread would cost more than all the code above.
-  const placed = recordBid(context, auction, command, { amount, kind, leads, price, maxBid, isAbsentee, via })
+  const placed = recordBid(context, auction, command, {
+    amount,
+    kind,
+    leads,
+    price,
+    maxBid,
+    isAbsentee: origin.opensLot,
+    via,
+  })
   if (auction.lot !== undefined) noteSource(context, auction, auction.lot, leads ? origin : undefined)
   if (!isUnnamed(placed.bidder)) notify(context, 'NEW_BID', auction, placed.bidder.id, placed.price)
   const outbid = decision.leads ? before : placed.bidder
@@ -130,11 +133,12 @@ function noteSource(
   lot: LotState,
   origin: BidOrigin | undefined,
 ): void {
-  if (origin === 'room' || origin === 'telephone') {
-    auction.lot = { ...lot, floorLeads: true, ...(origin === 'telephone' && { source: origin }) }
+  const via = origin?.via
+  if (via === 'room' || via === 'telephone') {
+    auction.lot = { ...lot, floorLeads: true, ...(via === 'telephone' && { source: via }) }
     return
   }
-  const isForAbsent = origin === 'book' || (origin === 'absentee' && state.group.has('sale_day'))
+  const isForAbsent = via === 'book' || (origin?.opensLot === true && state.group.has('sale_day'))
   const source = isForAbsent ? 'absentee' : !origin && lot.last?.source
   if (source) auction.lot = { ...lot, source }
 }

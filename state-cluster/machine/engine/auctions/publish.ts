@@ -9,8 +9,7 @@ import { billOf, chargesOn } from '../../../../protocol/charges.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, OutboxKind } from '../../core/domain.ts'
-import { recordHammer, type Won } from '../../office/billing/follow-auctions.ts'
-import { isWanted } from '../owners/wanted.ts'
+import { isWanted } from '../buyers/wanted.ts'
 import type { Auction, Bidder } from './auction.ts'
 import { findParty, listPartyIds } from './sales/party.ts'
 
@@ -49,10 +48,7 @@ export function publishPrivate(
 
 /** Records the purchase, and publishes `sale_made`, which tells after-sale services of the sale. */
 export function publishSale(context: ApplyContext, auction: Auction, winner: Bidder, won: Won): void {
-  if (context.state.group.has('invoices')) {
-    recordHammer(context, auction, winner, won)
-    return
-  }
+  if (context.state.office.recordHammer(context, auction, winner, won)) return
   const { price, quantity } = won
   const { epoch, id: auctionId, seq, terms } = auction
   context.publish({
@@ -93,4 +89,11 @@ export function notify(
   for (const one of party ? new Set(party.map(({ person }) => person.bidderId)) : [recipient])
     if (one === undefined || isWanted(context.state, kind, owner, one))
       context.queue({ owner: owner.id, kind, atMs: context.atMs, auctionId, seq, recipient: one, price })
+}
+
+export interface Won {
+  readonly price: Amount
+  /** Only in a multi-unit auction. */
+  readonly quantity?: number
+  readonly isBuyNow?: boolean
 }

@@ -9,19 +9,9 @@
 import { ownTermsFault } from '../../../../protocol/formats.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
+import { areTags } from '../buyers/tags.ts'
 import { type AuctionTerms, bySchedule, type SoftClose } from './commands.ts'
 import { formatOf, formats } from './formats/registry.ts'
-
-/** Whether a list of tags is sorted, without repeats, not too long, and each of 1 to `tagLengthMax` units. */
-export function areTags(tags: readonly string[], countMax: number, limits: Limits): boolean {
-  if (tags.length > countMax) return false
-  let previous = ''
-  for (const tag of tags) {
-    if (tag.length > limits.tagLengthMax || tag <= previous) return false
-    previous = tag
-  }
-  return true
-}
 
 export function softCloseFault(softClose: SoftClose | undefined, limits: Limits): string | undefined {
   if (softClose === undefined) return undefined

@@ -22,7 +22,8 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PrivateEvent } from '../../core/domain.ts'
-import { increments, ownTerms, softClose } from './commands.ts'
+import { increments } from '../house/increments.ts'
+import { ownTerms, softClose } from './commands.ts'
 import { correction } from './edits/revision.ts'
 import { allocation, auctionStatus, reserveStatus, type Standing, schedule, standing } from './events.ts'
 

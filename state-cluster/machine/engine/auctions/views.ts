@@ -7,7 +7,6 @@
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
-import { withOutcome, withPurchases } from '../../office/billing/resale/outcome.ts'
 import { type Auction, aliasOf, isUnnamed } from './auction.ts'
 import type { Standing } from './events.ts'
 import { findOwnRow } from './sales/party.ts'
@@ -22,7 +21,7 @@ export function auctionView(state: DomainState, id: AuctionId): AuctionView | un
 
 export function viewOf(state: DomainState, auction: Auction): AuctionView {
   const view = viewOfBidding(state, auction)
-  return auction.hasEnded ? withOutcome(state, auction, view) : view
+  return auction.hasEnded ? state.office.correctView(state, auction, view) : view
 }
 
 function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
@@ -82,7 +81,7 @@ export function standingOf(state: DomainState, auctionId: AuctionId, bidderId: S
   const bidder = auction && findOwnRow(state, auction, bidderId)
   if (auction === undefined) return { status: 'none' }
   return bidder === undefined
-    ? withPurchases(state, auction, bidderId, { status: 'none' })
+    ? state.office.correctStanding(state, auction, bidderId, { status: 'none' })
     : standingAt(state, bidder)
 }
 

@@ -8,10 +8,10 @@
  */
 import { rungAtOrAbove } from '../../../../protocol/money.ts'
 import type { DomainState } from '../../core/domain.ts'
-import { Server } from '../owners/servers.ts'
 import type { Auction } from './auction.ts'
 import type { AuctionStatus } from './events.ts'
 import { hasBid } from './last-bid.ts'
+import { Server } from './servers.ts'
 import { isBeyond } from './visibility.ts'
 
 const statuses: readonly AuctionStatus[] = ['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']

@@ -7,8 +7,7 @@
  * Source: docs/reference/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
  */
 import type { Amount } from '../../../../protocol/money.ts'
-import type { DomainState } from '../../core/domain.ts'
-import { withPurchases } from '../../office/billing/resale/outcome.ts'
+import type { DomainState, Rejected, RejectionCode } from '../../core/domain.ts'
 import { type Auction, aliasOf, type Bidder } from './auction.ts'
 import { findCorrected } from './binding.ts'
 import type { ReserveStatus, Standing } from './events.ts'
@@ -63,7 +62,7 @@ export function standingAt(state: DomainState, bidder: Bidder): Standing {
   const { auction } = bidder
   const corrected = findCorrected(state, bidder)
   const standing = {
-    ...withPurchases(state, auction, bidder.id, standingIn(auction, bidder)),
+    ...state.office.correctStanding(state, auction, bidder.id, standingIn(auction, bidder)),
     ...(corrected && { corrected }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)
@@ -104,4 +103,14 @@ export function visibleReserve(auction: Auction): ReserveStatus {
 /** Whether `amount` is a stronger bid than `than`: higher, or lower in an auction with falling prices. */
 export function isBeyond(auction: Auction, amount: Amount, than: Amount): boolean {
   return auction.format.direction === 'rising' ? amount > than : amount < than
+}
+
+/** Rejects a bid that is too low or changes nothing. Includes the asking bid, by default the public one. */
+export function refuseBid(
+  code: RejectionCode,
+  auction: Auction,
+  atMs: number,
+  askingBid = askingBidAt(auction, atMs),
+): Rejected {
+  return { ok: false, code, askingBid, seq: auction.seq }
 }

@@ -61,3 +61,13 @@ export function dropEmpty<T extends object>(fields: { readonly [Name in keyof T]
     Object.entries(fields).filter(([, value]) => value !== undefined && value !== ''),
   ) as T
 }
+
+/** Every replica must fold alike, so this uses no Unicode property, which could differ between versions of Node. */
+export function foldWords(given: string): string[] {
+  const plain = given.normalize('NFKD').replace(/[\u0300-\u036f]|[\u00ad\u200b-\u200f\ufeff]/g, '')
+  const words = plain.toLowerCase().split(/[\s!-/:-@[-`{-~\u2010-\u201f]+/)
+  return words.some((word) => word !== '') ? words.filter((word) => word !== '') : [plain.trim()]
+}
+
+/** Equal for `José García` and `GARCIA, Jose`. */
+export const nameKey = (name: string): string => foldWords(name).sort().join(' ')

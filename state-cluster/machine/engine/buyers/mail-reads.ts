@@ -1,7 +1,7 @@
 /** The reads that decide which e-mail a buyer still needs. */
 import { count, id, list, message, record } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { mayReceiveMail } from '../../../../protocol/mail.ts'
+import { mayReceiveMail } from '../../../../protocol/mail-kinds.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { mailHistoryCodec } from './mail-history.ts'
 

@@ -53,7 +53,7 @@ class People extends Sale {
 
   read<Name extends keyof typeof reads>(name: Name, args: object) {
     const { answer, run } = reads[name]
-    const result = run([{ state: this.state } as ReadSource], args as never)
+    const result = run([{ state: this.state } as unknown as ReadSource], args as never)
     return answer.decode(answer.encode(result as never)) as ReturnType<(typeof reads)[Name]['run']>
   }
 

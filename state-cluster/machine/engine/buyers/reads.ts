@@ -8,7 +8,6 @@ import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { limits } from '../../core/limits.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
-import { identityReads } from '../../office/identity/reads.ts'
 import { mailReads } from './mail-reads.ts'
 import { peopleReads } from './people.ts'
 import { buyerView, buyerViewCodec, interestedBuyers as interestedIn } from './view.ts'
@@ -35,4 +34,4 @@ const interestedBuyers = readOfGroup({
   run: ({ state }, { after, limit, tags }) => interestedIn(state, tags, after, limit),
 })
 
-export const buyerReads = { buyer, interestedBuyers, ...peopleReads, ...mailReads, ...identityReads }
+export const buyerReads = { buyer, interestedBuyers, ...peopleReads, ...mailReads }

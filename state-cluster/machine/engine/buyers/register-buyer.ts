@@ -12,11 +12,11 @@
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
-import { areTags } from '../auctions/terms.ts'
-import { isWanted } from '../owners/wanted.ts'
 import type { Buyer } from './buyers.ts'
 import type { RegisterBuyer } from './commands.ts'
 import { hasContactChange, isValidContact } from './contact.ts'
+import { areTags } from './tags.ts'
+import { isWanted } from './wanted.ts'
 
 /** A registration removes at most this many expired buyers. */
 const expiredPerCommand = 2

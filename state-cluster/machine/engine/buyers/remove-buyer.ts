@@ -8,9 +8,8 @@
  */
 
 import type { ApplyContext, Reply } from '../../core/domain.ts'
-import { nameKey } from '../../office/billing/consignors/register.ts'
 import type { FinishErasure, RemoveBuyer } from './commands.ts'
-import { dropEmpty, type RetainedDetails } from './contact.ts'
+import { dropEmpty, nameKey, type RetainedDetails } from './contact.ts'
 
 /** Limits the work of one command. */
 const duplicatesPerRemoval = 100

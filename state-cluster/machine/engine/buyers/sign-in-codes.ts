@@ -26,7 +26,7 @@ export function setSignInCode(
   const { buyers, limits, mailboxes } = state
   if (email === '' || !isValidContact({ email })) return refuse('terms_invalid')
   const mailbox = mailboxes.get(email)
-  const staffId = forStaff ? state.access.staff.findLast((member) => member.email === email)?.id : undefined
+  const staffId = forStaff ? state.office.findStaffId(state, email) : undefined
   if (mailbox?.codeHash !== codeHash) {
     const earlier = (mailbox?.requestedMs ?? []).filter((ms) => ms > atMs - dayMs)
     const freeAtMs = Math.max(

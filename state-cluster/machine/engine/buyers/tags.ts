@@ -5,9 +5,11 @@
  * or buyer uses it. Every set is sorted, so a page costs O(limit), however many auctions have ended.
  * Source: docs/reference/spec.md AUCTION5, BUYER1, LIMIT1.
  */
+
+import type { AuctionStatus } from '../../../../protocol/auction-statuses.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { Limits } from '../../core/limits.ts'
 import { OrderedSet } from '../../core/ordered-set.ts'
-import type { AuctionStatus } from '../auctions/events.ts'
 
 /** Auction ordinals, in one set per status. A set is created on first use. */
 export type OrdinalsByStatus = Partial<Record<AuctionStatus, OrderedSet<number>>>
@@ -88,4 +90,15 @@ export function addOrdinal(sets: OrdinalsByStatus, status: AuctionStatus, ordina
     sets[status] = set
   }
   set.add(ordinal)
+}
+
+/** Whether a list of tags is sorted, without repeats, not too long, and each of 1 to `tagLengthMax` units. */
+export function areTags(tags: readonly string[], countMax: number, limits: Limits): boolean {
+  if (tags.length > countMax) return false
+  let previous = ''
+  for (const tag of tags) {
+    if (tag.length > limits.tagLengthMax || tag <= previous) return false
+    previous = tag
+  }
+  return true
 }

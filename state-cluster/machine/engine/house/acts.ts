@@ -97,3 +97,17 @@ export function publishCreation(
   const { requestId: request, subject: actor, type: act } = command
   if (context.state.ledger.isOpen) publishAct(context, { act, object, actor, role, request })
 }
+
+interface StaffCommand {
+  readonly type: string
+  readonly subject: SubjectId
+  readonly requestId: RequestId
+  readonly operator: boolean
+  readonly reason?: string
+}
+
+export function publishStaffAct(context: ApplyContext, command: StaffCommand, object: string): void {
+  const { operator, reason, requestId: request, subject: actor, type: act } = command
+  const role = operator ? 'operator' : 'seller'
+  publishAct(context, { act, object, actor, role, request, ...(reason !== undefined && { reason }) })
+}

@@ -28,8 +28,8 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { endpointLengthMax } from '../../../../protocol/limits.ts'
 import type { IncrementsByCurrency, IncrementTable } from '../../../../protocol/money.ts'
 import { refusedRequest } from '../../core/requested.ts'
-import { increments } from '../auctions/commands.ts'
 import { actFields, sender } from './acts.ts'
+import { increments } from './increments.ts'
 
 /** Tables by currency, each once and in order, so that equal tables are equal rows. */
 const incrementsByCurrency: Codec<IncrementsByCurrency> = mapped(

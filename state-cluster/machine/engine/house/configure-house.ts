@@ -16,7 +16,6 @@ import { requireKnown } from '../../core/features.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
 import { hashPlain, hexOf } from '../../core/plain.ts'
 import { refuse } from '../../core/refuse.ts'
-import { deriveSome } from '../../office/billing/derive.ts'
 import { publishOperatorAct } from './acts.ts'
 import { type ConfigureHouse, type HouseSettings, houseSettings } from './commands.ts'
 import { archiveAfterMsDefault } from './house.ts'
@@ -60,8 +59,7 @@ export function configureHouse(context: ApplyContext, command: ConfigureHouse): 
   house.settings = settings
   changes.touch(house)
   group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
-  // With few earlier sales, the books are ready as soon as they are switched on.
-  deriveSome(context)
+  context.state.office.followNewFeatures(context)
   publishOperatorAct(context, { act: command.type }, by)
   return { ok: true, type: 'done' }
 }

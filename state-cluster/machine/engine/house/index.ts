@@ -53,7 +53,6 @@ export const house: Domain = {
     { ...commands.noteAct, run: noteAct, feature: featureOfAct },
     { ...commands.refuseCommand, run: refuseCommand, mayRepeat: true },
   ],
-  replies: [],
   streams: { house: { code: 16, audience: 'operators' } },
   events: { house: [actDone] },
   parts: () => ({ house: new House() }),

@@ -71,6 +71,14 @@ export class Incidents extends Stored {
     )
   }
 
+  /** Whether an incident, and not staff, has paused the lot. */
+  holdsLot(lot: { readonly id: AuctionId; readonly pausedAtMs: number | undefined }): boolean {
+    return this.open.some(
+      ({ auctionId, isHeld, pausedAtMs }) =>
+        isHeld && auctionId === lot.id && (pausedAtMs === undefined || pausedAtMs === lot.pausedAtMs),
+    )
+  }
+
   rowKind(): number {
     return incidentsKind
   }

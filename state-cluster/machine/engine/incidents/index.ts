@@ -27,7 +27,6 @@ export const incidents: Domain = {
     { ...commands.setAside, run: setAside, feature },
     { ...commands.resolveIncident, run: resolveIncident, feature, mayRepeat: true },
   ],
-  replies: [],
   // Closing the incident lets a late copy of the request run.
   rejections: { set_aside: { code: 352, mayTurn: true } },
   parts: () => ({ incidents: new Incidents() }),

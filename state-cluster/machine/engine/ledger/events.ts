@@ -14,9 +14,10 @@ import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { StreamEvent } from '../../core/domain.ts'
 import { eventOf } from '../auctions/archive-events.ts'
 import { versionFields } from '../auctions/bid-versions.ts'
-import { increments, ownTerms, softClose } from '../auctions/commands.ts'
+import { ownTerms, softClose } from '../auctions/commands.ts'
 import { alias, offer } from '../auctions/events.ts'
 import { charges } from '../auctions/sales/commands.ts'
+import { increments } from '../house/increments.ts'
 
 const ofAuction = eventOf<{ readonly auctionId: AuctionId }>()
 

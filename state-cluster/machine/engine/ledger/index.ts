@@ -13,7 +13,6 @@ export const ledger: Domain = {
   name: 'ledger',
   firstCode: 176,
   commands: [{ ...openLedgerCommand, run: openLedger, feature: () => 'ledger', mayRepeat: true }],
-  replies: [],
   streams: {
     dossier: { code: 176, key: 'auctionId', audience: 'house' },
     trail: { code: 177, key: 'trailId', audience: 'house' },

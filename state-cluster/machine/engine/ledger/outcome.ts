@@ -8,9 +8,9 @@
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { dropRetracted } from '../../../../protocol/retractions.ts'
+import type { PlacedEvent } from '../../core/events.ts'
 import type { ReadSource } from '../../core/read.ts'
-import type { PlacedEvent } from '../../events.ts'
-import { streamCodes } from '../../tables.ts'
+import { streamCodes } from '../../core/streams.ts'
 import type { Auction } from '../auctions/auction.ts'
 import type { BidPlaced } from '../auctions/events.ts'
 import { findOwnRow } from '../auctions/sales/party.ts'

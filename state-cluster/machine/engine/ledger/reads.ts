@@ -18,8 +18,8 @@ import {
   text,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import { placedEvent } from '../../core/events.ts'
 import { readOfGroup } from '../../core/read.ts'
-import { placedEvent } from '../../events.ts'
 import { outcomeOf, placedAt } from './outcome.ts'
 import { ledgerHead, provenLeaf } from './view.ts'
 

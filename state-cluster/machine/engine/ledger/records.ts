@@ -11,8 +11,8 @@ import type { ApplyContext } from '../../core/domain.ts'
 import { type Auction, aliasOf } from '../auctions/auction.ts'
 import { pickVersions } from '../auctions/bid-versions.ts'
 import { standingBidders } from '../auctions/lifecycle.ts'
+import { recordTerms } from '../auctions/versions.ts'
 import type { ActFacts } from '../house/acts.ts'
-import { recordTerms } from './versions.ts'
 
 export function recordEntry(context: ApplyContext): void {
   const { events, state } = context

@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md LEDGER7.
  */
 import { count, list, message, optional, text, type ValueOf } from '../../../../lib/wire/codec.ts'
-import type { PlacedEvent } from '../../events.ts'
+import type { PlacedEvent } from '../../core/events.ts'
 
 export const ledgerHead = message('head of a ledger', {
   /** The latest checkpoint that a majority has signed. */
@@ -37,4 +37,11 @@ export interface LedgerReader {
   consistency(oldSize: number, size: number): readonly string[]
   /** Returns `undefined` if the tile is beyond the end of the tree. */
   tile(level: number, index: number, width: number): Uint8Array | undefined
+}
+
+declare module '../../core/read.ts' {
+  interface ReadSource {
+    /** Absent until the ledger is opened. */
+    readonly ledger?: LedgerReader | undefined
+  }
 }

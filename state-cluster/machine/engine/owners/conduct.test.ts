@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { limits } from '../../core/limits.ts'
-import { isPublic } from '../../tables.ts'
+import { isPublic } from '../../core/streams.ts'
 import { Sale, startMs } from '../../testing/sale.ts'
 import type { Conducted } from './commands.ts'
 

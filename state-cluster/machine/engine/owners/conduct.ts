@@ -19,12 +19,12 @@ import { continuePublishing } from '../auctions/sales/drafts/publish-sale.ts'
 import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
+import type { Server } from '../auctions/servers.ts'
 import type { Conduct } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
-import type { Server } from './servers.ts'
 
 export function conduct(context: ApplyContext, command: Conduct): Reply {
-  const { books, changes, group, openAccounts, servers } = context.state
+  const { changes, office, servers } = context.state
   const server = servers.get(command.serverId)
   if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
   const gapMs = context.atMs - server.lastConductedMs
@@ -43,11 +43,12 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   }
   const hasPublished = continuePublishing(context, server.id)
   const nextDueMs = server.nextDueMs()
-  const isDeriving = books.isReady
-    ? !openAccounts.progress.isComplete && group.has('customer_accounts')
-    : group.has('invoices')
   const more =
-    hasPublished || tasks.length > 0 || isDeriving || server.outageGapMs > 0 || nextDueMs <= context.atMs
+    hasPublished ||
+    tasks.length > 0 ||
+    office.isCatchingUp(context.state) ||
+    server.outageGapMs > 0 ||
+    nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
   const reply = { ok: true, type: 'conducted', more, atMs: context.atMs } as const
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }

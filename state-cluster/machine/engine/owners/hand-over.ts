@@ -12,9 +12,9 @@
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext, OutboxFacts } from '../../core/domain.ts'
 import type { Auction, Owner } from '../auctions/auction.ts'
+import type { Server } from '../auctions/servers.ts'
 import type { Reassigned } from './commands.ts'
 import { Batch, extendBy, extendForOutage, measureOutage, restoreLastMinutes } from './outage.ts'
-import type { Server } from './servers.ts'
 
 /** Moves one batch. `gapMs` is the time since the last heartbeat, or `undefined` after a planned stop. */
 export function handOver(context: ApplyContext, from: Server, gapMs: number | undefined): Reassigned {

@@ -6,16 +6,16 @@
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Domain } from '../../core/domain.ts'
+import { Epochs, epochsKind } from '../auctions/epochs.ts'
+import { Servers, serverKind, serverOf } from '../auctions/servers.ts'
 import { acknowledgePositions } from './acknowledge-positions.ts'
 import { acquireMonitorLease } from './acquire-monitor-lease.ts'
 import * as commands from './commands.ts'
 import { conduct } from './conduct.ts'
 import { enlistServer } from './enlist-server.ts'
-import { Epochs, epochsKind } from './epochs.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
 import { reassign } from './reassign.ts'
 import { releaseServer } from './release-server.ts'
-import { Servers, serverKind, serverOf } from './servers.ts'
 
 declare module '../../core/domain.ts' {
   interface StateParts {

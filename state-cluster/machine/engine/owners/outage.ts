@@ -13,7 +13,7 @@ import type { Auction } from '../auctions/auction.ts'
 import { extend } from '../auctions/lifecycle.ts'
 import { continueClock, moveClockOn } from '../auctions/price-clock.ts'
 import { makeRoom } from '../auctions/sales/schedule.ts'
-import type { Server } from './servers.ts'
+import type { Server } from '../auctions/servers.ts'
 
 /*
  * lastConducted            now            now + least

@@ -7,7 +7,7 @@
 import { count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
-import { serverStanding } from './servers.ts'
+import { serverStanding } from '../auctions/servers.ts'
 
 /** A server as an owner of auctions of one group. */
 const ownerView = message('owner', {

@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/spec.md TRACE3; W3C Trace Context, "traceparent".
  */
-import { corrupt, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
+import { text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
 import type { ApplyContext, Domain, Reply } from '../../core/domain.ts'
 
 /** `00-` trace id `-` span id `-` flags */
@@ -31,9 +31,4 @@ export const traces: Domain = {
   name: 'traces',
   firstCode: 160,
   commands: [{ ...markTrace, run, feature: () => 'traces', mayRepeat: true }],
-  replies: [],
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: none of traces'), finish: () => [] }),
 }

@@ -1,7 +1,7 @@
 /** The read of a book's events, from which servers build the accounts export. Source: docs/reference/spec.md PURCHASE5. */
 import { type Codec, count, integer, list, record } from '../../../../lib/wire/codec.ts'
+import { placedEvent } from '../../core/events.ts'
 import { readOfGroup } from '../../core/read.ts'
-import { placedEvent } from '../../events.ts'
 import type { FeedPage } from './feed.ts'
 import { bookId, ofBook } from './ids.ts'
 

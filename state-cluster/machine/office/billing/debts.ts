@@ -9,10 +9,11 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type Book, isLive } from './book.ts'
+import { isPaid } from './cards/cover.ts'
 import { findAccount } from './consignors/accounts.ts'
 import { headerShape } from './events.ts'
-import { hooks } from './hooks.ts'
 import { bookId } from './ids.ts'
+import { findInvoicing, hasOpenInvoice } from './invoices/follow.ts'
 
 export const debtCodec = message('debt', {
   bookId,
@@ -25,16 +26,16 @@ export type Debt = ValueOf<typeof debtCodec>
 export function findDebt(state: DomainState, book: Book, payerId: SubjectId): Debt | undefined {
   if (isPractice(book.id)) return undefined
   if (findAccount(book, payerId).balance !== 0) return { bookId: book.id, kind: book.header.kind, lots: [] }
-  const hasOpenInvoice = hooks.hasOpenInvoice?.(state, book, payerId) === true
+  const owesInvoice = hasOpenInvoice(state, book, payerId)
   const lots = book
     .purchasesOf(payerId)
     .filter((one) => {
       if (!isLive(one) || one.payerId !== payerId || one.total === 0) return false
-      if (hooks.invoicingOf?.(book, one)?.invoiceId !== undefined) return hasOpenInvoice
-      if (hooks.isPaid?.(book, one)) return false
+      if (findInvoicing(book, one)?.invoiceId !== undefined) return owesInvoice
+      if (isPaid(book, one)) return false
       // Earlier releases recorded no payments, so an old purchase counts only while its sale exists, as it did then.
       return one.via !== 'derived' || book.sale !== undefined
     })
     .map(({ auctionId }) => auctionId)
-  return hasOpenInvoice || lots.length > 0 ? { bookId: book.id, kind: book.header.kind, lots } : undefined
+  return owesInvoice || lots.length > 0 ? { bookId: book.id, kind: book.header.kind, lots } : undefined
 }

@@ -5,24 +5,18 @@
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction, Bidder } from '../../engine/auctions/auction.ts'
+import type { Won } from '../../engine/auctions/publish.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
 import { type Book, headerOfSale, isLive } from './book.ts'
 import { headerOfAuction } from './books.ts'
+import { forgetCards } from './cards/saved-cards.ts'
 import { bookDescribed } from './events.ts'
 import { clearDraftGiving } from './giving/lines.ts'
-import { hooks } from './hooks.ts'
+import { keepDeposits } from './invoices/follow.ts'
 import { factsOfLot, recordPurchase, voidPurchase } from './purchases.ts'
 import { earlierRatesKept, findEarlierBid } from './rates/agreed-rates.ts'
-
-export interface Won {
-  readonly price: Amount
-  /** Only in a multi-unit auction. */
-  readonly quantity?: number
-  readonly isBuyNow?: boolean
-}
 
 export const reopenedReason = 'The lot was reopened'
 
@@ -30,7 +24,8 @@ export function bookOf({ state }: ApplyContext, auction: Auction): Book {
   return state.books.open(state.sales.ofLot(auction)?.id ?? auction.id, () => headerOfAuction(auction))
 }
 
-export function recordHammer(context: ApplyContext, auction: Auction, winner: Bidder, won: Won): void {
+export function recordHammer(context: ApplyContext, auction: Auction, winner: Bidder, won: Won): boolean {
+  if (!context.state.group.has('invoices')) return false
   const { isBuyNow = false, price, quantity } = won
   const book = bookOf(context, auction)
   const hasConsent = isBuyNow || book.paddleOf(winner.id)?.hasAsked === true || hasBidInPerson(winner)
@@ -47,6 +42,7 @@ export function recordHammer(context: ApplyContext, auction: Auction, winner: Bi
     hasConsent,
   })
   if (agreement) book.write(context, earlierRatesKept, { purchaseId, ...agreement })
+  return true
 }
 
 /** Only a bidder's own requests are noted in its row. The one bid of a Dutch lot is noted after the hammer. */
@@ -74,6 +70,7 @@ export function keepBookOf(context: ApplyContext, sale: Sale): void {
   if (sale.stage === 'draft') clearDraftGiving(context, sale)
   if (!group.has('invoices') || sale.stage === 'draft') return
   const book = books.open(sale.id, () => headerOfSale(sale))
-  for (const hook of hooks.beforeSaleRemoval) hook(context, book)
+  keepDeposits(context, book)
+  forgetCards(context, book)
   if (book.events.length > 0 || !books.isReady) book.write(context, bookDescribed, headerOfSale(sale))
 }

@@ -17,8 +17,6 @@ import { resendCorrected } from './sent-documents.ts'
 export const billing: Domain = {
   name: 'billing',
   firstCode: 240,
-  commands: [],
-  replies: [],
   streams: {
     billing: { code: 240, key: 'bookId', audience: 'house' },
     booksOf: { code: 241, key: 'bidderId', audience: 'house' },

@@ -8,10 +8,10 @@ import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../protocol/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
-import { listSharers } from '../links/shared-bills.ts'
 import { type Book, type BookPart, isLive, type Purchase } from './book.ts'
 import { isDeletedPractice } from './feed.ts'
 import type { BookId } from './ids.ts'
+import { listSharers } from './shared-bills.ts'
 import { holderIn } from './view.ts'
 
 /** The sort keys of the lots that have a purchase. */

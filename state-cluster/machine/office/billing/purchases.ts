@@ -16,14 +16,15 @@ import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
-import { findPayerId } from '../links/shared-bills.ts'
 import type { Book, Purchase } from './book.ts'
+import { type Commission, commissionOn } from './consignors/commission.ts'
 import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } from './events.ts'
-import { type Commission, hooks } from './hooks.ts'
+import { creditVoided } from './invoices/follow.ts'
 import { type Agreement, capCharges } from './rates/agreed-rates.ts'
 import { correctWinNotice } from './resale/notices.ts'
 import { isSecondOne, isTaxExempt } from './resale/offers.ts'
 import { tellBuyer } from './resale/outcome.ts'
+import { findPayerId } from './shared-bills.ts'
 import { computeCharges, type PurchaseCharges } from './tax/classes.ts'
 import { taxCommission } from './tax/commission-tax.ts'
 import { findOwnPremium } from './tax/own-premium.ts'
@@ -135,7 +136,6 @@ export function recordPurchase(context: ApplyContext, book: Book, won: NewPurcha
     context.publish(
       quantity !== undefined && (isAtClose || quantity > 1) ? Object.assign(event, { quantity }) : event,
     )
-  for (const hook of hooks.afterPurchase) hook(context, book, purchase)
   return purchase
 }
 
@@ -163,7 +163,7 @@ export function writePurchase(
     : hasConsent
   const id = context.state.books.newId(book, 'p')
   const priced = replaces === undefined ? { auctionId, price } : { auctionId, price, replaces }
-  const { commission: net = 0, consignorId } = hooks.commissionOn?.(context, book, priced) ?? {}
+  const { commission: net = 0, consignorId } = commissionOn(context, book, priced) ?? {}
   const { commission, commissionTax } = taxCommission(context.state, book, { chargeClass, price }, net)
   // Every hammer comes here, and spreads would cost more than all the rest. The codec leaves out what is undefined.
   book.write(context, purchaseRecorded, {
@@ -226,7 +226,7 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
   if (why.keepsLot !== true && !(why.isMerge && findPayerId(book, bidderId) !== bidderId))
     tellBuyer(context, book, purchase)
   if (!why.keepsLot && !why.isMerge) correctWinNotice(context, 'WIN_UNDONE', purchase)
-  for (const hook of hooks.afterVoid) hook(context, book, purchase)
+  creditVoided(context, book, purchase)
 }
 
 /** Changes a purchase's consignor and commission, which is given before tax. The buyer's side stays as it is. */

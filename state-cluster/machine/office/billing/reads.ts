@@ -18,15 +18,13 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { timelineOf } from '../../../../protocol/ids.ts'
+import { placedEvent } from '../../core/events.ts'
 import { readOfGroup } from '../../core/read.ts'
-import { placedEvent } from '../../events.ts'
-import { billedPayers, linkPreview, linkStakes, paddleHolder } from '../links/reads.ts'
-import { listAffectedSharers, listSharedPurchases } from '../links/shared-bills.ts'
-import { siteWebhooks } from '../marketplace/reads.ts'
 import { debtCodec, findDebt } from './debts.ts'
 import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
 import { bookId, bookIdOfRecord, ofBook, recordId } from './ids.ts'
 import { openBooksOf, pageByLot } from './purchase-pages.ts'
+import { listAffectedSharers, listSharedPurchases } from './shared-bills.ts'
 import { bookView, bookViewCodec, type PurchaseView, purchaseView, purchaseViewCodec } from './view.ts'
 
 const groupId = count as Codec<GroupId>
@@ -209,11 +207,6 @@ export const billingReads = {
   booksOfPerson,
   debtsOfPerson,
   personPurchases,
-  billedPayers,
-  linkStakes,
-  paddleHolder,
-  linkPreview,
   purchase,
   salePurchases,
-  siteWebhooks,
 }

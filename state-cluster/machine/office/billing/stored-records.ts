@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md LEDGER11.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
-import type { State } from '../../state.ts'
+import type { DomainState } from '../../core/domain.ts'
 import { cardsOf } from './cards/records.ts'
 import { listAccounts } from './consignors/accounts.ts'
 import { givingOf } from './giving/giving.ts'
@@ -15,7 +15,7 @@ import { readResales } from './resale/offers.ts'
 const bookParts = [invoicesOf, givingOf, cardsOf, readResales, listAccounts]
 
 /** Returns a sentence that names the first book or archived auction that cannot be loaded, if there is one. */
-export function findUnloadable(state: State): string | undefined {
+export function findUnloadable(state: DomainState): string | undefined {
   const loadBook = (id: string): void => {
     const book = state.books.getAny(id as BookId)
     for (const loadPart of bookParts) loadPart(book)

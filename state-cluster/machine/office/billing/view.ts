@@ -15,14 +15,14 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { saleStaff } from '../../engine/auctions/sales/commands.ts'
 import { type Disclosure, disclosureOf } from '../../engine/auctions/sales/joining.ts'
-import { describeSharing } from '../links/shared-bills.ts'
-import { isMarketplaceBook } from '../marketplace/platform-fee.ts'
 import type { Book, Purchase } from './book.ts'
 import { hasTestPayment, isPrepaid } from './cards/cover.ts'
+import { isMarketplaceBook } from './consignors/platform-fee.ts'
 import { headerShape, purchaseShape, purchaseTaxShape } from './events.ts'
 import { givingOf } from './giving/giving.ts'
-import { hooks } from './hooks.ts'
 import { bookId, recordId } from './ids.ts'
+import { findInvoicing } from './invoices/follow.ts'
+import { describeSharing } from './shared-bills.ts'
 
 export const bookViewCodec = message('book', {
   id: bookId,
@@ -93,6 +93,6 @@ export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
     ...describeSharing(book, purchase.bidderId),
     ...(isPrepaid(book, purchase) && { prepaid: true as const }),
     ...(hasTestPayment(book, purchase) && { testPayment: true as const }),
-    ...hooks.invoicingOf?.(book, purchase),
+    ...findInvoicing(book, purchase),
   }
 }

@@ -16,10 +16,10 @@ import { Paddle, Sale } from '../../engine/auctions/sales/sales.ts'
 import { withAnyBook } from '../billing/book-commands.ts'
 import { appealSet, givingSet, saleItemSet } from '../billing/giving/events.ts'
 import { letterSet } from '../billing/letters/records.ts'
+import { readMoves, saleCopied } from '../billing/lot-moves.ts'
 import { taxExemptionSet } from '../billing/resale/offers.ts'
 import { addPartner } from '../links/link-paddles.ts'
 import type { BeginCopy, CopyPaddles } from './commands.ts'
-import { readMoves, saleCopied } from './moves.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 

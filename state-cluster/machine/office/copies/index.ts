@@ -3,13 +3,12 @@
  *
  * Source: docs/reference/spec/copies.md.
  */
-import { corrupt } from '../../../../lib/wire/codec.ts'
 import type { Domain } from '../../core/domain.ts'
 import { defineBookCommand, withStaffBook } from '../billing/book-commands.ts'
+import { lotReceived, lotReleased, lotRestored, saleCopied } from '../billing/lot-moves.ts'
 import * as commands from './commands.ts'
 import { beginCopy, copyPaddles } from './copy-sale.ts'
 import { recallLot, receiveLot, releaseLot, restoreLot } from './move-lot.ts'
-import { lotReceived, lotReleased, lotRestored, saleCopied } from './moves.ts'
 import { endPractice, hideSale } from './put-away.ts'
 import { offerSecond } from './second-one.ts'
 
@@ -41,10 +40,5 @@ export const copies: Domain = {
       feature,
     },
   ],
-  replies: [],
   events: { billing: [saleCopied, lotReleased, lotRestored, lotReceived] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: moves are stored in the books'), finish: () => [] }),
 }

@@ -14,20 +14,28 @@ import { findClass } from '../../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
-import { refuse } from '../../core/refuse.ts'
+import { refuse, refuseState } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { createAuction } from '../../engine/auctions/create-auction.ts'
 import { lotFault } from '../../engine/auctions/sales/lots.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
 import { placeFault } from '../../engine/auctions/sales/schedule.ts'
+import { publishStaffAct } from '../../engine/house/acts.ts'
 import type { Book } from '../billing/book.ts'
 import { withAnyBook, withBook } from '../billing/book-commands.ts'
 import { bookIdOfAuction } from '../billing/ids.ts'
-import { countFreeUnits, refuseState } from '../billing/resale/admission.ts'
+import {
+  keyOfMove,
+  lotReceived,
+  lotReleased,
+  lotRestored,
+  type Receipt,
+  readMoves,
+} from '../billing/lot-moves.ts'
+import { countFreeUnits } from '../billing/resale/admission.ts'
 import { findLot } from '../billing/resale/offer-lot.ts'
-import { publishStaffAct, withdrawOvertaken } from '../billing/resale/resell.ts'
+import { withdrawOvertaken } from '../billing/resale/resell.ts'
 import type { RecallLot, ReceiveLot, ReleaseLot, RestoreLot } from './commands.ts'
-import { keyOfMove, lotReceived, lotReleased, lotRestored, type Receipt, readMoves } from './moves.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 

@@ -17,11 +17,11 @@ import { type Read, readOfGroup } from '../../core/read.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'
 import { disclosure } from '../billing/events.ts'
+import { findRelease, readMoves } from '../billing/lot-moves.ts'
 import { findWinningPurchase, listRelistings } from '../billing/resale/offers.ts'
 import { holderIn } from '../billing/view.ts'
 import { copiedPaddles } from './commands.ts'
 import { isDeleted, isLeftOver } from './move-lot.ts'
-import { findRelease, readMoves } from './moves.ts'
 import { findUnderbidder, suggestPrice } from './second-one.ts'
 
 const saleId = id<SaleId>()

@@ -1,37 +1,8 @@
-/** The commands that address the room, and what a sale stores of them. Source: docs/reference/spec.md EVENING1 to EVENING3. */
-import {
-  count,
-  flag,
-  id,
-  mark,
-  optional,
-  record,
-  text,
-  type ValueOf,
-  type VariantOf,
-  variant,
-  word,
-} from '../../../../lib/wire/codec.ts'
+/** The commands that address the room. Source: docs/reference/spec.md EVENING1 to EVENING3. */
+import { count, flag, id, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { requested, resent } from '../../core/requested.ts'
-
-const screen = word({ totals: 1, lot: 2 })
-
-export const evening = record('evening', {
-  /** Only the latest is kept, for the phones that wake up later. */
-  announcement: optional(
-    record('announcement', {
-      text: text(),
-      atMs: count,
-      untilMs: count,
-      /** The number of the lot that the auctioneer spoke about. */
-      lot: optional(text()),
-      isMailed: optional(mark),
-    }),
-  ),
-  projector: optional(screen),
-})
-export type Evening = ValueOf<typeof evening>
+import { screen } from '../../engine/auctions/sales/evening.ts'
 
 const byStaff = { ...requested, operator: flag, saleId: id<SaleId>() }
 

@@ -5,10 +5,10 @@
  * Events: act_done; for announce_sale also announced, and those of its mail.
  * Source: docs/reference/spec.md EVENING1 to EVENING3.
  */
-import { corrupt } from '../../../../lib/wire/codec.ts'
 import type { ApplyContext, Domain, Rejected, Reply, RequestRules } from '../../core/domain.ts'
 import { isWithin } from '../../core/limits.ts'
 import { refuse } from '../../core/refuse.ts'
+import type { Evening } from '../../engine/auctions/sales/evening.ts'
 import { publishSaleAct } from '../../engine/auctions/sales/sale-acts.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
 import { headerOfSale } from '../billing/book.ts'
@@ -20,7 +20,7 @@ type EveningCommand = commands.AnnounceSale | commands.EndAnnouncement | command
 /** Completes a command's definition. `change` returns the sale's new state. */
 function define<C extends EveningCommand>(
   content: RequestRules<C>['content'],
-  change: (sale: Sale, command: C, context: ApplyContext) => commands.Evening | Rejected,
+  change: (sale: Sale, command: C, context: ApplyContext) => Evening | Rejected,
 ) {
   function run(context: ApplyContext, command: C): Reply {
     const sale = context.state.sales.getFor(command.saleId, command)
@@ -45,11 +45,7 @@ function define<C extends EveningCommand>(
   return { run, request, feature: () => 'whole_gala' as const }
 }
 
-function announce(
-  sale: Sale,
-  command: commands.AnnounceSale,
-  context: ApplyContext,
-): commands.Evening | Rejected {
+function announce(sale: Sale, command: commands.AnnounceSale, context: ApplyContext): Evening | Rejected {
   const { atMs, state } = context
   const { byMail, forMs, saleId, subject: by, text } = command
   if (
@@ -107,9 +103,4 @@ export const evenings: Domain = {
       ),
     },
   ],
-  replies: [],
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: an evening is stored with its sale'), finish: () => [] }),
 }

@@ -37,7 +37,6 @@ export const intents: Domain = {
   name: 'intents',
   firstCode: 704,
   commands: [{ ...command, run: saveIntent, feature: () => 'one_account', mayRepeat: true }],
-  replies: [],
   parts: ({ changes }) => ({ intents: new IntentRows(changes) }),
   rowKinds: [intentKind],
   rows: ({ intents: { finished, open } }) => [...open.values(), ...finished.values()],

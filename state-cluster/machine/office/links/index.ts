@@ -6,9 +6,9 @@
  */
 import type { Domain } from '../../core/domain.ts'
 import { defineBookCommand, withStaffBook } from '../billing/book-commands.ts'
+import { billShared } from '../billing/shared-bills.ts'
 import * as commands from './commands.ts'
 import { linkPaddles, unlinkPaddle } from './link-paddles.ts'
-import { billShared } from './shared-bills.ts'
 
 export const links: Domain = {
   name: 'links',
@@ -27,10 +27,6 @@ export const links: Domain = {
       feature: () => 'one_account',
     },
   ],
-  replies: [],
   events: { billing: [billShared] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
   loader: () => ({ load: () => true, finish: () => [] }),
 }

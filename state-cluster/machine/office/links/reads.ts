@@ -7,11 +7,11 @@ import { readOfGroup } from '../../core/read.ts'
 import { paddleView, paddleViewCodec } from '../../engine/auctions/sales/view.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
 import { invoicesOf } from '../billing/invoices/invoice.ts'
+import { listSharers } from '../billing/shared-bills.ts'
 import { countPublicBidders, listOpenLots } from './link-paddles.ts'
 import { isSettling, listCharges } from './move-charges.ts'
-import { listSharers } from './shared-bills.ts'
 
-export const linkPreview = readOfGroup({
+const linkPreview = readOfGroup({
   code: 544,
   args: record('link preview', {
     bookId,
@@ -62,7 +62,7 @@ export const linkPreview = readOfGroup({
 })
 
 /** What a link of these people could show. It depends on no amount. */
-export const linkStakes = readOfGroup({
+const linkStakes = readOfGroup({
   code: 547,
   args: record('stakes of a link', { bookId, personIds: list(id<SubjectId>(), 2) }),
   answer: message('stakes of a link', {
@@ -95,7 +95,7 @@ export const linkStakes = readOfGroup({
 })
 
 /** The paddle that has this number as its own, even if it now shares another. */
-export const paddleHolder = readOfGroup({
+const paddleHolder = readOfGroup({
   code: 545,
   args: record('holder of a paddle', { bookId, number: count }),
   answer: optional(paddleViewCodec),
@@ -110,7 +110,7 @@ export const paddleHolder = readOfGroup({
 })
 
 /** The accounts that a cashier settles for these people: each shared bill, and any balance that a partner still has. */
-export const billedPayers = readOfGroup({
+const billedPayers = readOfGroup({
   code: 546,
   args: record('billed payers', { bookId, personIds: list(id<SubjectId>(), 1_000) }),
   answer: list(id<SubjectId>()),
@@ -132,3 +132,5 @@ export const billedPayers = readOfGroup({
     ]
   },
 })
+
+export const linkReads = { billedPayers, linkStakes, paddleHolder, linkPreview }

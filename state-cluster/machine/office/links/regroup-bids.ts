@@ -25,7 +25,7 @@ import { withdrawAbsenteeBid } from '../../engine/auctions/sales/absentee-bids.t
 import { findBiddingId, findOwnRow, listPartyIds } from '../../engine/auctions/sales/party.ts'
 import { takeBack } from '../../engine/auctions/sealed-bids.ts'
 import { askingBidAt } from '../../engine/auctions/visibility.ts'
-import { publishStaffAct } from '../billing/resale/resell.ts'
+import { publishStaffAct } from '../../engine/house/acts.ts'
 
 interface Actor {
   readonly subject: SubjectId

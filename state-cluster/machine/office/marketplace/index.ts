@@ -86,7 +86,6 @@ export const marketplace: Domain = {
   name: 'marketplace',
   firstCode: 560,
   commands: [{ ...save, run: saveWebhook, feature: () => 'customer_accounts', mayRepeat: true }],
-  replies: [],
   parts: () => ({ siteWebhooks: new SiteWebhooks() }),
   rowKinds: [webhooksKind],
   rows: ({ siteWebhooks }) => (siteWebhooks.flags === 0 ? [] : [siteWebhooks]),

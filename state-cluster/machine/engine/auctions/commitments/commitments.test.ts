@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
-import { decodeEvent, encodeEvent } from '../../../events.ts'
-import { isPrivate, isPublic } from '../../../tables.ts'
+import { decodeEvent, encodeEvent } from '../../../core/events.ts'
+import { isPrivate, isPublic } from '../../../core/streams.ts'
 import { Sale, startMs } from '../../../testing/sale.ts'
 import { violationsOf } from '../../../violations.ts'
 

@@ -7,7 +7,6 @@
  *
  * Source: docs/reference/spec.md COMMIT1 to COMMIT10.
  */
-import { corrupt } from '../../../../../lib/wire/codec.ts'
 import type { Domain } from '../../../core/domain.ts'
 import * as commands from './commands.ts'
 import { commitBid, commitBidRequest } from './commit-bid.ts'
@@ -42,7 +41,6 @@ export const commitments: Domain = {
     },
     { ...commands.revealBid, run: revealBid, request: revealBidRequest, feature },
   ],
-  replies: [],
   events: { auction: [revealStarted], account: [revealDue], sales: [depositForfeited] },
   // Sent to bidders who have not revealed their bids.
   outboxKinds: { REVEAL_BID: { code: 128, isReplaceable: false, isDroppable: false } },
@@ -56,8 +54,4 @@ export const commitments: Domain = {
     // After the close a commitment never changes.
     reveal_mismatch: { code: 132, mayTurn: false },
   },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: none of commitments'), finish: () => [] }),
 }

@@ -11,11 +11,12 @@
 import { commitmentOf, isNonce } from '../../../../../protocol/commitments.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected, Reply, RequestRules } from '../../../core/domain.ts'
-import { refuse, refuseBid, refuseByTime, refuseMissing } from '../../../core/refuse.ts'
+import { refuse, refuseByTime, refuseMissing } from '../../../core/refuse.ts'
 import type { Auction } from '../auction.ts'
 import { isPastClose } from '../lifecycle.ts'
 import { bidderOf, isRemoved, ofBidder } from '../requests.ts'
 import { replyTo } from '../sealed-bids.ts'
+import { refuseBid } from '../visibility.ts'
 import type { RevealBid } from './commands.ts'
 import { revealForMsOf } from './terms.ts'
 

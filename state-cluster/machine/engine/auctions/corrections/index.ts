@@ -37,7 +37,6 @@ export const bidCorrections: Domain = {
       'corrections',
     ),
   ],
-  replies: [],
   outboxKinds: {
     BIDS_REMOVED: { code: 400, ...always },
     WIN_UNDONE: { code: 401, ...always },

@@ -13,8 +13,6 @@ import { lotOfId } from '../../../../../protocol/lots.ts'
 import { nextFallAfter } from '../../../../../protocol/price-schedule.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
 import { refuseMissing } from '../../../core/refuse.ts'
-import { followConsignorEdit } from '../../../office/billing/consignors/link.ts'
-import { keepFirstVersion, recordEdit } from '../../ledger/versions.ts'
 import type { Auction } from '../auction.ts'
 import { markVoid } from '../binding.ts'
 import { open } from '../lifecycle.ts'
@@ -27,6 +25,7 @@ import { tellSale } from '../sales/follow-lot.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
 import { Terms } from '../stored-terms.ts'
+import { keepFirstVersion, recordEdit } from '../versions.ts'
 import { viewOf } from '../views.ts'
 import type { EditAuction } from './commands.ts'
 import { termsPatch } from './patch.ts'
@@ -48,7 +47,7 @@ export function editAuction(context: ApplyContext, command: EditAuction): Reply 
   if (!plan.ok) return plan
   const privateBefore = state.privates.get(auctionId)
   editPrivate(state, auctionId, command.private)
-  followConsignorEdit(context, auctionId, privateBefore)
+  state.office.followLotEdit(context, auctionId, privateBefore)
   if (plan.fields.length === 0) return { ok: true, type: 'auction', auctionId, seq: auction.seq }
   return manage(context, command, () => {
     applyEdit(context, auction, plan, command.reason)

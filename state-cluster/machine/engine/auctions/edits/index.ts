@@ -3,7 +3,6 @@
  *
  * Source: docs/reference/spec.md EDIT1 to EDIT7.
  */
-import { corrupt } from '../../../../../lib/wire/codec.ts'
 import { hasLotPrefix } from '../../../../../protocol/lots.ts'
 import type { CommandDefinition, Domain } from '../../../core/domain.ts'
 import { formatOf } from '../formats/registry.ts'
@@ -40,12 +39,7 @@ export const edits: Domain = {
   name: 'edits',
   firstCode: 224,
   commands: [edit],
-  replies: [],
   events: { auction: [auctionEdited], sale: [lotEdited] },
   // A retry may succeed, because retracting the only bid unlocks the terms.
   rejections: { terms_locked: { code: 224, mayTurn: true }, reason_required: { code: 225, mayTurn: true } },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: edits have none'), finish: () => [] }),
 }

@@ -8,10 +8,10 @@
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
-import { keepFirstVersion } from '../../ledger/versions.ts'
 import type { Auction } from '../auction.ts'
 import { tellSale } from '../sales/follow-lot.ts'
 import { Terms } from '../stored-terms.ts'
+import { keepFirstVersion } from '../versions.ts'
 import { publishEdit, voidBids } from './edit-auction.ts'
 
 /** Gives the withdrawn lot the terms, times and owner of `fresh`, and returns it. The caller opens it if it is due. */

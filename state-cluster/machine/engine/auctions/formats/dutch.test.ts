@@ -3,7 +3,7 @@ import { applyEvent, askingBidAt } from '../../../../../clients/core/auction-sta
 import { Random } from '../../../../../lib/runtime/random.ts'
 import type { AuctionView } from '../../../../../protocol/auction-view.ts'
 import { publicEventFrame, wireView } from '../../../../../server/engine/frames/frames.ts'
-import { isPublic } from '../../../tables.ts'
+import { isPublic } from '../../../core/streams.ts'
 import { Sale, startMs } from '../../../testing/sale.ts'
 import { violationsOf } from '../../../violations.ts'
 

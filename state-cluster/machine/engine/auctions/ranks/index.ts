@@ -5,18 +5,11 @@
  *
  * Source: docs/reference/spec.md RANK1 to RANK6.
  */
-import { corrupt } from '../../../../../lib/wire/codec.ts'
 import type { Domain } from '../../../core/domain.ts'
 import { offerMade, ranked } from './events.ts'
 
 export const ranks: Domain = {
   name: 'ranks',
   firstCode: 144,
-  commands: [],
-  replies: [],
   events: { account: [ranked, offerMade] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: none of ranks'), finish: () => [] }),
 }

@@ -23,8 +23,6 @@ declare module '../../../core/domain.ts' {
 export const retention: Domain = {
   name: 'retention',
   firstCode: 80,
-  commands: [],
-  replies: [],
   streams: { ended: { code: 80, audience: 'house' } },
   events: { house: [historyRemoved], ended: [auctionEnded], archive: [auctionRemoved] },
   parts: () => ({ retention: new Retention() }),

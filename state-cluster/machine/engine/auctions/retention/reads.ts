@@ -8,9 +8,9 @@
 
 import { count, id, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { PlacedEvent, StreamId } from '../../../core/events.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
-import type { PlacedEvent, StreamId } from '../../../events.ts'
-import { streamCodes } from '../../../tables.ts'
+import { streamCodes } from '../../../core/streams.ts'
 
 interface Kept {
   readonly events: readonly PlacedEvent[]

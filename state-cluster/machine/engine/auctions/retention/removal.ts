@@ -7,9 +7,9 @@
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { PlacedEvent, StreamId } from '../../../core/events.ts'
 import type { ReadSource } from '../../../core/read.ts'
-import type { PlacedEvent, StreamId } from '../../../events.ts'
-import { streamCodes } from '../../../tables.ts'
+import { streamCodes } from '../../../core/streams.ts'
 import { keyOfPage, ordinalsPerPage, pageOf } from '../by-ordinal.ts'
 import { bidderIdOf, endOf, endPositionOf, ordinalOf } from '../rows.ts'
 

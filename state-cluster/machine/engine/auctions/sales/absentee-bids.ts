@@ -9,11 +9,12 @@
  */
 import type { RequestId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
-import { refuse, refuseBid } from '../../../core/refuse.ts'
+import { refuse } from '../../../core/refuse.ts'
 import { type Auction, Bidder } from '../auction.ts'
 import { currentVersions } from '../binding.ts'
 import type { PlaceBid } from '../commands.ts'
 import { replyTo } from '../sealed-bids.ts'
+import { refuseBid } from '../visibility.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './admission.ts'
 
 /** Whether bidders may leave a maximum: it is a lot that will open, and an English auction. */

@@ -16,7 +16,6 @@ import { findPlausibleAmount } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
-import { isBarredConsignor } from '../../../office/billing/consignors/own-lots.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import type { BidderFacts } from '../formats/format.ts'
 import { hasBid } from '../last-bid.ts'
@@ -38,8 +37,8 @@ export function refuseStranger(
   auction: Auction,
   subject: SubjectId,
 ): Rejected | undefined {
-  if (state.erased.has(subject)) return notAdmitted
-  if (isBarredConsignor(state, auction, subject)) return related
+  if (state.office.isErased(state, subject)) return notAdmitted
+  if (state.office.isBarredConsignor(state, auction, subject)) return related
   if (auction.lot === undefined) return undefined
   const sale = state.sales.ofLot(auction)
   if (sale === undefined || sale.sellerId === subject) return notAdmitted
@@ -48,7 +47,7 @@ export function refuseStranger(
     const refusal = refuseBlocked(state, id)
     if (refusal !== undefined) return refusal
     if (auction.terms.lotTerms?.related.includes(id) === true) return related
-    if (id !== subject && isBarredConsignor(state, auction, id)) return related
+    if (id !== subject && state.office.isBarredConsignor(state, auction, id)) return related
   }
   return paddle?.main.status === 'approved' ? undefined : notAdmitted
 }

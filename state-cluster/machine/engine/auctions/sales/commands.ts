@@ -28,7 +28,8 @@ import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../prot
 import { accepted } from '../../../core/domain.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { reason } from '../../house/acts.ts'
-import { expected, increments, softClose } from '../commands.ts'
+import { increments } from '../../house/increments.ts'
+import { expected, softClose } from '../commands.ts'
 import { chargeClass } from './charge-classes.ts'
 import { guestTermsShape } from './guest-terms.ts'
 

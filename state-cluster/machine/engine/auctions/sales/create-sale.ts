@@ -15,8 +15,8 @@ import { isWithin, type Limits, limits } from '../../../core/limits.ts'
 import type { Patch } from '../../../core/patch-codec.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { publishCreation } from '../../house/acts.ts'
-import { recordConditions } from '../../ledger/versions.ts'
 import { softCloseFault } from '../terms.ts'
+import { recordConditions } from '../versions.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
 import { findGuestFeature } from './guest-terms.ts'
 import { modeFault, namesSaleDayTerms } from './live/terms.ts'
@@ -81,7 +81,7 @@ export function createSale(context: ApplyContext, command: CreateSale): Reply {
   const made: Reply = { ok: true, type: 'sale', saleId }
   if (known !== undefined) return isSame(known, subject, terms) ? made : refuse('sale_exists')
   // A removed sale's book still has the id.
-  if (state.group.has('invoices') && state.books.has(saleId)) return refuse('sale_exists')
+  if (state.office.hasBook(state, saleId)) return refuse('sale_exists')
   const isOver = command.isDraft === undefined && (terms.closesAtMs ?? Number.POSITIVE_INFINITY) <= atMs
   if (isOver) return { ok: false, code: 'terms_invalid', field: 'closesAt' }
   const past = command.isDraft ? undefined : refusePastSection(terms, atMs)

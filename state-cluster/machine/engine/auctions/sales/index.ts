@@ -11,7 +11,6 @@ import * as auctioneer from './auctioneer.ts'
 import { blockBidder, blockBidderRequest } from './block-bidder.ts'
 import * as commands from './commands.ts'
 import { createSale, createSaleRequest, featureOfSale } from './create-sale.ts'
-import { recordDeposit, recordDepositRequest } from './deposits.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
 import { SaleLoader } from './loader.ts'
 import { lotKind } from './lot-row.ts'
@@ -74,7 +73,6 @@ export const sales: Domain = {
         (number ?? isKnown ?? mailThrough) === undefined ? 'sales' : 'people',
     },
     { ...commands.blockBidder, run: blockBidder, request: blockBidderRequest, feature },
-    { ...commands.recordDeposit, run: recordDeposit, request: recordDepositRequest, feature },
     { ...commands.removeSale, run: removeSale, request: removeSaleRequest, feature },
     { ...commands.openLot, run: auctioneer.openLot, request: auctioneer.openLotRequest, feature },
     {

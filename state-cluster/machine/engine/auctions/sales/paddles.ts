@@ -14,7 +14,6 @@ import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
-import { approveIfReady } from '../../../office/billing/cards/saved-cards.ts'
 import { queueMailEntry } from '../../buyers/mail.ts'
 import { publishAct } from '../../house/acts.ts'
 import { refuseBlocked } from './admission.ts'
@@ -29,7 +28,7 @@ export function enterSale(
 ): Reply {
   const sale = state.sales.get(saleId)
   if (sale === undefined || sale.stage === 'draft') return refuse('sale_not_found')
-  if (state.erased.has(subject)) return refuse('not_admitted')
+  if (state.office.isErased(state, subject)) return refuse('not_admitted')
   const refusal = refuseBlocked(state, subject)
   if (refusal !== undefined) return refusal
   if ((conditionsVersion ?? sale.conditionsVersion) !== sale.conditionsVersion) return refuse('state_changed')
@@ -48,8 +47,7 @@ export function enterSale(
     sale.lastSelfNumber = number
     state.changes.touch(sale)
   }
-  if (isAwaited) state.cardPayers.set(saleId, subject, { isAwaited })
-  else approveIfReady(state, paddle)
+  state.office.followEntry(state, paddle, isAwaited)
   join(state, paddle)
   if (conditionsVersion !== undefined && paddle.accepted?.conditionsVersion !== conditionsVersion) {
     paddle.accepted = { conditionsVersion, atMs }

@@ -8,7 +8,6 @@
  */
 import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
-import { keepBookOf } from '../../../office/billing/follow-auctions.ts'
 import type { RemoveSale } from './commands.ts'
 import { publishSaleAct } from './sale-acts.ts'
 
@@ -23,7 +22,7 @@ export function removeSale(context: ApplyContext, command: RemoveSale): Reply {
     .every((id) => auctions.inMemory(id)?.hasEnded !== false)
   if (!isOver || sale.isBusy || sale.stage === 'publishing') return refuse('sale_not_over')
   for (const id of sale.firstDrafts(sale.drafts.size)) privates.set(id, [])
-  keepBookOf(context, sale)
+  context.state.office.followSaleRemoval(context, sale)
   sales.remove(sale)
   publishSaleAct(context, command.type, command)
   return { ok: true, type: 'sale', saleId }

@@ -17,11 +17,6 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
-import { voidReopened } from '../../../office/billing/follow-auctions.ts'
-import { refuseSettled, refuseState } from '../../../office/billing/resale/admission.ts'
-import { findBookOfLot, findChangedPrice } from '../../../office/billing/resale/outcome.ts'
-import { findRelease } from '../../../office/copies/moves.ts'
-import { regroupReopened } from '../../../office/links/regroup-bids.ts'
 import { type Auction, aliasOf } from '../auction.ts'
 import { standingBidders } from '../lifecycle.ts'
 import { chargedOn, notify, publishPrivate, stamp } from '../publish.ts'
@@ -50,7 +45,7 @@ export function reopenLot(context: ApplyContext, command: ReopenLot, closesAtMs?
     auction.owner = owner
     if (isMoved) context.gain(owner.id)
     takeBackEnd(context, auction, sale, command.subject, closesAtMs)
-    regroupReopened(context, auction, command)
+    state.office.followReopening(context, auction, command)
     return undefined
   })
 }
@@ -67,16 +62,13 @@ function refuseToReopen(
   const isLast = sale.lastOver !== undefined && sale.lastOver === lotOfId(id)?.number
   const isAnyLot = state.group.has('corrections')
   if (!(isLast || isAnyLot) || state.auctions.inMemory(id) === undefined) return refuse('sale_moved_on')
-  const book = findBookOfLot(state, auction)
-  if (book && findRelease(book, auction)) return refuseState('released')
-  // A saved card may be charged at the hammer, so a payment does not stop the clerk from undoing the latest one.
-  const settled = book && (isOneOfMany || !isLast) ? refuseSettled(book, auction) : undefined
-  if (settled !== undefined) return settled
+  const refusal = state.office.refuseReopening(state, auction, isLast && !isOneOfMany)
+  if (refusal !== undefined) return refusal
   const { leader, maxBid, price = 0 } = findRestoredLead(auction)
   const paddle = leader && sale.paddleOf(leader.id)
   if (paddle === undefined) return undefined
   const lead = { maxBid, price }
-  const undone = findChangedPrice(state, auction, paddle.bidderId)
+  const undone = state.office.findChangedPrice(state, auction, paddle.bidderId)
   return exceedsLimitOnRestore(state, paddle, auction, lead, undone) ? refuse('over_limit') : undefined
 }
 
@@ -122,7 +114,7 @@ function takeBackEnd(
   tellSale(context, auction, sale)
   for (const bidder of standingBidders(auction))
     publishPrivate(context, bidder === highBidder ? 'leading' : 'outbid', bidder, price ?? 0, askingBid)
-  if (!voidReopened(context, auction, by) && winner !== undefined && hammerPrice !== undefined) {
+  if (!state.office.voidReopened(context, auction, by) && winner !== undefined && hammerPrice !== undefined) {
     const paddle = sale.paddleOf(winner.id)
     if (paddle !== undefined) {
       paddle.won -= hammerPrice

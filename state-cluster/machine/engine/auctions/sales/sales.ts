@@ -30,7 +30,6 @@ import { isLotNumber, lotIdOf, numberAtPlace, placeOfLot } from '../../../../../
 import type { Amount } from '../../../../../protocol/money.ts'
 import { Stored } from '../../../core/changes.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
-import { type Evening, evening } from '../../../office/evening/commands.ts'
 import type { Auction } from '../auction.ts'
 import { type Arrangement, arrangement } from './arrangement.ts'
 import {
@@ -40,6 +39,7 @@ import {
   type SaleTerms,
   saleTerms,
 } from './commands.ts'
+import { type Evening, evening } from './evening.ts'
 import { type SaleTask, saleTask } from './whole-sale/task.ts'
 
 export const saleKind = 112

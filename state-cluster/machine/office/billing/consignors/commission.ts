@@ -4,13 +4,13 @@
  * Source: docs/reference/spec.md CONSIGN2, CONSIGN3.
  */
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
-import { amountMax } from '../../../../../protocol/money.ts'
+import { type Amount, amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
-import { findMarketplaceSeller } from '../../marketplace/platform-fee.ts'
 import type { Book } from '../book.ts'
 import { findNetCommission } from '../tax/commission-tax.ts'
 import { findAccount, termsApplied } from './accounts.ts'
 import { matchConsignors, readConsignorText } from './own-lots.ts'
+import { findMarketplaceSeller } from './platform-fee.ts'
 import { type CommissionTerms, type Consignor, commissionTerms, computeCommission } from './register.ts'
 
 interface Consigned {
@@ -72,4 +72,9 @@ export function commissionOn(
     consignorId: id,
     commission: earlier.price === price ? findNetCommission(earlier) : computeCommission(terms, price),
   }
+}
+
+export interface Commission {
+  readonly consignorId?: SubjectId
+  readonly commission: Amount
 }

@@ -10,7 +10,6 @@
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState, Reply } from '../../../core/domain.ts'
 import type { PrivateFields } from '../../../engine/auctions/commands.ts'
-import { isMarketplaceBook } from '../../marketplace/platform-fee.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withBook } from '../book-commands.ts'
 import { bookIdOfAuction } from '../ids.ts'
@@ -19,6 +18,7 @@ import { taxCommission } from '../tax/commission-tax.ts'
 import type { LinkConsignors } from './commands.ts'
 import { applyTerms, findConsignor, hasRoomFor } from './commission.ts'
 import { readConsignorText } from './own-lots.ts'
+import { isMarketplaceBook } from './platform-fee.ts'
 import { type Consignor, computeCommission } from './register.ts'
 
 const changesPerCommand = 200

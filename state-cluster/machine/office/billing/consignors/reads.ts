@@ -21,12 +21,11 @@ import {
 import type { AuctionId, GroupId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { placedEvent } from '../../../core/events.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { chargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
-import { placedEvent } from '../../../events.ts'
 import { type Book, isLive } from '../book.ts'
-import { hasTestPayment } from '../cards/cover.ts'
-import { hooks } from '../hooks.ts'
+import { hasTestPayment, isPaid } from '../cards/cover.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { formatNumber } from '../invoices/series.ts'
 import { readResales } from '../resale/offers.ts'
@@ -118,7 +117,7 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
       commission,
       ...(purchase.commissionTax && !purchase.commissionTax.isIncluded && { tax: purchase.commissionTax }),
       ...(purchase.chargeClass?.marginScheme && { isMarginScheme: true as const }),
-      isPaid: hooks.isPaid?.(book, purchase) === true && !hasTestPayment(book, purchase),
+      isPaid: isPaid(book, purchase) && !hasTestPayment(book, purchase),
     }
   })
   const revision = findRevision(book, [...account.snapshots, takeSnapshot(book, account)])

@@ -23,6 +23,7 @@ import { applyBands, basisPointsMax, premiumBandsMax } from '../../../../../prot
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
+import { foldWords, nameKey } from '../../../engine/buyers/contact.ts'
 
 export const consignorKind = 250
 /** The current name and the latest former ones, which lots that were entered earlier may still use. */
@@ -59,15 +60,6 @@ export function computeCommission({ bands, minimum = 0 }: CommissionTerms, price
   return Math.min(price, Math.max(minimum, applyBands(bands, price)))
 }
 
-/** Every replica must fold alike, so this uses no Unicode property, which could differ between versions of Node. */
-function foldWords(given: string): string[] {
-  const plain = given.normalize('NFKD').replace(/[\u0300-\u036f]|[\u00ad\u200b-\u200f\ufeff]/g, '')
-  const words = plain.toLowerCase().split(/[\s!-/:-@[-`{-~\u2010-\u201f]+/)
-  return words.some((word) => word !== '') ? words.filter((word) => word !== '') : [plain.trim()]
-}
-
-/** Equal for `José García` and `GARCIA, Jose`. */
-export const nameKey = (name: string): string => foldWords(name).sort().join(' ')
 const codeKey = (code: string): string => foldWords(code).join(' ')
 
 const listKeys = ({ code, names }: Consignor): string[] => [

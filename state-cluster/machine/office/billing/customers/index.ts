@@ -17,7 +17,6 @@ export const customers: Domain = {
     { ...legs.postLeg, run: postLeg, ...rules },
     { ...legs.undoLeg, run: undoLeg, ...rules },
   ],
-  replies: [],
   events: { billing: [legs.legDecided] },
   parts: ({ changes }) => ({ openAccounts: new OpenAccounts(changes) }),
   rowKinds: [progressKind, markKind],

@@ -58,8 +58,5 @@ export const giving: Domain = {
       events.givingCleared,
     ],
   },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
   loader: () => ({ load: () => true, finish: () => [] }),
 }

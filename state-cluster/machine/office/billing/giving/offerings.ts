@@ -7,9 +7,9 @@
  */
 import { appealsMax, saleItemsMax } from '../../../../../protocol/billing/giving-terms.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
-import { refuseField, refuseState } from '../resale/admission.ts'
+import { refuseField } from '../resale/admission.ts'
 import type { RemoveOffering, SetAppeal, SetGiving, SetSaleItem } from './commands.ts'
 import { appealSet, givingSet, offeringRemoved, saleItemSet } from './events.ts'
 import { givingOf } from './giving.ts'

@@ -5,13 +5,13 @@
  * not_admitted · amount_invalid · limit_exceeded. Event: invoice_line_added. Source: docs/reference/spec.md GUEST4.
  */
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'
 import { withStaffBook } from '../book-commands.ts'
 import { givingOf } from '../giving/giving.ts'
 import { chargeTax } from '../giving/lines.ts'
 import { addPledge } from '../giving/pledge.ts'
-import { refuseField, refuseState } from '../resale/admission.ts'
+import { refuseField } from '../resale/admission.ts'
 import { type ApprovePledge, heldPledgesOf } from './held-pledges.ts'
 
 export function runApprovePledge(context: ApplyContext, command: ApprovePledge): Reply {

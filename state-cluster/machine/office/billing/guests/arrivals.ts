@@ -8,14 +8,13 @@
 import { count, flag, id, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'
 import { admitBidder } from '../../../engine/auctions/sales/paddles.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book, BookPart } from '../book.ts'
 import { bookCommand, withStaffBook } from '../book-commands.ts'
 import { bookEvent } from '../events.ts'
-import { refuseState } from '../resale/admission.ts'
 
 const arrival = { guestId: id<SubjectId>(), hasArrived: flag }
 

@@ -9,7 +9,7 @@ import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import { feeCoverDescription } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
 import { bookCommand, withBook } from '../book-commands.ts'
 import { givingOf } from '../giving/giving.ts'
@@ -17,7 +17,6 @@ import { cancelLine } from '../giving/lines.ts'
 import { addPledge } from '../giving/pledge.ts'
 import type { InvoiceLineAdded } from '../invoices/events.ts'
 import { invoicesOf, listPooledInvoices } from '../invoices/invoice.ts'
-import { refuseState } from '../resale/admission.ts'
 
 export const coverCardFee = bookCommand('cover_card_fee', 578, { amount: count })
 type CoverCardFee = VariantOf<typeof coverCardFee>

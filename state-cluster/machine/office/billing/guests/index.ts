@@ -18,10 +18,6 @@ export const guests: Domain = {
     { ...defineBookCommand(approvePledge, runApprovePledge), feature: () => 'one_account' },
     { ...defineBookCommand(coverCardFee, runCoverCardFee), feature: () => 'whole_gala' },
   ],
-  replies: [],
   events: { billing: [arrivalRecorded, pledgeHeld, pledgeDeclined] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
   loader: () => ({ load: () => true, finish: () => [] }),
 }

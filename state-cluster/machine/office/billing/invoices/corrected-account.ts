@@ -1,9 +1,9 @@
 /** What the e-mail about a credit note must know of the rest of the account. Source: docs/reference/spec.md INVOICE17. */
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'
-import { findPayerId } from '../../links/shared-bills.ts'
 import type { Book } from '../book.ts'
 import { isWithPayer } from '../sent-documents.ts'
+import { findPayerId } from '../shared-bills.ts'
 import { type Account, invoicesOf } from './invoice.ts'
 import { sumOf } from './settle.ts'
 import type { PayerAccountView } from './view.ts'

@@ -79,3 +79,10 @@ export function applyDeposit(context: ApplyContext, paddle: Paddle): void {
   const book = bookOf(context.state, paddle)
   if (book !== undefined) settleAccount(context, book, paddle.bidderId)
 }
+
+/** Where a purchase stands at checkout. */
+export interface Invoicing {
+  readonly invoiceId?: string
+  readonly collectedAtMs?: number
+  readonly collectedBy?: SubjectId
+}

@@ -26,8 +26,5 @@ export const letters: Domain = {
     ANNOUNCEMENT: kept(644),
     SECTION_WON: kept(645),
   },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
   loader: () => ({ load: () => true, finish: () => [] }),
 }

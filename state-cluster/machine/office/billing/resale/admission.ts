@@ -11,7 +11,7 @@
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { hasBid } from '../../../engine/auctions/last-bid.ts'
 import {
@@ -20,17 +20,16 @@ import {
   publicExposureOf,
   refuseBlocked,
 } from '../../../engine/auctions/sales/admission.ts'
-import { findRelease } from '../../copies/moves.ts'
-import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { isPrepaid } from '../cards/cover.ts'
 import { isBarredConsignor } from '../consignors/own-lots.ts'
 import { hasBidInPerson } from '../follow-auctions.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
+import { findRelease } from '../lot-moves.ts'
+import { listSharers } from '../shared-bills.ts'
 import { isSecondOne, type LotOffer, listRelistings } from './offers.ts'
+import { findBookOfLot } from './outcome.ts'
 
-/** `state_changed` has many causes here. The server explains each by its `field`. */
-export const refuseState = (field: string): Rejected => ({ ok: false, code: 'state_changed', field })
 export const refuseField = (field: string): Rejected => ({ ok: false, code: 'terms_invalid', field })
 
 /** The person that a command names by id or by paddle number. `undefined`: it names nobody. */
@@ -159,4 +158,16 @@ export function hasPayerConsent(book: Book, auction: Auction | undefined, deal: 
   if (bidder === undefined || !hasBid(bidder) || !hasBidInPerson(bidder)) return false
   const bid = bidder.offers.reduce((sum, offer) => sum + offer.price * offer.quantity, 0)
   return price <= (bid > 0 ? bid : bidder.maxBid)
+}
+
+export function refuseReopening(
+  state: DomainState,
+  auction: Auction,
+  isLatest: boolean,
+): Rejected | undefined {
+  const book = findBookOfLot(state, auction)
+  if (book === undefined) return undefined
+  if (findRelease(book, auction)) return refuseState('released')
+  // A saved card may be charged at the hammer, so a payment does not stop the clerk from undoing the latest one.
+  return isLatest ? undefined : refuseSettled(book, auction)
 }

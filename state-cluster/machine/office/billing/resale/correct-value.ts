@@ -7,12 +7,13 @@
  * Source: docs/reference/spec.md RESALE1.
  */
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
+import { publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
 import { factsOfPurchase } from '../purchases.ts'
-import { refuseField, refuseState } from './admission.ts'
+import { refuseField } from './admission.ts'
 import type { CorrectValue } from './commands.ts'
-import { publishStaffAct, resell, withdrawOvertaken } from './resell.ts'
+import { resell, withdrawOvertaken } from './resell.ts'
 
 export function correctValue(context: ApplyContext, book: Book, command: CorrectValue): Reply {
   const { purchaseId: replaces, reason, subject: by, value } = command

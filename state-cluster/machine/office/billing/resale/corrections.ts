@@ -12,27 +12,21 @@ import { findClass } from '../../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/admission.ts'
-import { moveDeposit, refuseDepositMove } from '../../../engine/auctions/sales/deposits.ts'
-import { findPayerId } from '../../links/shared-bills.ts'
+import { publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
+import { moveDeposit, refuseDepositMove } from '../deposits/record-deposit.ts'
 import { movePledges, retaxOrders } from '../giving/lines.ts'
 import { mergeAccounts } from '../invoices/carry.ts'
 import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
+import { findPayerId } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
-import {
-  findBuyer,
-  hasPayerConsent,
-  refuseBuyer,
-  refuseField,
-  refuseOverLimit,
-  refuseState,
-} from './admission.ts'
+import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './admission.ts'
 import type { CancelPurchase, CorrectPurchase, MergePaddles, SetTaxExempt } from './commands.ts'
 import { isTaxExempt, taxExemptionSet } from './offers.ts'
-import { publishStaffAct, resell, withdrawOvertaken } from './resell.ts'
+import { resell, withdrawOvertaken } from './resell.ts'
 
 interface Change {
   readonly old: Purchase

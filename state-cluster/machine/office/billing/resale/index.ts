@@ -54,8 +54,5 @@ export const resale: Domain = {
   ],
   replies: [commands.purchasesChanged, commands.offerChanged],
   events: { billing: [offerSent, offerEnded, lotRelisted, taxExemptionSet] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
   loader: () => ({ load: () => true, finish: () => [] }),
 }

@@ -15,9 +15,10 @@ import { offersPerLotMax } from '../../../../../protocol/billing/resale-terms.ts
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply } from '../../../core/domain.ts'
-import { refuse } from '../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { join } from '../../../engine/auctions/sales/joining.ts'
+import { publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
 import { chargesFor, factsOfEndedLot, type PurchaseCharges } from '../purchases.ts'
 import {
@@ -27,13 +28,12 @@ import {
   refuseField,
   refuseOffered,
   refuseOverLimit,
-  refuseState,
 } from './admission.ts'
 import type { AnswerOffer, OfferLot, WithdrawOffer } from './commands.ts'
 import { queueNotice } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded, offerSent, readResales } from './offers.ts'
 import { findBookOfLot } from './outcome.ts'
-import { findStatus, publishStaffAct, resell, withdrawOvertaken } from './resell.ts'
+import { findStatus, resell, withdrawOvertaken } from './resell.ts'
 
 const replyOf = ({ offerId }: LotOffer): Reply => ({ ok: true, type: 'offer', offerId })
 

@@ -18,9 +18,9 @@ import {
 import { hasBid } from '../../../engine/auctions/last-bid.ts'
 import { findOwnRow } from '../../../engine/auctions/sales/party.ts'
 import type { AuctionView } from '../../../engine/auctions/view.ts'
-import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
+import { listSharers } from '../shared-bills.ts'
 import { findWinningPurchase, listRelistings } from './offers.ts'
 
 export function findBookOfLot({ books }: DomainState, { id, lot }: Auction): Book | undefined {
@@ -155,4 +155,10 @@ function tellPerson(
       total,
     })
   }
+}
+
+export function isSoldOutright(state: DomainState, lot: Auction): boolean {
+  const purchases = findBookOfLot(state, lot)?.purchasesOfLot(lot.id) ?? []
+  const via = purchases.findLast((one) => one.via !== 'correction')?.via
+  return purchases.some(isLive) && via !== 'hammer' && via !== 'relisting' && via !== 'derived'
 }

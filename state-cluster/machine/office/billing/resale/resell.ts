@@ -4,10 +4,9 @@
  * Source: docs/reference/spec.md RESALE3, RESALE5, RESALE7.
  */
 
-import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
-import { publishAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { carryDiscount } from '../invoices/carry.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
@@ -62,18 +61,4 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   const auction = isKnown ? undefined : context.state.auctions.get(lot.auctionId)
   if (auction !== undefined) queueNotice(context, 'WON_AUCTION', auction, bidderId, { price })
   return purchase
-}
-
-interface StaffCommand {
-  readonly type: string
-  readonly subject: SubjectId
-  readonly requestId: RequestId
-  readonly operator: boolean
-  readonly reason?: string
-}
-
-export function publishStaffAct(context: ApplyContext, command: StaffCommand, object: string): void {
-  const { operator, reason, requestId: request, subject: actor, type: act } = command
-  const role = operator ? 'operator' : 'seller'
-  publishAct(context, { act, object, actor, role, request, ...(reason !== undefined && { reason }) })
 }

@@ -7,8 +7,8 @@ import { computeIncludedTax, computeTax, findCommissionTax } from '../../../../.
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { AppliedClass, ChargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
-import { isMarketplaceBook } from '../../marketplace/platform-fee.ts'
 import type { Book } from '../book.ts'
+import { isMarketplaceBook } from '../consignors/platform-fee.ts'
 
 interface TaxedCommission {
   readonly commission: Amount

@@ -52,10 +52,6 @@ export const tax: Domain = {
   name: 'tax',
   firstCode: 736,
   commands: [{ ...defineBookCommand(command, setBuyerPremium), feature: () => 'customer_accounts' }],
-  replies: [],
   events: { billing: [buyerPremiumSet, statementNumbered] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
   loader: () => ({ load: () => true, finish: () => [] }),
 }

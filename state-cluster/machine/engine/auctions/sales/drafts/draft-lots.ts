@@ -13,7 +13,6 @@ import { isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
-import { followDraft } from '../../../../office/copies/moves.ts'
 import { type AuctionTerms, bySchedule, type CreateAuction } from '../../commands.ts'
 import type { EditAuction } from '../../edits/commands.ts'
 import { changedFields, patchTerms } from '../../edits/patch.ts'
@@ -113,7 +112,7 @@ export function editDraftLot(context: ApplyContext, sale: Sale, command: EditAuc
   if (isMoved) {
     privates.set(newId, privates.get(auctionId))
     dropDraft(state, sale, auctionId)
-    followDraft(context, auctionId, newId)
+    state.office.followDraftLot(context, auctionId, newId)
   }
   const keepsTimes =
     command.makesRoom ?? (terms.durationMs === before.durationMs && terms.opensAtMs === before.opensAtMs)
@@ -137,7 +136,7 @@ export function deleteLot(context: ApplyContext, command: DeleteLot): Reply {
   const id = lotIdOf(saleId, lot)
   if (state.sales.draftOf(id) === undefined) return refuse('auction_not_found')
   dropDraft(state, sale, id)
-  followDraft(context, id)
+  state.office.followDraftLot(context, id)
   publishSaleAct(context, 'delete_draft_lot', command)
   return { ok: true, type: 'sale', saleId }
 }

@@ -14,14 +14,11 @@ import { chargesOn, mayCostMore } from '../../../../../../protocol/charges.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
-import { hasExtraLines } from '../../../../office/billing/giving/lines.ts'
-import { dropsUsedClass } from '../../../../office/billing/tax/classes.ts'
-import { retaxExpenses } from '../../../../office/billing/tax/expense-tax.ts'
-import { recordConditions } from '../../../ledger/versions.ts'
 import type { Auction } from '../../auction.ts'
 import { applyEdit } from '../../edits/edit-auction.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edits/plan-edit.ts'
 import { isPastClose } from '../../lifecycle.ts'
+import { recordConditions } from '../../versions.ts'
 import { visibleCount } from '../../visibility.ts'
 import { type SaleTerms, saleTermsShape } from '../commands.ts'
 import { saleFault } from '../create-sale.ts'
@@ -95,12 +92,12 @@ export function editSale(context: ApplyContext, command: EditSale): Reply {
   if (fields.includes('auctioneers') && !operator && subject !== sale.sellerId)
     return refuseField('not_the_seller', 'auctioneers')
   if (sale.lots.size > mostLots(terms, limits)) return refuse('limit_exceeded')
-  if (dropsUsedClass(context.state, sale, terms.charges)) return refuseField('terms_locked', 'classes')
+  if (context.state.office.isLocked(context.state, sale, 'classes', terms))
+    return refuseField('terms_locked', 'classes')
   if (sale.stage === undefined) return editPublished(context, sale, terms, fields, command) ?? done
-  const isRetaxed = sale.charges.commissionTaxBasisPoints !== terms.charges.commissionTaxBasisPoints
+  const before = sale.terms
   replaceTerms(context.state, sale, terms)
-  const book = isRetaxed && context.state.books.get(saleId)
-  if (book) retaxExpenses(context, book, subject, Number.POSITIVE_INFINITY)
+  context.state.office.followSaleEdit(context, sale, { before, fields, by: subject })
   publishSaleAct(context, 'edit_draft', { subject, requestId: command.requestId, operator, saleId })
   return done
 }
@@ -137,7 +134,7 @@ function editPublished(
   if (sale.lots.size > 0 && fields.includes('mode')) return refuseField('terms_locked', 'mode')
   // Deposits were paid in the sale's currency, and refunding them needs the deposit terms.
   if (sale.deposits.length > 0 && fields.includes('currency')) return refuseField('terms_locked', 'currency')
-  if (fields.includes('currency') && hasExtraLines(state, sale))
+  if (fields.includes('currency') && state.office.isLocked(state, sale, 'currency', terms))
     return refuseField('terms_locked', 'currency')
   if (sale.deposits.length > 0 && terms.deposit === undefined) return refuseField('terms_locked', 'deposit')
   if (fields.includes('closesAt')) {

@@ -53,7 +53,6 @@ export const drafts: Domain = {
       feature: ({ lot }: commands.DeleteLot) => (hasLotPrefix(lot) ? 'working_lists' : 'catalogue'),
     },
   ],
-  replies: [],
   events: { sale: [commands.saleEdited] },
   parts: ({ changes }) => ({ privates: new PrivateRows(changes) }),
   rowKinds: [privateKind],

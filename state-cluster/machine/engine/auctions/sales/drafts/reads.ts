@@ -21,7 +21,6 @@ import { lotOfId } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import type { DomainState } from '../../../../core/domain.ts'
 import { readOfGroup } from '../../../../core/read.ts'
-import { withCorrectedClass } from '../../../../office/billing/tax/classes.ts'
 import { placeholderOwner } from '../../archive.ts'
 import type { Auction } from '../../auction.ts'
 import { type AuctionTerms, auctionTerms, bySchedule, privateFields } from '../../commands.ts'
@@ -108,8 +107,7 @@ function describeDraft(state: DomainState, auctionId: AuctionId): StaffTerms | u
 }
 
 function describeAuction(state: DomainState, auction: Auction): StaffTerms {
-  const sale = auction.hasEnded ? state.sales.ofLot(auction) : undefined
-  const terms = withCorrectedClass(sale && state.books.get(sale.id), auction.id, currentTerms(auction))
+  const terms = state.office.correctTerms(state, auction, currentTerms(auction))
   const usual =
     incrementsOfSale(termsOfLot(state, auction)) ??
     state.house.settings.increments?.[terms.currency] ??

@@ -1,14 +1,13 @@
 /**
- * The domain of the desk: the hammer, written bids and paper results. It has no rows, because lots and bidders hold its state.
+ * The domain of the desk: the hammer and written bids. It has no rows, because lots and bidders hold its state.
  *
  * Source: docs/reference/spec.md LIVE5 to LIVE10.
  */
-import { corrupt, type Variant } from '../../../../../../lib/wire/codec.ts'
+import type { Variant } from '../../../../../../lib/wire/codec.ts'
 import type { ApplyContext, Command, CommandDefinition, Domain, Reply } from '../../../../core/domain.ts'
 import type { FeatureName } from '../../../../core/features.ts'
 import * as commands from './commands.ts'
 import { hammerLot, passLot } from './hammer.ts'
-import { enterPaperResult } from './paper-results.ts'
 import { enterWrittenBid, withdrawWrittenBid } from './written-bids.ts'
 
 declare module '../../../../core/domain.ts' {
@@ -54,24 +53,11 @@ export const liveSales: Domain = {
       'mayLower',
     ]),
     defineStaffCommand(commands.withdrawWrittenBid, withdrawWrittenBid, ['auctionId', 'paddle']),
-    defineStaffCommand(commands.enterPaperResult, enterPaperResult, [
-      'auctionId',
-      'paddle',
-      'amount',
-      'belowReserve',
-      'overrides',
-    ]),
   ],
-  replies: [],
-  events: {},
   // A retry may succeed, because bids, reserves and maxima change.
   rejections: {
     paddle_needed: { code: 320, mayTurn: true },
     reserve_not_met: { code: 321, mayTurn: true },
     would_lower: { code: 322, mayTurn: true },
   },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: live sales have none'), finish: () => [] }),
 }

@@ -6,10 +6,7 @@
 import { lotOfId } from '../../../../../../protocol/lots.ts'
 import type { ApplyContext, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
-import { isLive } from '../../../../office/billing/book.ts'
-import { findBookOfLot } from '../../../../office/billing/resale/outcome.ts'
 import { publishAct } from '../../../house/acts.ts'
-import { isHeld } from '../../../incidents/holds.ts'
 import type { Auction } from '../../auction.ts'
 import { closeAuction } from '../../close-auction.ts'
 import { extend, isPastClose, pause, resume } from '../../lifecycle.ts'
@@ -44,10 +41,7 @@ const changes: Readonly<Record<ControlSale['action'], Change>> = {
   resume(context, lot, { sender, sinceMs, spanMs }, { id: saleId }) {
     const { atMs, state } = context
     const { closesAtMs, pausedAtMs } = lot
-    const isPausedBySale =
-      pausedAtMs !== undefined &&
-      pausedAtMs >= sinceMs &&
-      !state.incidents.open.some((one) => one.auctionId === lot.id && isHeld(state, one))
+    const isPausedBySale = pausedAtMs !== undefined && pausedAtMs >= sinceMs && !state.incidents.holdsLot(lot)
     if (!isPausedBySale) {
       if (followsSchedule(lot)) postponeLot(context, lot, closesAtMs + spanMs)
       return undefined
@@ -73,7 +67,7 @@ const changes: Readonly<Record<ControlSale['action'], Change>> = {
       return undefined
     }
     if (lot.status === 'cancelled' || lot.terms.isLive || lot.endedAtMs < sinceMs) return undefined
-    if (isSoldOutright(context, lot)) return refuse('bid_binding')
+    if (context.state.office.isSoldOutright(context.state, lot)) return refuse('bid_binding')
     return reopenLot(context, { type: 'reopen_lot', ...sender, auctionId: lot.id }, closesAtMs)
   },
 }
@@ -84,13 +78,6 @@ export function postponeLot(context: ApplyContext, lot: Auction, closesAtMs: num
   if (closesAtMs > context.state.limits.closesAtMsMax) return refuse('limit_exceeded')
   extend(context, lot, closesAtMs, 'operator')
   return done
-}
-
-/** Whether the buyer has the lot by buy-now, from paper or through an offer, so that the close did not decide it. */
-function isSoldOutright({ state }: ApplyContext, lot: Auction): boolean {
-  const purchases = findBookOfLot(state, lot)?.purchasesOfLot(lot.id) ?? []
-  const via = purchases.findLast((one) => one.via !== 'correction')?.via
-  return purchases.some(isLive) && via !== 'hammer' && via !== 'relisting' && via !== 'derived'
 }
 
 /** Takes one step, and returns the task's new progress. */

@@ -8,7 +8,7 @@
  */
 import type { ApplyContext, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
 import { isWithin } from '../../../../core/limits.ts'
-import { refuse } from '../../../../core/refuse.ts'
+import { refuse, refuseState } from '../../../../core/refuse.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { findSection, noSection, termsOfSection } from '../sections/terms.ts'
@@ -32,8 +32,6 @@ export function controlSale(context: ApplyContext, command: ControlSale): Reply 
       : { spanMs, sinceMs: Math.max(0, atMs - endedWithinMs) }
   return startTask(context, sale, action, command, { ...times, ...(section !== undefined && { section }) })
 }
-
-const refuseState = (field: string): Rejected => ({ ok: false, code: 'state_changed', field })
 
 function refuseControl(
   { atMs, state: { limits } }: ApplyContext,

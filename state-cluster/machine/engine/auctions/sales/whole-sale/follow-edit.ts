@@ -4,9 +4,6 @@
  * Source: docs/reference/spec.md SCHEDULE4, RATES1 to RATES3.
  */
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
-import { headerOfSale } from '../../../../office/billing/book.ts'
-import { approveIfReady } from '../../../../office/billing/cards/saved-cards.ts'
-import { ratesCorrected } from '../../../../office/billing/rates/agreed-rates.ts'
 import type { Auction } from '../../auction.ts'
 import { isPastClose } from '../../lifecycle.ts'
 import type { SaleTerms } from '../commands.ts'
@@ -46,13 +43,6 @@ export function followEdit(context: ApplyContext, sale: Sale, { before, fields, 
       if (wasExtended && !followsSchedule(lot) && !isPastClose(lot, atMs))
         postponeLot(context, lot, lot.closesAtMs + (toMs ?? fromMs) - fromMs)
     }
-  if (fields.includes('requiresCard') || fields.includes('needsApproval'))
-    for (const paddle of sale.paddles) approveIfReady(state, paddle)
-  if (!fields.includes('charges') || !isCorrectable(state, 'charges')) return
-  const book = state.books.open(sale.id, () => headerOfSale(sale))
-  book.write(context, ratesCorrected, {
-    conditionsVersion: sale.conditionsVersion - 1,
-    before: before.charges,
-  })
-  startTask(context, sale, 'reprice', sender)
+  if (state.office.followSaleEdit(context, sale, { before, fields, by: sender.subject }))
+    startTask(context, sale, 'reprice', sender)
 }

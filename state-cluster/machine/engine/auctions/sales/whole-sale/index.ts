@@ -3,9 +3,7 @@
  *
  * Source: docs/reference/spec.md WHOLE1 to WHOLE5, RATES1 to RATES3.
  */
-import { corrupt } from '../../../../../../lib/wire/codec.ts'
 import type { Domain } from '../../../../core/domain.ts'
-import { earlierRatesKept, ratesCorrected } from '../../../../office/billing/rates/agreed-rates.ts'
 import * as commands from './commands.ts'
 import { controlSale, controlSaleRequest } from './control-sale.ts'
 import { continueSaleTask } from './run-task.ts'
@@ -25,9 +23,4 @@ export const wholeSales: Domain = {
     { ...commands.continueSaleTask, run: continueSaleTask, mayRepeat: true, feature },
   ],
   replies: [commands.saleProgress],
-  events: { billing: [ratesCorrected, earlierRatesKept] },
-  parts: () => ({}),
-  rowKinds: [],
-  rows: () => [],
-  loader: () => ({ load: () => corrupt('rows: a task is stored with its sale'), finish: () => [] }),
 }

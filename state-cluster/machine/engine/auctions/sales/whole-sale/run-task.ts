@@ -6,7 +6,6 @@
  */
 import type { ApplyContext, DomainState, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
-import { repriceSome } from '../../../../office/billing/rates/reprice.ts'
 import type { Sale } from '../sales.ts'
 import { changeSomeLots } from './change-lots.ts'
 import type { ContinueSaleTask } from './commands.ts'
@@ -52,7 +51,7 @@ function listRunnable({ incidents, sales }: DomainState): Sale[] {
 
 function takeStep(context: ApplyContext, sale: Sale): Reply {
   if (sale.task?.isDone === false) {
-    const step = sale.task.action === 'reprice' ? repriceSome : changeSomeLots
+    const step = sale.task.action === 'reprice' ? context.state.office.repriceSome : changeSomeLots
     context.state.sales.setTask(sale, step(context, sale, sale.task))
   }
   const { changed, skipped, skippedCount } = sale.task ?? noProgress

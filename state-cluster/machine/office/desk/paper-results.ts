@@ -9,23 +9,13 @@
  * Source: docs/reference/spec.md LIVE9.
  */
 
-import type { SubjectId } from '../../../../../../protocol/ids.ts'
-import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
-import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
-import { refuse, refuseByTime } from '../../../../core/refuse.ts'
-import { bookOf } from '../../../../office/billing/follow-auctions.ts'
-import { chargesFor, factsOfLot } from '../../../../office/billing/purchases.ts'
-import {
-  hasPayerConsent,
-  refuseOverLimit,
-  refuseState,
-  refuseUnits,
-} from '../../../../office/billing/resale/admission.ts'
-import { findWinningPurchase } from '../../../../office/billing/resale/offers.ts'
-import { resell, withdrawOvertaken } from '../../../../office/billing/resale/resell.ts'
-import { type Auction, isUnnamed } from '../../auction.ts'
-import { manageLot } from '../auctioneer.ts'
-import type { EnterPaperResult } from './commands.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type Amount, isAmount } from '../../../../protocol/money.ts'
+import type { ApplyContext, Rejected, Reply } from '../../core/domain.ts'
+import { refuse, refuseByTime, refuseState } from '../../core/refuse.ts'
+import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
+import { manageLot } from '../../engine/auctions/sales/auctioneer.ts'
+import type { EnterPaperResult } from '../../engine/auctions/sales/live/commands.ts'
 import {
   findHolder,
   isBelowReserve,
@@ -33,7 +23,12 @@ import {
   publishBelowReserve,
   refusePrice,
   sellToNamed,
-} from './named-buyer.ts'
+} from '../../engine/auctions/sales/live/named-buyer.ts'
+import { bookOf } from '../billing/follow-auctions.ts'
+import { chargesFor, factsOfLot } from '../billing/purchases.ts'
+import { hasPayerConsent, refuseOverLimit, refuseUnits } from '../billing/resale/admission.ts'
+import { findWinningPurchase } from '../billing/resale/offers.ts'
+import { resell, withdrawOvertaken } from '../billing/resale/resell.ts'
 
 export function enterPaperResult(context: ApplyContext, command: EnterPaperResult): Reply {
   const { amount, belowReserve, paddle } = command

@@ -4,12 +4,12 @@
  * The fee is the register's entry `platformId`, so it reaches every group as a consignor's terms do.
  * Source: docs/reference/spec.md SELLER1, SELLER2.
  */
-import { platformId } from '../../../../protocol/billing/marketplace-terms.ts'
-import type { AuctionId } from '../../../../protocol/ids.ts'
-import type { DomainState } from '../../core/domain.ts'
-import type { Book } from '../billing/book.ts'
-import { findAccount } from '../billing/consignors/accounts.ts'
-import type { Consignor } from '../billing/consignors/register.ts'
+import { platformId } from '../../../../../protocol/billing/marketplace-terms.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { DomainState } from '../../../core/domain.ts'
+import type { Book } from '../book.ts'
+import { findAccount } from './accounts.ts'
+import type { Consignor } from './register.ts'
 
 /** Whether the platform has collected for the seller in this book. */
 export function isMarketplaceBook({ consignors }: DomainState, book: Book): boolean {

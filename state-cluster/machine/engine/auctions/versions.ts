@@ -7,10 +7,10 @@
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../core/domain.ts'
-import { type Auction, aliasOf } from '../auctions/auction.ts'
-import type { Correction } from '../auctions/edits/revision.ts'
-import { notify } from '../auctions/publish.ts'
-import type { Sale } from '../auctions/sales/sales.ts'
+import { type Auction, aliasOf } from './auction.ts'
+import type { Correction } from './edits/revision.ts'
+import { notify } from './publish.ts'
+import type { Sale } from './sales/sales.ts'
 
 export function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auction, reason?: string): void {
   const { bidsOnLadder, buyNow, currency, durationMs, increments, item, openingBid } = terms

@@ -7,9 +7,9 @@ import { count, id, mark, optional, text, type VariantOf } from '../../../../lib
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
-import type { Book, BookPart } from '../billing/book.ts'
-import { bookEvent } from '../billing/events.ts'
-import { bookIdOfAuction } from '../billing/ids.ts'
+import type { Book, BookPart } from './book.ts'
+import { bookEvent } from './events.ts'
+import { bookIdOfAuction } from './ids.ts'
 
 const lotId = id<AuctionId>()
 

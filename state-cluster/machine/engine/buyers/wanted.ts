@@ -4,11 +4,15 @@
  * Source: docs/reference/spec.md OUTBOX8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { mayReceiveMail } from '../../../../protocol/mail.ts'
+import { mayReceiveMail } from '../../../../protocol/mail-kinds.ts'
 import type { DomainState, OutboxKind } from '../../core/domain.ts'
-import type { Owner } from '../auctions/auction.ts'
 
-export function isWanted(state: DomainState, kind: OutboxKind, owner: Owner, recipient: SubjectId): boolean {
+export function isWanted(
+  state: DomainState,
+  kind: OutboxKind,
+  owner: { readonly webhooksOnly: boolean },
+  recipient: SubjectId,
+): boolean {
   if (!owner.webhooksOnly || !state.outbox.isReplaceable(kind)) return true
   const buyer = state.buyers.get(recipient)
   // Only commands of the feature `people` give a buyer an address.

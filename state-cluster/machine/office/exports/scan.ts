@@ -17,13 +17,13 @@ import {
   text,
   type ValueOf,
   word,
-} from '../../../lib/wire/codec.ts'
-import { exportTables, type TableName } from '../../../protocol/export-tables.ts'
-import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
-import { type Read, type ReadSource, readOfGroup } from '../core/read.ts'
-import type { PlacedEvent } from '../events.ts'
-import { streamCodes } from '../tables.ts'
+} from '../../../../lib/wire/codec.ts'
+import { exportTables, type TableName } from '../../../../protocol/export-tables.ts'
+import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
+import type { PlacedEvent } from '../../core/events.ts'
+import { type Read, type ReadSource, readOfGroup } from '../../core/read.ts'
+import { streamCodes } from '../../core/streams.ts'
 import { tables } from './rows.ts'
 
 /** Opening a stream costs about as much as reading this many events. */

@@ -13,7 +13,7 @@ import type { ServerId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { DueHeap } from '../../core/due.ts'
 import type { Limits } from '../../core/limits.ts'
-import type { Auction, Owner } from '../auctions/auction.ts'
+import type { Auction, Owner } from './auction.ts'
 import type { Epochs } from './epochs.ts'
 
 /*

@@ -16,21 +16,21 @@ import {
   record,
   text,
   type ValueOf,
-} from '../../../../../../lib/wire/codec.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../../../../../protocol/ids.ts'
-import type { DomainState } from '../../../../core/domain.ts'
-import { readOfGroup } from '../../../../core/read.ts'
-import { findWinningPurchase } from '../../../../office/billing/resale/offers.ts'
-import { findBookOfLot } from '../../../../office/billing/resale/outcome.ts'
-import type { Auction } from '../../auction.ts'
-import { bidSource, writtenKind } from '../../lot-state.ts'
-import { auctionViewCodec } from '../../view.ts'
-import { viewOf } from '../../views.ts'
-import { disclosureOf } from '../joining.ts'
-import { lotsPerPageMax, ofSale, pageOf } from '../reads.ts'
-import type { Sale } from '../sales.ts'
-import { disclosure } from '../view.ts'
-import { isBelowReserve } from './named-buyer.ts'
+} from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import type { DomainState } from '../../core/domain.ts'
+import { readOfGroup } from '../../core/read.ts'
+import type { Auction } from '../../engine/auctions/auction.ts'
+import { bidSource, writtenKind } from '../../engine/auctions/lot-state.ts'
+import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
+import { isBelowReserve } from '../../engine/auctions/sales/live/named-buyer.ts'
+import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'
+import type { Sale } from '../../engine/auctions/sales/sales.ts'
+import { disclosure } from '../../engine/auctions/sales/view.ts'
+import { auctionViewCodec } from '../../engine/auctions/view.ts'
+import { viewOf } from '../../engine/auctions/views.ts'
+import { findWinningPurchase } from '../billing/resale/offers.ts'
+import { findBookOfLot } from '../billing/resale/outcome.ts'
 
 const holder = message('holder of a paddle', { paddle: count, bidderId: id<SubjectId>(), disclosure })
 

@@ -1,5 +1,5 @@
 /**
- * The result of applying a log entry, and the encoding of events as tuples.
+ * The encoding of events as tuples.
  *
  * The tuples are stored in stream histories and sent between processes in the feed. Malformed data throws
  * `CodecError`.
@@ -7,32 +7,10 @@
  * Source: docs/reference/spec.md AUCTION3, ENTRY3.
  */
 
-import { type Codec, corrupt, count, type Plain, record, text } from '../../lib/wire/codec.ts'
-import { idLengthMax, type ServerId } from '../../protocol/ids.ts'
-import type { Reply, StreamEvent, StreamRules } from './core/domain.ts'
-import { eventCodec, streamRulesOf, streamRulesOfTuple } from './tables.ts'
-
-/** The result of applying one entry. */
-export interface Applied {
-  /** One reply for each command that ran, in order. The leader proposes the rest again (ENTRY5). */
-  readonly replies: readonly Reply[]
-  /** The events have consecutive positions in the group's history, starting at `firstPosition`. */
-  readonly events: readonly StreamEvent[]
-  readonly firstPosition: number
-  /** How many outbox entries this entry put in the outbox, or moved to another server's part of it. */
-  readonly outboxCount: number
-  /** Servers that own more auctions or outbox entries after this entry; mostly none. */
-  readonly gained: readonly ServerId[]
-  /** The trace contexts of traced requests; usually none. */
-  readonly traces: readonly string[]
-  /** The events that those requests caused. */
-  readonly traced?: readonly TracedEvent[] | undefined
-}
-
-export interface TracedEvent {
-  readonly trace: string
-  readonly event: StreamEvent
-}
+import { type Codec, corrupt, count, type Plain, record, text } from '../../../lib/wire/codec.ts'
+import { idLengthMax } from '../../../protocol/ids.ts'
+import type { StreamEvent, StreamRules } from './domain.ts'
+import { eventCodec, streamRulesOf, streamRulesOfTuple } from './streams.ts'
 
 /** Identifies a stream, which is an append-only list of events, by the code of its kind and its key. */
 export interface StreamId {

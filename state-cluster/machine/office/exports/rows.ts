@@ -6,20 +6,24 @@
  * Source: protocol/export-tables.ts; docs/reference/spec.md REPORT5.
  */
 
-import { formatPercent } from '../../../protocol/charges.ts'
-import type { TableName, TableRecord } from '../../../protocol/export-tables.ts'
-import type { StreamEvent, StreamKinds } from '../core/domain.ts'
-import { countShownTax } from '../engine/auctions/sales/charge-classes.ts'
-import type { Purchase } from '../office/billing/book.ts'
-import { bookIdOfAuction, bookIdOfRecord } from '../office/billing/ids.ts'
-import type { State } from '../state.ts'
+import { formatPercent } from '../../../../protocol/charges.ts'
+import type { TableName, TableRecord } from '../../../../protocol/export-tables.ts'
+import type { DomainState, StreamEvent, StreamKinds } from '../../core/domain.ts'
+import { countShownTax } from '../../engine/auctions/sales/charge-classes.ts'
+import type { Purchase } from '../billing/book.ts'
+import { bookIdOfAuction, bookIdOfRecord } from '../billing/ids.ts'
 
 export interface Table<Name extends TableName> {
   readonly kind: keyof StreamKinds
   /** Whether its rows need history that the house removes by age. */
   readonly expires: boolean
   /** `undefined`: the event is not in this table. */
-  recordOf(event: StreamEvent, state: State, group: number, position: number): TableRecord<Name> | undefined
+  recordOf(
+    event: StreamEvent,
+    state: DomainState,
+    group: number,
+    position: number,
+  ): TableRecord<Name> | undefined
 }
 
 type Deal = Extract<StreamEvent, { type: 'sale_made' | 'sale_undone' }>
@@ -28,7 +32,7 @@ const isDeal = (event: StreamEvent): event is Deal =>
   event.type === 'sale_made' || event.type === 'sale_undone'
 
 /** The purchase that a sale was recorded as, or that was derived from the sale of an earlier release. */
-function findPurchase({ books }: State, event: Deal): Purchase | undefined {
+function findPurchase({ books }: DomainState, event: Deal): Purchase | undefined {
   const { auctionId, purchaseId, seq, type, winnerId } = event
   if (purchaseId !== undefined) return books.get(bookIdOfRecord(purchaseId) ?? '')?.purchase(purchaseId)
   if (!books.isReady) return undefined
@@ -60,7 +64,7 @@ const dealOf = (
   payee: parties?.payeeId,
 })
 
-function saleOf(event: StreamEvent, state: State): TableRecord<'sales'> | undefined {
+function saleOf(event: StreamEvent, state: DomainState): TableRecord<'sales'> | undefined {
   if (!isDeal(event)) return undefined
   // Newer events have all that is needed, which saves reading the book.
   if (event.purchaseId === undefined) return dealOf(event, findPurchase(state, event))
@@ -75,7 +79,7 @@ function formatTaxRate({ chargeClass, taxBasisPoints }: Purchase): string | unde
     : formatPercent(taxBasisPoints)
 }
 
-function billOf(event: StreamEvent, state: State): TableRecord<'bills'> | undefined {
+function billOf(event: StreamEvent, state: DomainState): TableRecord<'bills'> | undefined {
   if (!isDeal(event)) return undefined
   const purchase = findPurchase(state, event)
   const deal = dealOf(event, purchase)
@@ -103,7 +107,7 @@ function billOf(event: StreamEvent, state: State): TableRecord<'bills'> | undefi
   return auction?.format.direction === 'falling' ? { ...bill, buyer: bill.seller, seller: bill.buyer } : bill
 }
 
-function bidOf(event: StreamEvent, { auctions }: State): TableRecord<'bids'> | undefined {
+function bidOf(event: StreamEvent, { auctions }: DomainState): TableRecord<'bids'> | undefined {
   if (event.type !== 'bid_placed' && event.type !== 'bid_retracted') return undefined
   const secret = event.type === 'bid_placed' ? event.secret : undefined
   return {
@@ -119,7 +123,7 @@ function bidOf(event: StreamEvent, { auctions }: State): TableRecord<'bids'> | u
   }
 }
 
-function sealedBidOf(event: StreamEvent, { auctions }: State): TableRecord<'sealed-bids'> | undefined {
+function sealedBidOf(event: StreamEvent, { auctions }: DomainState): TableRecord<'sealed-bids'> | undefined {
   if (event.type !== 'bid_unsealed') return undefined
   const { amount, atMs: time, auctionId: auction, bidder: alias, bidderId: bidder, order } = event
   const offers = event.offers.map(({ price, quantity }) => `${quantity}@${price}`).join(' ') || undefined
@@ -147,7 +151,7 @@ function depositOf(event: StreamEvent): TableRecord<'deposits'> | undefined {
 
 const sideOf = ({ isBuy }: { readonly isBuy: boolean }): string => (isBuy ? 'buy' : 'sell')
 
-function orderOf(event: StreamEvent, { exchange }: State): TableRecord<'orders'> | undefined {
+function orderOf(event: StreamEvent, { exchange }: DomainState): TableRecord<'orders'> | undefined {
   if (!('session' in event)) return undefined
   const ending = event.type === 'order_ended' ? event.reason : undefined
   return {
@@ -169,7 +173,7 @@ function orderOf(event: StreamEvent, { exchange }: State): TableRecord<'orders'>
   }
 }
 
-function tradeOf(event: StreamEvent, { exchange }: State): TableRecord<'trades'> | undefined {
+function tradeOf(event: StreamEvent, { exchange }: DomainState): TableRecord<'trades'> | undefined {
   if (event.type !== 'trade_made') return undefined
   const { atMs: time, bookId: book, orderId: restingOrder, price, quantity, seq } = event
   const currency = exchange.books.get(book)?.terms.quote ?? ''
@@ -178,7 +182,7 @@ function tradeOf(event: StreamEvent, { exchange }: State): TableRecord<'trades'>
 
 function actOf(
   event: StreamEvent,
-  _: State,
+  _: DomainState,
   group: number,
   position: number,
 ): TableRecord<'acts'> | undefined {

@@ -17,15 +17,11 @@ import { isPractice } from '../../../../../protocol/practice.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../core/domain.ts'
 import type { Limits } from '../../../core/limits.ts'
 import { refuse } from '../../../core/refuse.ts'
-import {
-  applyDeposit,
-  isPaymentReference,
-  refundableDeposit,
-} from '../../../office/billing/invoices/follow.ts'
-import { exposureOf, limitOf, mayWin } from './admission.ts'
-import type { RecordDeposit } from './commands.ts'
-import { publishPaddleAct, replyOf } from './paddles.ts'
-import { Deposit, isLedBy, type Paddle, type Sale } from './sales.ts'
+import { exposureOf, limitOf, mayWin } from '../../../engine/auctions/sales/admission.ts'
+import type { RecordDeposit } from '../../../engine/auctions/sales/commands.ts'
+import { publishPaddleAct, replyOf } from '../../../engine/auctions/sales/paddles.ts'
+import { Deposit, isLedBy, type Paddle, type Sale } from '../../../engine/auctions/sales/sales.ts'
+import { applyDeposit, isPaymentReference, refundableDeposit } from '../invoices/follow.ts'
 
 export function recordDeposit(context: ApplyContext, command: RecordDeposit): Reply {
   const { state } = context

@@ -6,8 +6,8 @@
 import { id, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent, DomainState } from '../../core/domain.ts'
-import type { Book, BookPart, Purchase } from '../billing/book.ts'
-import { bookEvent } from '../billing/events.ts'
+import type { Book, BookPart, Purchase } from './book.ts'
+import { bookEvent } from './events.ts'
 
 /** From now on, `payerId` is billed for `bidderId`. The two are equal when a link is undone. */
 export const billShared = bookEvent('bill_shared', 544, {

@@ -1,0 +1,48 @@
+/** The kinds of e-mail, and who may receive each. The state machine imports this file, so it has no schemas. */
+
+/** The kinds that follow from one event in a book. */
+const letterMailKinds = [
+  'RECEIPT',
+  'REMINDER',
+  'THANKS',
+  'DONOR_THANKS',
+  'ANNOUNCEMENT',
+  'SECTION_WON',
+] as const
+
+export const isLetterMail = (kind: MailKind): boolean => letterMailKinds.some((one) => one === kind)
+
+/** The kinds whose text is written from a sale's books. */
+export const billingMailKinds = ['INVOICE', 'OFFER', 'STATEMENT', ...letterMailKinds] as const
+
+export const mailKinds = [
+  'INVITATION',
+  'PADDLE_APPROVED',
+  'OUTBID',
+  'CLOSING_SOON',
+  'WON_AUCTION',
+  'WIN_UNDONE',
+  'WIN_REPRICED',
+  'BIDS_REMOVED',
+  'LOT_CORRECTED',
+  'CONDITIONS_CORRECTED',
+  ...billingMailKinds,
+] as const
+
+export type MailKind = (typeof mailKinds)[number]
+
+/** Unsubscribing does not stop records of money, or requests to pay. */
+export const isAlwaysSent = (kind: MailKind): boolean =>
+  kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER'
+
+/** An address gets only invitations until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
+export function mayReceiveMail(
+  person:
+    | { readonly emailStatus?: string; readonly mailOptOut?: boolean; readonly isRetained?: boolean }
+    | undefined,
+  kind: MailKind,
+): boolean {
+  if (person?.emailStatus === undefined || person.isRetained === true) return false
+  if (person.mailOptOut === true && !isAlwaysSent(kind)) return false
+  return kind === 'INVITATION' || person.emailStatus !== 'unverified'
+}
