@@ -31,6 +31,7 @@ const historyEntry = z.strictObject({
   id: z.string(),
   at: instantMs,
   act: z.string().describe('For example, `record_payment`'),
+  line: z.string().exactOptional().describe('The act in English, such as `Recorded a payment`'),
   actor: subjectId.exactOptional().describe('Absent if the server acted by itself'),
   actorName: z.string().exactOptional(),
   object: z.string().exactOptional(),

@@ -6,6 +6,7 @@ import type { Logger } from '../lib/runtime/logger.ts'
 import type { Metrics } from '../lib/runtime/metrics.ts'
 import type { AuctionId } from '../protocol/ids.ts'
 import type { Cluster } from '../state-cluster/index.ts'
+import { createEnginePolicy } from './engine/access/rules.ts'
 import { tokenHandlers } from './engine/access/token-routes.ts'
 import type { Arrivals } from './engine/arrivals.ts'
 import { bidHandlers } from './engine/auctions/bid-routes.ts'
@@ -20,7 +21,7 @@ import { type IncidentContext, incidentHandlers } from './engine/deployment/inci
 import { houseHandlers, processHandlers } from './engine/deployment/routes.ts'
 import { buildRoutes } from './engine/dispatch/dispatcher.ts'
 import { exchangeHandlers } from './engine/exchange/routes.ts'
-import type { Route } from './engine/http/route.ts'
+import type { Handlers, Route } from './engine/http/route.ts'
 import { type Notifications, notificationHandlers } from './engine/jobs/notification-routes.ts'
 import { Prover } from './engine/ledger/prover.ts'
 import { ledgerHandlers } from './engine/ledger/routes.ts'
@@ -29,6 +30,7 @@ import type { ServerMetrics } from './engine/metrics.ts'
 import { streamHandlers } from './engine/streams/routes.ts'
 import { afterSaleHandlers, type OrderDesk } from './office/after-sale/routes.ts'
 import { accountsHandlers } from './office/billing/accounts/routes.ts'
+import { billingMeters } from './office/billing/audit-amounts.ts'
 import type { Cards } from './office/billing/cards/cards.ts'
 import { cardHandlers } from './office/billing/cards/routes.ts'
 import { checkoutHandlers } from './office/billing/checkout-routes.ts'
@@ -36,10 +38,12 @@ import { consignorHandlers } from './office/billing/consignor-routes.ts'
 import { customerHandlers } from './office/billing/customers/routes.ts'
 import { documentHandlers } from './office/billing/documents/routes.ts'
 import { givingHandlers } from './office/billing/giving/routes.ts'
+import { billingGuards } from './office/billing/guards.ts'
 import { invoiceHandlers } from './office/billing/invoice-routes.ts'
 import { letterHandlers } from './office/billing/letters/routes.ts'
 import { linkHandlers } from './office/billing/paddle-links.ts'
 import { paymentProblemHandlers } from './office/billing/payment-problem-routes.ts'
+import { billingRules } from './office/billing/policy.ts'
 import { purchaseHandlers } from './office/billing/purchase-routes.ts'
 import { resaleHandlers } from './office/billing/resale-routes.ts'
 import { selfCheckoutHandlers } from './office/billing/self-checkout.ts'
@@ -49,16 +53,18 @@ import type { Intents } from './office/intents.ts'
 import type { MailLinks } from './office/mail/mail-links.ts'
 import { RetryAllMail } from './office/mail/retry-all.ts'
 import { mailHandlers } from './office/mail/routes.ts'
+import { marketplacePolicy } from './office/marketplace/policy.ts'
 import { marketplaceHandlers } from './office/marketplace/routes.ts'
 import type { SitePoster } from './office/marketplace/site-webhooks.ts'
 import { blockHandlers } from './office/people/buyers/block-routes.ts'
 import { endpointHandlers } from './office/people/buyers/endpoint-routes.ts'
 import { personalDataHandlers } from './office/people/buyers/personal-data-routes.ts'
-import { profileHandlers, refuseEditBySeller } from './office/people/buyers/profile-routes.ts'
+import { profileHandlers } from './office/people/buyers/profile-routes.ts'
 import { buyerHandlers } from './office/people/buyers/routes.ts'
 import { watchHandlers } from './office/people/buyers/watch-routes.ts'
 import { doorHandlers } from './office/people/door/routes.ts'
 import { identityHandlers } from './office/people/identity/routes.ts'
+import { peoplePolicy, refuseEditBySeller } from './office/people/policy.ts'
 import type { EmailSignIn } from './office/people/sign-in/email-sign-in.ts'
 import { signInHandlers } from './office/people/sign-in/routes.ts'
 import { staffHandlers } from './office/people/sign-in/staff-routes.ts'
@@ -71,6 +77,7 @@ import { historyHandlers } from './office/sales/history-routes.ts'
 import { liveHandlers } from './office/sales/live-routes.ts'
 import { batchHandlers } from './office/sales/lot-batch/routes.ts'
 import { pageHandlers } from './office/sales/page-routes.ts'
+import { salesPolicy } from './office/sales/policy.ts'
 import { saleHandlers } from './office/sales/routes.ts'
 import { type ReadinessContext, readinessHandlers } from './office/setup/readiness.ts'
 import { type SetupContext, setupHandlers } from './office/setup/setup-routes.ts'
@@ -123,7 +130,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...saleHandlers(context, (call, body, lotId, sale) => createAuction(context, call, body, lotId, sale)),
     ...draftHandlers(context),
   }
-  return buildRoutes({
+  const handlers: Handlers = {
     ...processHandlers(context),
     ...buyerHandlers(context),
     ...tokenHandlers(context),
@@ -177,5 +184,12 @@ export function routes(context: RouteContext): readonly Route[] {
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),
     ...afterSaleHandlers(context.orderDesk),
-  })
+  }
+  return buildRoutes(handlers, [
+    createEnginePolicy(context.admission),
+    peoplePolicy,
+    salesPolicy,
+    marketplacePolicy,
+    { guards: billingGuards, meters: billingMeters, rules: billingRules },
+  ])
 }

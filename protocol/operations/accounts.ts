@@ -1,6 +1,7 @@
 /** Operations of the accounts export and a sale's totals. None changes anything. Source: docs/reference/billing.md, "Accounts". */
 import { accountsMediaTypes, saleTotalsBody } from '../billing/accounts.ts'
 import { taxReportBody } from '../billing/tax-report.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const read = { method: 'GET', status: 200 } as const
@@ -27,7 +28,7 @@ export const accountsOperations = {
     summary: 'The double-entry accounts of a sale or a standalone auction',
     resource: 'book',
     permission: 'accounts.read',
-    audit: 'dispatcher',
+    audit: byDispatcher('Downloaded the accounts', plain),
     query: 'saleAccounts',
   },
   exportMonthAccounts: {
@@ -38,7 +39,7 @@ export const accountsOperations = {
     allow: ['operator', 'auditor'],
     resource: 'none',
     permission: 'accounts.read',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     query: 'monthAccounts',
     refusals: ['not_found', 'limit_exceeded'],
   },
@@ -54,7 +55,7 @@ export const accountsOperations = {
     ...ofTax,
     path: '/tax-report/file',
     summary: 'The tax report as CSV, or as a workbook that also lists each day of each sale',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     query: 'taxReportFile',
     mediaTypes: [accountsMediaTypes.csv, accountsMediaTypes.xlsx],
     isBinary: true,
@@ -74,7 +75,7 @@ export const accountsOperations = {
     summary: "A workbook of a sale's winners, donors and totals",
     resource: 'book',
     permission: 'results.export',
-    audit: 'dispatcher',
+    audit: byDispatcher('Downloaded the results workbook', plain),
     mediaTypes: [accountsMediaTypes.xlsx],
     isBinary: true,
   },

@@ -13,6 +13,7 @@ import {
   saleOrderBody,
   saleOrdersBody,
 } from '../after-sale.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const everybody = ['bidder', 'seller', 'operator'] as const
@@ -27,6 +28,7 @@ export const afterSaleOperations = {
     resource: 'none',
     permission: 'orders.manage',
     allowsOwn: true,
+    link: 'list',
     audit: 'none',
     query: 'saleOrders',
     status: 200,
@@ -41,6 +43,7 @@ export const afterSaleOperations = {
     resource: 'none',
     permission: 'orders.manage',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     status: 200,
     answer: saleOrderBody,
@@ -53,7 +56,11 @@ export const afterSaleOperations = {
     resource: 'none',
     permission: 'orders.manage',
     allowsOwn: true,
-    audit: 'dispatcher',
+    audit: byDispatcher('Marked an order', {
+      ...plain,
+      concerns: ['response.buyerId'],
+      home: 'response.auctionId',
+    }),
     body: 'markOrder',
     status: 200,
     answer: saleOrderBody,
@@ -79,7 +86,7 @@ export const afterSaleOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'orders.manage',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     body: 'retryOrder',
     status: 200,
     answer: orderRetriedBody,
@@ -115,6 +122,7 @@ export const afterSaleOperations = {
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',
+    link: 'list',
     audit: 'none',
     query: 'offers',
     status: 200,
@@ -128,6 +136,7 @@ export const afterSaleOperations = {
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
     body: 'answerOffer',
     status: 200,

@@ -7,6 +7,7 @@ import { auctionView } from '../auction-view.ts'
 import { auctionsBody, bidPlaced, bidsBody } from '../http-answers.ts'
 import type { HttpBodyName } from '../http-bodies.ts'
 import { deskBody } from '../live-sales.ts'
+import { byCommand, plain } from './effects.ts'
 import { bidRefusals, decided, manageRefusals, type Operation } from './operation.ts'
 
 const sellers = ['seller', 'operator'] as const
@@ -71,6 +72,7 @@ export const auctionOperations = {
     summary: 'Lists auctions; a page ends early at 1 MiB',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     query: 'auctions',
     status: 200,
@@ -83,7 +85,7 @@ export const auctionOperations = {
     allow: sellers,
     resource: 'none',
     permission: 'sales.create',
-    audit: 'command',
+    audit: byCommand({ create_auction: 'Added a lot' }, plain),
     body: 'createAuction',
     status: 201,
     answer: auctionView,
@@ -96,6 +98,7 @@ export const auctionOperations = {
     summary: 'Returns an auction; a bidder also gets their own standing',
     resource: 'none',
     permission: 'public',
+    link: 'path.id',
     audit: 'none',
     status: 200,
     answer: auctionView,
@@ -106,7 +109,14 @@ export const auctionOperations = {
     method: 'PATCH',
     resource: 'auction',
     permission: 'lots.edit',
-    audit: 'command',
+    audit: byCommand(
+      {
+        edit_auction: 'Edited a lot',
+        edit_draft_lot: 'Edited a lot',
+        correct_value: 'Corrected a lot’s value',
+      },
+      { ...plain, amounts: 'lot-commission' },
+    ),
     refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists'],
   },
   listBids: {
@@ -115,6 +125,7 @@ export const auctionOperations = {
     summary: 'The public bids of an auction in order of `seq`',
     resource: 'none',
     permission: 'public',
+    link: 'path.id',
     audit: 'none',
     query: 'bids',
     status: 200,
@@ -125,68 +136,71 @@ export const auctionOperations = {
     ...manage('/auctions/:id/close', 'manageAuction', 'Closes an auction now'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ close_auction: 'Closed a lot' }, plain),
   },
   cancelAuction: {
     ...manage('/auctions/:id/cancel', 'manageAuction', 'Cancels an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
   },
   cancelAuctionByOldPath: {
     ...manage('/auction/:id/cancel', 'manageAuction', 'The same as `/auctions/:id/cancel`'),
     isDeprecated: true,
     resource: 'auction',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
   },
   pauseAuction: {
     ...manage('/auctions/:id/pause', 'manageAuction', 'Pauses an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ pause_auction: 'Paused a lot' }, plain),
   },
   resumeAuction: {
     ...manage('/auctions/:id/resume', 'manageAuction', 'Resumes a paused auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ resume_auction: 'Resumed a lot' }, plain),
   },
   extendAuction: {
     ...manage('/auctions/:id/extend', 'extendAuction', 'Extends an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ extend_auction: 'Extended a lot' }, plain),
   },
   openLot: {
     ...direct('/auctions/:id/open', 'directLot', 'Opens a lot'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ open_lot: 'Opened a lot' }, plain),
   },
   reopenLot: {
     ...direct('/auctions/:id/reopen', 'directLot', 'Reopens a lot that has ended, and voids its result'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ reopen_lot: 'Reopened a lot' }, { ...plain, voids: 'purchases-of-lot' }),
   },
   retractBid: {
     ...direct('/auctions/:id/retract-bid', 'directLot', 'Retracts the last bid on a lot'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ retract_bid: 'Took back a bid' }, plain),
   },
   setAskingBid: {
     ...direct('/auctions/:id/asking-bid', 'setAskingBid', 'Sets the asking bid until the next bid'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ set_asking_bid: 'Set the asking bid' }, plain),
   },
   placeFloorBid: {
     ...direct('/auctions/:id/floor-bid', 'placeFloorBid', 'Places a bid from the room or the telephone'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand(
+      { place_floor_bid: 'Took a bid in the room', place_room_bid: 'Took a bid in the room' },
+      plain,
+    ),
   },
   hammerLot: {
     ...direct(
@@ -196,13 +210,13 @@ export const auctionOperations = {
     ),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ hammer_lot: 'Sold a lot', sell_below_reserve: 'Sold below the reserve' }, plain),
   },
   passLot: {
     ...direct('/auctions/:id/pass', 'directLot', 'Ends a lot unsold'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ pass_lot: 'Passed a lot' }, plain),
   },
   enterPaperResult: {
     ...direct(
@@ -212,7 +226,10 @@ export const auctionOperations = {
     ),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand(
+      { enter_paper_result: 'Entered a result from paper' },
+      { ...plain, voids: 'purchases-of-lot' },
+    ),
   },
   enterWrittenBid: {
     ...direct(
@@ -222,7 +239,7 @@ export const auctionOperations = {
     ),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ enter_written_bid: 'Entered a written bid' }, plain),
     answer: deskBody,
   },
   withdrawWrittenBid: {
@@ -233,7 +250,7 @@ export const auctionOperations = {
     ),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ withdraw_written_bid: 'Withdrew a written bid' }, plain),
     answer: deskBody,
   },
   showDesk: {
@@ -253,7 +270,7 @@ export const auctionOperations = {
     ...direct('/auctions/:id/announce', 'announce', 'Sends an announcement to everyone following the sale'),
     resource: 'auction',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ announce: 'Made an announcement' }, plain),
   },
   listOwnBids: {
     method: 'GET',
@@ -262,6 +279,7 @@ export const auctionOperations = {
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',
+    link: 'list',
     audit: 'none',
     query: 'ownBids',
     status: 200,
@@ -271,12 +289,14 @@ export const auctionOperations = {
     ...bid('/bids', 'placeBid', 'Places a bid, by the rules of `place_bid`'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'body.auctionId',
     audit: 'none',
   },
   buyNow: {
     ...bid('/auctions/:id/buy-now', 'buyNow', 'Buys at the buy-now price'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
   },
   withdrawBid: {
@@ -287,18 +307,21 @@ export const auctionOperations = {
     ),
     resource: 'none',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
   },
   commitBid: {
     ...bid('/auctions/:id/commit-bid', 'commitBid', 'Commits to a sealed bid'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
   },
   revealBid: {
     ...bid('/auctions/:id/reveal-bid', 'revealBid', 'Reveals the bid behind a commitment'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
   },
 } as const satisfies Readonly<Record<string, Operation>>

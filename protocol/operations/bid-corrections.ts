@@ -5,9 +5,10 @@
  */
 import { auctionView } from '../auction-view.ts'
 import { bidsRemovedBody } from '../live-sales.ts'
+import { byCommand, plain } from './effects.ts'
 import { bidRefusals, decided, manageRefusals, type Operation } from './operation.ts'
 
-const byStaff = { method: 'POST', allow: ['seller', 'operator'], audit: 'command', status: 200 } as const
+const byStaff = { method: 'POST', allow: ['seller', 'operator'], status: 200 } as const
 const onAuction = {
   ...byStaff,
   resource: 'auction',
@@ -22,6 +23,7 @@ export const bidCorrectionOperations = {
     summary: "Removes one person's bids for good. The auction then stands as the other bids leave it",
     permission: 'lots.manage',
     body: 'removeBids',
+    audit: byCommand({ remove_bids: 'Removed bids' }, plain),
   },
   removeSaleBids: {
     ...byStaff,
@@ -32,6 +34,7 @@ export const bidCorrectionOperations = {
     body: 'removeSaleBids',
     answer: bidsRemovedBody,
     refusals: [...decided, 'sale_not_found', 'not_the_seller', 'not_admitted'],
+    audit: byCommand({ remove_sale_bids: 'Removed bids' }, plain),
   },
   restartLot: {
     ...onAuction,
@@ -39,6 +42,7 @@ export const bidCorrectionOperations = {
     summary: 'Starts a lot again: removes for good every bid since it opened, and keeps its absentee bids',
     permission: 'lots.call',
     body: 'directLot',
+    audit: byCommand({ restart_lot: 'Restarted a lot' }, plain),
   },
   executeWrittenBid: {
     ...onAuction,
@@ -47,5 +51,6 @@ export const bidCorrectionOperations = {
       'Releases a telephone cover bid, places a written bid, or bids a leading one towards the reserve',
     permission: 'lots.call',
     body: 'executeWrittenBid',
+    audit: byCommand({ execute_written_bid: 'Placed a written bid' }, plain),
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -19,6 +19,7 @@ export const browsingOperations = {
       "Searches, filters and sorts all lots of a sale, and returns their numbers with the sale's totals",
     query: 'lotIndex',
     answer: catalogueIndex,
+    link: 'path.id',
   },
   listLotTexts: {
     ...read,
@@ -26,6 +27,7 @@ export const browsingOperations = {
     summary: 'The titles and first pictures of up to 24 lots; with the current version, caches may keep them',
     query: 'lotTexts',
     answer: cardTexts,
+    link: 'path.id',
   },
   listLotPrices: {
     ...read,
@@ -33,5 +35,6 @@ export const browsingOperations = {
     summary: 'The views of up to 24 lots without their texts',
     query: 'lotPrices',
     answer: cardPrices,
+    link: 'path.id',
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -1,6 +1,7 @@
 /** Operations on a buyer's contact details and watch list. Source: docs/reference/protocol.md, "HTTP". */
 import { watchListBody } from '../buyers.ts'
 import { buyerProfile } from '../page-answers.ts'
+import { byDispatcher, ofOwner, outsideSales } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 export const buyerOperations = {
@@ -12,7 +13,8 @@ export const buyerOperations = {
     resource: 'person',
     permission: 'people.edit',
     allowsOwn: true,
-    audit: 'dispatcher',
+    link: 'account',
+    audit: byDispatcher(outsideSales, ofOwner),
     body: 'changeBuyer',
     status: 200,
     answer: buyerProfile,
@@ -26,6 +28,7 @@ export const buyerOperations = {
     resource: 'person',
     permission: 'people.manage',
     allowsOwn: true,
+    link: 'list',
     audit: 'none',
     status: 200,
     answer: watchListBody,
@@ -38,6 +41,7 @@ export const buyerOperations = {
     resource: 'person',
     permission: 'people.manage',
     allowsOwn: true,
+    link: 'path.auctionId',
     audit: 'none',
     status: 204,
     refusals: [...decided, 'auction_not_found'],
@@ -50,6 +54,7 @@ export const buyerOperations = {
     resource: 'person',
     permission: 'people.manage',
     allowsOwn: true,
+    link: 'path.auctionId',
     audit: 'none',
     status: 204,
     refusals: decided,

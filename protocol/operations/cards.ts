@@ -1,6 +1,7 @@
 /** Operations for card payments through Stripe. Source: docs/reference/billing.md. */
 import { cardCheckBody, cardPageBody, chargesBody, webhookReceivedBody } from '../billing/cards.ts'
 import { invoiceBody, invoiceChargedBody } from '../billing/invoices.ts'
+import { byDispatcher, ofOwner, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -22,6 +23,7 @@ export const cardOperations = {
     resource: 'invoice',
     permission: 'payments.record',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     body: 'openCardCheckout',
     answer: cardPageBody,
@@ -34,6 +36,7 @@ export const cardOperations = {
     resource: 'invoice',
     permission: 'payments.record',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     answer: invoiceBody,
   },
@@ -44,7 +47,7 @@ export const cardOperations = {
     allow: staff,
     resource: 'invoice',
     permission: 'payments.record',
-    audit: 'dispatcher',
+    audit: byDispatcher('Requested a card charge', { ...ofOwner, amounts: 'invoice' }),
     answer: invoiceChargedBody,
   },
   chargeInvoices: {
@@ -54,7 +57,7 @@ export const cardOperations = {
     allow: staff,
     resource: 'book',
     permission: 'payments.record',
-    audit: 'dispatcher',
+    audit: byDispatcher('Requested charges to all saved cards', { ...plain, amounts: 'sale-charged' }),
     answer: chargesBody,
   },
   openCardSetup: {
@@ -64,6 +67,7 @@ export const cardOperations = {
     allow: anyone,
     resource: 'book',
     permission: 'token',
+    link: 'path.id',
     audit: 'none',
     body: 'openCardPage',
     answer: cardPageBody,
@@ -76,6 +80,7 @@ export const cardOperations = {
     resource: 'book',
     permission: 'paddles.read',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     body: 'checkSavedCard',
     answer: cardCheckBody,
@@ -86,6 +91,7 @@ export const cardOperations = {
     summary: "A page with an invoice's number and balance, and a button to pay by card",
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     mediaTypes: ['text/html'],
@@ -96,6 +102,7 @@ export const cardOperations = {
     summary: "Redirects to Stripe's page for the invoice, or back to the pay page if there is none",
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 303,
     headers: ['Location'],
@@ -106,6 +113,7 @@ export const cardOperations = {
     summary: 'Receives an event that Stripe has signed',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     upload: ['application/json'],
     answer: webhookReceivedBody,

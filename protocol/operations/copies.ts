@@ -1,13 +1,13 @@
 /** Operations that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
 import { lotsChangedBody, unsoldLotsBody } from '../copies.ts'
 import { saleBody } from '../sale-answers.ts'
+import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const onSale = {
   method: 'POST',
   allow: ['seller', 'operator'],
   resource: 'sale',
-  audit: 'command',
   status: 200,
   refusals: [...decided, 'sale_not_found', 'not_the_seller'],
 } as const
@@ -23,6 +23,7 @@ export const copyOperations = {
     status: 201,
     answer: saleBody.extend(lotsChangedBody.omit({ changed: true }).shape),
     headers: ['Location'],
+    audit: byCommand({ copy_sale: 'Created the sale as a copy' }, plain),
   },
   hideSale: {
     ...onSale,
@@ -33,6 +34,7 @@ export const copyOperations = {
     body: 'hideSale',
     answer: saleBody,
     refusals: [...onSale.refusals, 'sale_not_over'],
+    audit: byCommand({ hide_sale: 'Hid the sale', list_sale: 'Listed the sale again' }, plain),
   },
   listUnsoldLots: {
     ...onSale,
@@ -49,15 +51,18 @@ export const copyOperations = {
     path: '/sales/:id/unsold/move',
     summary: 'Moves unsold lots to another sale, so that this one can no longer sell them',
     body: 'moveLots',
+    audit: byCommand({ move_lot: 'Moved a lot to another sale' }, plain),
   },
   returnLots: {
     ...onLots,
     path: '/sales/:id/unsold/return',
     summary: 'Marks unsold lots as returned to their owners',
+    audit: byCommand({ return_lot: 'Returned a lot to its owner' }, plain),
   },
   restoreLots: {
     ...onLots,
     path: '/sales/:id/unsold/restore',
     summary: 'Brings moved or returned lots back into this sale',
+    audit: byCommand({ restore_lot: 'Brought a lot back' }, plain),
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -5,6 +5,7 @@ import {
   customerTransferBody,
   debtorsBody,
 } from '../billing/customers.ts'
+import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -23,7 +24,6 @@ const change = {
   method: 'POST',
   allow: staff,
   permission: 'payments.record',
-  audit: 'dispatcher',
   refusals: [...decided, 'not_the_seller', 'state_changed', 'balance_changed', 'over_balance'],
   status: 201,
   answer: customerTransferBody,
@@ -42,12 +42,14 @@ export const customerOperations = {
     path: '/people/:id/account',
     summary: "A customer's balances and open items, as buyer and consignor",
     answer: customerAccountBody,
+    link: 'none',
   },
   showCustomerHistory: {
     ...read,
     path: '/people/:id/account/history',
     summary: "A customer's invoices, proceeds and payments in all sales",
     answer: customerHistoryBody,
+    link: 'none',
   },
   getCustomerStatement: {
     ...read,
@@ -56,18 +58,25 @@ export const customerOperations = {
     query: 'document',
     mediaTypes: ['application/pdf'],
     headers: ['Content-Disposition', 'Missing-Glyphs'],
+    link: 'none',
   },
   payCustomerAccount: {
     ...change,
     path: '/people/:id/account/payments',
     summary: 'Records one payment for debts in several sales',
     body: 'payCustomerAccount',
+    audit: byDispatcher('Recorded a payment', { ...plain, concerns: ['path.id'], amounts: 'transfer' }),
   },
   setOff: {
     ...change,
     path: '/people/:id/account/set-offs',
     summary: "Pays a customer's debts with their credit and proceeds",
     body: 'setOff',
+    audit: byDispatcher('Set off credit against a debt', {
+      ...plain,
+      concerns: ['path.id'],
+      amounts: 'transfer',
+    }),
   },
   undoCustomerTransfer: {
     ...change,
@@ -75,5 +84,6 @@ export const customerOperations = {
     summary: 'Takes back a payment or a set-off in all its sales',
     body: 'undoCustomerTransfer',
     status: 200,
+    audit: byDispatcher('Undid a payment', { ...plain, concerns: ['path.id'], amounts: 'undone-transfer' }),
   },
 } as const satisfies Readonly<Record<string, Operation>>

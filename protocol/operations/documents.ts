@@ -1,6 +1,7 @@
 /** Operations for documents as PDF, and for sending them by e-mail. See docs/reference/billing.md. */
 
 import { invitationQueued } from '../mail.ts'
+import { byDispatcher, ofOwner, plain } from './effects.ts'
 import { letterOperations } from './letters.ts'
 import type { Operation } from './operation.ts'
 
@@ -25,6 +26,7 @@ export const documentOperations = {
     resource: 'invoice',
     permission: 'money.read',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     refusals: ['invoice_not_found'],
   },
@@ -36,6 +38,7 @@ export const documentOperations = {
     resource: 'invoice',
     permission: 'money.read',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     refusals: ['invoice_not_found', 'terms_invalid'],
   },
@@ -47,6 +50,7 @@ export const documentOperations = {
     resource: 'invoice',
     permission: 'money.read',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     refusals: ['invoice_not_found'],
   },
@@ -57,7 +61,7 @@ export const documentOperations = {
     allow: staff,
     resource: 'book',
     permission: 'money.read',
-    audit: 'dispatcher',
+    audit: byDispatcher('Downloaded a document to print', plain),
     refusals: ['sale_not_found'],
   },
   getStatementPdf: {
@@ -68,6 +72,7 @@ export const documentOperations = {
     resource: 'statement',
     permission: 'statements.read',
     allowsOwn: true,
+    link: 'path.id',
     audit: 'none',
     refusals: ['sale_not_found'],
   },
@@ -78,7 +83,7 @@ export const documentOperations = {
     summary: 'Queues an invoice for e-mail to its payer',
     resource: 'invoice',
     permission: 'invoices.issue',
-    audit: 'dispatcher',
+    audit: byDispatcher('Sent an invoice', ofOwner),
     refusals: ['invoice_not_found', 'terms_invalid'],
   },
   sendStatement: {
@@ -87,7 +92,7 @@ export const documentOperations = {
     summary: 'Queues a statement for e-mail to its consignor',
     resource: 'statement',
     permission: 'statements.edit',
-    audit: 'dispatcher',
+    audit: byDispatcher('Sent a statement', ofOwner),
     refusals: ['sale_not_found', 'terms_invalid'],
   },
 } as const satisfies Readonly<Record<string, Operation>>

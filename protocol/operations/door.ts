@@ -1,6 +1,7 @@
 /** Operations for check-in, pledges that wait for staff, and self-checkout. */
 import { pledgeMadeBody } from '../billing/giving.ts'
 import { billsBody, checkedOutBody, doorBody, doorGuestBody } from '../door.ts'
+import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -16,7 +17,6 @@ const atDoor = {
   allow: staff,
   resource: 'sale',
   permission: 'paddles.admit',
-  audit: 'dispatcher',
   status: 200,
   answer: doorGuestBody,
 } as const
@@ -42,6 +42,7 @@ export const doorOperations = {
     summary: 'Marks a guest as arrived, with their paddle number and corrected details',
     body: 'checkIn',
     refusals: [...changes, 'bidder_blocked', 'paddle_taken'],
+    audit: byDispatcher('Checked a guest in', { ...plain, concerns: ['body.bidderId', 'response.id'] }),
   },
   undoCheckIn: {
     ...atDoor,
@@ -50,6 +51,7 @@ export const doorOperations = {
     summary:
       "Takes back a guest's arrival, with its sign-in code and that code's session. The paddle and bids stay",
     refusals: changes,
+    audit: byDispatcher('Undid a check-in', { ...plain, concerns: ['path.subject'] }),
   },
   approvePledge: {
     method: 'POST',
@@ -58,7 +60,11 @@ export const doorOperations = {
     allow: staff,
     resource: 'sale-book',
     permission: 'pledges.enter',
-    audit: 'dispatcher',
+    audit: byDispatcher('Approved a pledge', {
+      ...plain,
+      concerns: ['response.bidderId'],
+      amounts: 'named-record',
+    }),
     status: 201,
     answer: pledgeMadeBody,
     refusals: [...changes, 'bidder_blocked', 'amount_invalid'],
@@ -70,6 +76,7 @@ export const doorOperations = {
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',
+    link: 'list',
     audit: 'none',
     status: 200,
     answer: billsBody,
@@ -82,6 +89,7 @@ export const doorOperations = {
     allow: ['bidder'],
     resource: 'sale-book',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
     body: 'checkOut',
     status: 200,

@@ -16,6 +16,7 @@ import {
   ordersCancelled,
 } from '../exchange-answers.ts'
 import type { HttpBodyName } from '../http-bodies.ts'
+import { byCommand, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 /** Defines an operator's action. Each is idempotent. */
@@ -88,6 +89,7 @@ export const exchangeOperations = {
     summary: 'All markets with their books',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     answer: marketsBody,
@@ -96,13 +98,13 @@ export const exchangeOperations = {
     ...operate('/markets', 'createMarket', 201, 'Creates a market'),
     resource: 'none',
     permission: 'markets.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   createBook: {
     ...operate('/books', 'createBook', 201, 'Creates a book; its id is MARKET:NAME'),
     resource: 'none',
     permission: 'markets.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   showBook: {
     method: 'GET',
@@ -110,6 +112,7 @@ export const exchangeOperations = {
     summary: 'A book with its best levels',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     query: 'book',
     status: 200,
@@ -122,6 +125,7 @@ export const exchangeOperations = {
     summary: 'Lists the resting orders of a book',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     query: 'orders',
     status: 200,
@@ -134,6 +138,7 @@ export const exchangeOperations = {
     summary: 'Returns one-minute candles of recent trades',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     query: 'candles',
     status: 200,
@@ -144,25 +149,25 @@ export const exchangeOperations = {
     ...operate('/books/:id/phase', 'changePhase', 200, 'Changes the trading phase of a book'),
     resource: 'none',
     permission: 'markets.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   planPhases: {
     ...operate('/books/:id/plan', 'planPhases', 200, 'Replaces the schedule of upcoming phases'),
     resource: 'none',
     permission: 'markets.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   configureAccount: {
     ...operate('/accounts', 'configureAccount', 200, 'Opens an account, or updates the given fields'),
     resource: 'none',
     permission: 'markets.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   moveFunds: {
     ...operate('/transfers', 'moveFunds', 200, 'Records a deposit or a withdrawal'),
     resource: 'none',
     permission: 'markets.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   showOwnAccount: {
     method: 'GET',
@@ -170,6 +175,7 @@ export const exchangeOperations = {
     summary: 'The account of the token’s subject in a market',
     resource: 'none',
     permission: 'token',
+    link: 'none',
     audit: 'none',
     query: 'numbered',
     status: 200,
@@ -183,6 +189,7 @@ export const exchangeOperations = {
     resource: 'person',
     permission: 'markets.manage',
     allowsOwn: true,
+    link: 'none',
     audit: 'none',
     query: 'numbered',
     status: 200,
@@ -193,24 +200,28 @@ export const exchangeOperations = {
     ...order('/orders', 'placeOrder', orderPlaced, 'Places an order'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'none',
     audit: 'none',
   },
   replaceOrder: {
     ...order('/orders/replace', 'replaceOrder', orderPlaced, 'Changes price or quantity of an order'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'none',
     audit: 'none',
   },
   cancelOrder: {
     ...order('/orders/cancel', 'cancelOrder', ordersCancelled, 'Cancels an order'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'none',
     audit: 'none',
   },
   cancelOrders: {
     ...order('/orders/cancel-all', 'cancelOrders', ordersCancelled, 'Cancels all orders of a session'),
     resource: 'none',
     permission: 'bids.place',
+    link: 'none',
     audit: 'none',
   },
   batchOrders: {
@@ -222,6 +233,7 @@ export const exchangeOperations = {
     ),
     resource: 'none',
     permission: 'bids.place',
+    link: 'none',
     audit: 'none',
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -5,6 +5,7 @@
  */
 import { peopleBody, peopleImportedBody, personAddedBody } from '../guests.ts'
 import { resultsImportedBody } from '../platform-results.ts'
+import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -32,7 +33,7 @@ export const guestOperations = {
     allow: staff,
     resource: 'chosen-sale',
     permission: 'paddles.admit',
-    audit: 'dispatcher',
+    audit: byDispatcher('Added a guest', { ...plain, concerns: ['response.id'], record: 'response.id' }),
     body: 'addPerson',
     status: 201,
     answer: personAddedBody,
@@ -45,7 +46,7 @@ export const guestOperations = {
     allow: staff,
     resource: 'chosen-sale',
     permission: 'paddles.admit',
-    audit: 'dispatcher',
+    audit: byDispatcher('Imported guests', plain),
     body: 'importPeople',
     status: 200,
     answer: peopleImportedBody,
@@ -58,7 +59,7 @@ export const guestOperations = {
     allow: staff,
     resource: 'sale',
     permission: 'results.import',
-    audit: 'dispatcher',
+    audit: byDispatcher('Imported results', { ...plain, voids: 'imported-lots' }),
     body: 'importResults',
     status: 200,
     answer: resultsImportedBody,

@@ -5,6 +5,7 @@
  */
 import { emailCodeChecked, invitationBody, likelyDuplicates, peopleMerged } from '../identity.ts'
 import { signedInAccount } from '../sign-in.ts'
+import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const signingIn = {
@@ -23,6 +24,7 @@ export const identityOperations = {
     summary: 'Uses a mailed code, and signs in only if it is clear whose account is meant',
     body: 'checkEmailCode',
     answer: emailCodeChecked,
+    link: 'account',
   },
   chooseAccount: {
     ...signingIn,
@@ -31,6 +33,7 @@ export const identityOperations = {
     body: 'chooseAccount',
     answer: signedInAccount,
     refusals: ['not_found', 'terms_invalid'],
+    link: 'none',
   },
   previewInvitation: {
     ...signingIn,
@@ -38,6 +41,7 @@ export const identityOperations = {
     summary: 'Shows whom an invitation is for, without using it',
     body: 'useInvitation',
     answer: invitationBody,
+    link: 'none',
   },
   acceptInvitation: {
     ...signingIn,
@@ -45,6 +49,7 @@ export const identityOperations = {
     summary: "Exchanges an invitation for the guest's token, once",
     body: 'useInvitation',
     answer: signedInAccount,
+    link: 'none',
   },
   listDuplicates: {
     method: 'GET',
@@ -66,7 +71,11 @@ export const identityOperations = {
     allow: ['operator'],
     resource: 'person',
     permission: 'people.manage',
-    audit: 'dispatcher',
+    audit: byDispatcher('Merged two records of one person', {
+      ...plain,
+      concerns: ['body.duplicateId'],
+      amounts: 'merge',
+    }),
     body: 'mergePeople',
     status: 200,
     answer: peopleMerged,

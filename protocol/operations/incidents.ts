@@ -1,5 +1,6 @@
 /** Operations on incidents. Source: docs/reference/spec.md INCIDENT6. */
 import { incidentsBody } from '../incidents.ts'
+import { byCommand, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const common = { resource: 'none', status: 200, answer: incidentsBody } as const
@@ -23,7 +24,7 @@ export const incidentOperations = {
     method: 'POST',
     path: '/incidents/:id/resume',
     summary: "Lets an incident's lot or sale continue, and lists the open incidents",
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
   closeIncident: {
     ...common,
@@ -32,6 +33,6 @@ export const incidentOperations = {
     summary: 'Resumes an incident and forgets it for good, so that the failed request can be tried again',
     allow: ['operator'],
     permission: 'deployment.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -1,6 +1,7 @@
 /** Operations for reminders and thank-you letters. See docs/guides/letters.md. */
 import { letterKinds } from '../billing/letter-terms.ts'
 import { letterBody, letterPreview, lettersQueued, lotDonor } from '../billing/letters.ts'
+import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const onLetter = {
@@ -20,7 +21,6 @@ const read = {
 } as const
 const change = {
   ...onLetter,
-  audit: 'dispatcher',
   refusals: [...decided, 'sale_not_found', 'not_the_seller'],
 } as const
 
@@ -36,8 +36,15 @@ export const letterOperations = {
     summary: "Saves the organiser's own words for a letter",
     body: 'setLetter',
     status: 204,
+    audit: byDispatcher('Saved a letter', plain),
   },
-  resetLetter: { ...change, method: 'DELETE', summary: "Restores a letter's standard words", status: 204 },
+  resetLetter: {
+    ...change,
+    method: 'DELETE',
+    summary: "Restores a letter's standard words",
+    status: 204,
+    audit: byDispatcher('Saved a letter', plain),
+  },
   previewLetter: {
     ...read,
     path: '/sales/:id/letters/:kind/preview',
@@ -48,7 +55,7 @@ export const letterOperations = {
     ...read,
     path: '/sales/:id/letters/:kind/pdf',
     summary: 'Letters for the post, as PDF',
-    audit: 'dispatcher',
+    audit: byDispatcher('Printed letters', plain),
     mediaTypes: ['application/pdf'],
     headers: ['Content-Disposition', 'Missing-Glyphs'],
     refusals: [...read.refusals, 'limit_exceeded'],
@@ -61,6 +68,7 @@ export const letterOperations = {
       'Queues a letter for everyone who has not had it, which is final. A reminder first issues missing invoices',
     body: 'sendLetters',
     answer: lettersQueued,
+    audit: byDispatcher('Sent letters', plain),
   },
   showLotDonor: {
     method: 'GET',
@@ -68,6 +76,7 @@ export const letterOperations = {
     summary: 'Shows who donated a lot',
     resource: 'none',
     permission: 'public',
+    link: 'path.id',
     audit: 'none',
     status: 200,
     answer: lotDonor,

@@ -1,13 +1,13 @@
 /** Operations that let people share a paddle and a bill. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
 import { linkBody } from '../billing/links.ts'
 import { purchaseChangeBody } from '../billing/resale.ts'
+import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const onPaddles = {
   allow: ['seller', 'operator'],
   resource: 'sale-book',
   permission: 'paddles.admit',
-  audit: 'command',
   status: 200,
 } as const
 const refusals = [...decided, 'sale_not_found', 'not_the_seller', 'not_admitted'] as const
@@ -21,6 +21,10 @@ export const linkOperations = {
     body: 'linkPeople',
     answer: linkBody,
     refusals: [...refusals, 'own_auction', 'bidder_blocked', 'related_account', 'over_limit'],
+    audit: byCommand(
+      { link_paddles: 'Linked two people', regroup_bids: 'Repriced a lot after a link' },
+      plain,
+    ),
   },
   unlinkPerson: {
     ...onPaddles,
@@ -29,5 +33,6 @@ export const linkOperations = {
     summary: 'Undoes a link: the person gets back their own paddle, bids and unpaid charges',
     answer: purchaseChangeBody,
     refusals,
+    audit: byCommand({ unlink_paddle: 'Undid a link' }, plain),
   },
 } as const satisfies Record<string, Operation>

@@ -1,5 +1,6 @@
 /** Operations for e-mail: invitations, the mail server's status, and unsubscribing. See docs/operating/mail.md. */
 import { invitationQueued, mailRetry, mailSending, mailStatus, testMailResult } from '../mail.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 export const mailOperations = {
@@ -10,7 +11,7 @@ export const mailOperations = {
     allow: ['seller', 'operator'],
     resource: 'chosen-sale',
     permission: 'paddles.admit',
-    audit: 'dispatcher',
+    audit: byDispatcher('Sent an invitation', { ...plain, concerns: ['path.id'] }),
     body: 'inviteBuyer',
     status: 200,
     answer: invitationQueued,
@@ -45,7 +46,7 @@ export const mailOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'deployment.manage',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     body: 'retryMail',
     status: 200,
     answer: mailRetry,
@@ -69,6 +70,7 @@ export const mailOperations = {
     summary: 'A page with a button to unsubscribe; opening it changes nothing',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     mediaTypes: ['text/html'],
@@ -79,6 +81,7 @@ export const mailOperations = {
     summary: 'Stops all e-mail to a person except sign-in codes, invoices and statements (RFC 8058)',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     mediaTypes: ['text/html'],

@@ -8,6 +8,7 @@ import {
   siteWebhookBody,
   siteWebhooksBody,
 } from '../billing/marketplace.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const forOperators = { allow: ['operator'], resource: 'none', status: 200 } as const
@@ -23,7 +24,6 @@ const changing = {
   ...forOperators,
   method: 'POST',
   permission: 'deployment.manage',
-  audit: 'dispatcher',
   refusals: [...decided, 'not_found', 'state_changed'],
 } as const
 
@@ -40,6 +40,7 @@ export const marketplaceOperations = {
     summary: 'Sets or removes the platform fee, for auctions and sales that have sold nothing yet',
     body: 'setPlatformFee',
     answer: platformFeeBody,
+    audit: byDispatcher(outsideSales, plain),
   },
   listSellers: {
     ...readingOwn,
@@ -53,6 +54,7 @@ export const marketplaceOperations = {
     summary: 'Enters an independent seller, which is final, or changes the name on their statements',
     body: 'saveSeller',
     answer: sellerBody,
+    audit: byDispatcher(outsideSales, { ...plain, concerns: ['response.id'] }),
   },
   listSellerStatements: {
     ...readingOwn,
@@ -86,6 +88,7 @@ export const marketplaceOperations = {
     body: 'addSiteWebhook',
     status: 201,
     answer: siteWebhookBody,
+    audit: byDispatcher(outsideSales, { ...plain, record: 'response.id' }),
   },
   removeSiteWebhook: {
     ...changing,
@@ -93,5 +96,6 @@ export const marketplaceOperations = {
     path: '/marketplace/webhooks/:webhookId',
     summary: 'Removes a webhook. The events that it has not received stay in the stream',
     answer: siteWebhooksBody,
+    audit: byDispatcher(outsideSales, plain),
   },
 } as const satisfies Record<string, Operation>

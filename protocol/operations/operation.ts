@@ -12,8 +12,9 @@ import type { HttpQueryName } from '../http-queries.ts'
 import { bookkeeperPermissions, type Permission, salePermissions } from '../permissions.ts'
 import type { ProblemCode } from '../problems.ts'
 import type { Role } from '../server-frames.ts'
+import type { Audit, LinkScope } from './effects.ts'
 
-/** What the server loads before it asks the policy. `server/engine/dispatch/resources.ts` has the refusal of each. */
+/** What the server loads before it asks the policy. Each kind has a guard (`server/engine/access/guards.ts`). */
 export type ResourceKind =
   /** Nothing is loaded, so only a role can grant the permission. */
   | 'none'
@@ -21,6 +22,8 @@ export type ResourceKind =
   | 'sale'
   /** The same, but a missing sale is left to the handler, so that a repeated removal gets its first response. */
   | 'sale-if-any'
+  /** The sale that `:id` names. A request that only sets a tax exemption needs `invoices.adjust` instead of the permission. */
+  | 'admission'
   /** The sale that `saleId` names in the body or the query. Without one, the handler decides. */
   | 'chosen-sale'
   /** The sale of the lot that `:id` names. */
@@ -42,7 +45,14 @@ export type ResourceKind =
   /** The same, but a refusal is a 404. */
   | 'person-billing'
 
-export interface Operation {
+/** A link's token has only the role `bidder`, so every operation that such a token can reach declares its scope. */
+export type Operation = Definition &
+  (
+    | { readonly link: LinkScope }
+    | { readonly link?: never; readonly allow: readonly Exclude<Role, 'bidder'>[] }
+  )
+
+interface Definition {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   /** For example, `/auctions/:id/bids`. A final `:rest` parameter also matches slashes. */
   readonly path: string
@@ -55,11 +65,11 @@ export interface Operation {
   readonly permission: Permission
   /**
    * Callers without the permission may use what is their own. The dispatcher checks the owner of a statement, an invoice or a
-   * person. With any other resource, the handler or its command must confine such a caller.
+   * person. With any other resource, a rule of the policy, the handler or its command must confine such a caller.
    */
   readonly allowsOwn?: true
-  /** Who writes the audit event when staff succeed: the dispatcher, the operation's own command, or nobody. */
-  readonly audit: 'dispatcher' | 'command' | 'none'
+  /** What is recorded when staff succeed: `byDispatcher(…)`, `byCommand(…)` or nothing. */
+  readonly audit: Audit | 'none'
   /** The allowed values of path parameters that are enumerations. All other parameters are ids. */
   readonly parts?: Readonly<Record<string, readonly string[]>>
   readonly query?: HttpQueryName

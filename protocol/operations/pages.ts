@@ -19,6 +19,7 @@ import {
 } from '../page-answers.ts'
 import { reachedLimits } from '../reached-limits.ts'
 import { browsingOperations } from './browsing.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const pictureTypes = ['image/jpeg', 'image/png', 'image/webp'] as const
@@ -44,6 +45,7 @@ export const pageOperations = {
     summary: 'An uploaded picture',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     query: 'picture',
     status: 200,
@@ -56,7 +58,7 @@ export const pageOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'deployment.manage',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     status: 204,
   },
   shareAuction: {
@@ -65,6 +67,7 @@ export const pageOperations = {
     summary: 'A page with the Open Graph tags of an auction, which redirects browsers to it',
     resource: 'none',
     permission: 'public',
+    link: 'path.id',
     audit: 'none',
     status: 200,
     mediaTypes: ['text/html'],
@@ -76,6 +79,7 @@ export const pageOperations = {
     summary: 'A page with the Open Graph tags of a sale, which redirects browsers to it',
     resource: 'sale',
     permission: 'public',
+    link: 'path.id',
     audit: 'none',
     status: 200,
     mediaTypes: ['text/html'],
@@ -87,6 +91,7 @@ export const pageOperations = {
     summary: 'The number of people watching an auction now',
     resource: 'none',
     permission: 'public',
+    link: 'path.id',
     audit: 'none',
     status: 200,
     answer: watchersBody,
@@ -98,6 +103,7 @@ export const pageOperations = {
     summary: 'The sign-in methods that are available',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     answer: signInMethods,
@@ -120,6 +126,7 @@ export const pageOperations = {
     summary: 'Exchanges a one-time code for a token; a code from /sign-in/codes works over loopback only',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     body: 'redeemSignInCode',
     status: 200,
@@ -131,6 +138,7 @@ export const pageOperations = {
     summary: 'Starts an OpenID Connect sign-in (authorization code with PKCE)',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     body: 'startOidc',
     status: 200,
@@ -143,6 +151,7 @@ export const pageOperations = {
     summary: 'Exchanges the response of the identity provider for a token',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     body: 'finishOidc',
     status: 200,
@@ -157,6 +166,7 @@ export const pageOperations = {
     resource: 'person',
     permission: 'people.read',
     allowsOwn: true,
+    link: 'account',
     audit: 'none',
     status: 200,
     answer: buyerProfile,
@@ -167,6 +177,7 @@ export const pageOperations = {
     summary: 'The key that browsers subscribe to web push with',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     answer: pushKey,
@@ -177,6 +188,7 @@ export const pageOperations = {
     summary: 'The client address as the server sees it, for checking a proxy setup',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     status: 200,
     answer: connectionSeen,
@@ -211,7 +223,7 @@ export const pageOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'deployment.manage',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     body: 'settleDeadLetter',
     status: 200,
     answer: deadLetterSettled,

@@ -1,5 +1,6 @@
 /** Operations on payment problems. Source: docs/reference/billing.md. */
 import { paymentProblemsBody } from '../billing/payment-problems.ts'
+import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const forStaff = { allow: ['seller', 'operator'], status: 200, answer: paymentProblemsBody } as const
@@ -33,7 +34,7 @@ export const paymentProblemOperations = {
     summary: 'Settles a payment problem by hand, and lists those that are left in its sale',
     resource: 'payment-problem',
     permission: 'refunds.record',
-    audit: 'dispatcher',
+    audit: byDispatcher('Resolved a payment problem', { ...plain, amounts: 'named-record' }),
     body: 'resolvePaymentProblem',
     refusals: [...decided, 'not_found', 'invoice_not_found', 'state_changed'],
   },

@@ -1,5 +1,6 @@
 /** Operations that export a person's data, and that finish an erasure which waits for a payment. */
 import { buyerExportBody, erasuresBody } from '../personal-data.ts'
+import { byDispatcher, ofOwner, outsideSales } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 export const personalDataOperations = {
@@ -11,7 +12,8 @@ export const personalDataOperations = {
     resource: 'person',
     permission: 'people.manage',
     allowsOwn: true,
-    audit: 'dispatcher',
+    link: 'none',
+    audit: byDispatcher(outsideSales, ofOwner),
     status: 200,
     answer: buyerExportBody,
     refusals: ['not_found'],
@@ -35,7 +37,7 @@ export const personalDataOperations = {
     allow: ['operator'],
     resource: 'person',
     permission: 'people.manage',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, ofOwner),
     status: 204,
     refusals: decided,
   },

@@ -6,6 +6,7 @@
  */
 import { tableNames } from '../export-tables.ts'
 import { exportBody, logLinesBody, reportRunsBody } from '../reports.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const allow = ['operator', 'auditor'] as const
@@ -18,7 +19,7 @@ export const reportOperations = {
     allow,
     resource: 'none',
     permission: 'history.read',
-    audit: 'dispatcher',
+    audit: byDispatcher(outsideSales, plain),
     parts: { table: tableNames },
     query: 'export',
     status: 200,

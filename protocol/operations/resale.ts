@@ -12,6 +12,7 @@ import {
   secondChanceBody,
 } from '../billing/resale.ts'
 import { underbidsBody } from '../copies.ts'
+import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -34,7 +35,10 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',
-    audit: 'command',
+    audit: byCommand(
+      { correct_purchase: 'Corrected a purchase' },
+      { ...plain, concerns: ['body.bidderId'], amounts: 'named-record', voids: 'named-purchase' },
+    ),
     body: 'correctPurchase',
     status: 200,
     answer: purchaseChangeBody,
@@ -47,7 +51,10 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',
-    audit: 'command',
+    audit: byCommand(
+      { void_purchase: 'Voided a purchase' },
+      { ...plain, amounts: 'named-record', voids: 'named-purchase' },
+    ),
     body: 'voidPurchase',
     status: 200,
     answer: purchaseChangeBody,
@@ -71,7 +78,7 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',
-    audit: 'command',
+    audit: byCommand({ offer_lot: 'Made an offer' }, { ...plain, voids: 'replaced-purchase' }),
     body: 'makeOffer',
     status: 201,
     answer: purchaseOfferBody,
@@ -84,7 +91,7 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'lots.call',
-    audit: 'command',
+    audit: byCommand({ offer_lot: 'Made an offer' }, plain),
     body: 'sellSecond',
     status: 201,
     answer: purchaseOfferBody,
@@ -130,6 +137,7 @@ export const resaleOperations = {
     resource: 'person-billing',
     permission: 'people.manage',
     allowsOwn: true,
+    link: 'list',
     audit: 'none',
   },
   answerPurchaseOffer: {
@@ -139,6 +147,7 @@ export const resaleOperations = {
     allow: ['bidder'],
     resource: 'book',
     permission: 'bids.place',
+    link: 'path.id',
     audit: 'none',
     body: 'answerPurchaseOffer',
     status: 200,
@@ -152,7 +161,7 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',
-    audit: 'command',
+    audit: byCommand({ withdraw_offer: 'Withdrew an offer' }, plain),
     status: 200,
     answer: purchaseOfferBody,
     refusals: changes,
@@ -164,7 +173,7 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'lots.manage',
-    audit: 'command',
+    audit: byCommand({ relist_auction: 'Relisted a lot' }, { ...plain, voids: 'replaced-purchase' }),
     body: 'relistAuction',
     status: 201,
     answer: relistedBody,
@@ -179,7 +188,7 @@ export const resaleOperations = {
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',
-    audit: 'command',
+    audit: byCommand({ merge_paddles: 'Merged paddles' }, { ...plain, voids: 'purchases-of-sale' }),
     body: 'mergePaddles',
     status: 200,
     answer: purchaseChangeBody,

@@ -1,6 +1,7 @@
 /** Operations that set up mail, cards and the backup, and check the result. See docs/operating/setup.md. */
 import { readiness } from '../readiness.ts'
 import { setupStatus } from '../setup.ts'
+import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const forOperators = { allow: ['operator'], resource: 'none', status: 200 } as const
@@ -8,7 +9,6 @@ const read = { ...forOperators, permission: 'deployment.read', audit: 'none' } a
 const change = {
   ...forOperators,
   permission: 'deployment.manage',
-  audit: 'dispatcher',
   answer: setupStatus,
   refusals: ['state_changed', 'terms_invalid'],
 } as const
@@ -34,6 +34,7 @@ export const setupOperations = {
     summary: 'Sends a test message through a mail server, and uses that server if it accepts',
     ...change,
     body: 'setUpMail',
+    audit: byDispatcher(outsideSales, plain),
   },
   setUpCards: {
     method: 'POST',
@@ -41,6 +42,7 @@ export const setupOperations = {
     summary: "Tests a Stripe key, registers Stripe's webhook, and uses the key",
     ...change,
     body: 'setUpCards',
+    audit: byDispatcher(outsideSales, plain),
   },
   setUpBackup: {
     method: 'POST',
@@ -48,6 +50,7 @@ export const setupOperations = {
     summary: 'Tests a folder or bucket, and sends the continuous backup there',
     ...change,
     body: 'setUpBackup',
+    audit: byDispatcher(outsideSales, plain),
   },
   turnOffSetup: {
     method: 'POST',
@@ -55,5 +58,6 @@ export const setupOperations = {
     summary: 'Turns mail, cards or the backup off, and forgets its settings',
     ...change,
     body: 'turnOffSetup',
+    audit: byDispatcher(outsideSales, plain),
   },
 } as const satisfies Readonly<Record<string, Operation>>

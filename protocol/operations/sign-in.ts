@@ -2,6 +2,7 @@
 
 import { saleHistoryBody, saleStaffBody } from '../sale-staff.ts'
 import { emailSignedIn, emailSignInStarted, signInLink, staffInvited, staffList } from '../sign-in.ts'
+import { byCommand, outsideSales, plain } from './effects.ts'
 import { identityOperations } from './identity.ts'
 import { decided, type Operation } from './operation.ts'
 
@@ -12,6 +13,7 @@ export const signInOperations = {
     summary: 'Mails a sign-in code if the address belongs to a buyer',
     resource: 'none',
     permission: 'public',
+    link: 'none',
     audit: 'none',
     body: 'startEmailSignIn',
     status: 200,
@@ -24,6 +26,7 @@ export const signInOperations = {
     summary: "Exchanges a mailed code for the buyer's token, and verifies the address",
     resource: 'none',
     permission: 'public',
+    link: 'account',
     audit: 'none',
     body: 'finishEmailSignIn',
     status: 200,
@@ -38,7 +41,7 @@ export const signInOperations = {
     allow: ['seller', 'operator'],
     resource: 'person',
     permission: 'people.sign-in',
-    audit: 'command',
+    audit: byCommand({ add_sign_in_link: 'Created a sign-in link' }, plain),
     body: 'createBuyerSignInLink',
     status: 201,
     answer: signInLink,
@@ -51,7 +54,7 @@ export const signInOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'staff.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
     body: 'createSignInLink',
     status: 201,
     answer: signInLink,
@@ -64,7 +67,7 @@ export const signInOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'staff.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
     body: 'inviteStaff',
     status: 201,
     answer: staffInvited,
@@ -88,7 +91,7 @@ export const signInOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'staff.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
     body: 'createSignInLink',
     status: 201,
     answer: signInLink,
@@ -101,7 +104,7 @@ export const signInOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'staff.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
     status: 204,
     refusals: ['limit_exceeded'],
   },
@@ -124,7 +127,7 @@ export const signInOperations = {
     allow: ['seller', 'operator'],
     resource: 'sale',
     permission: 'sale.staff',
-    audit: 'command',
+    audit: byCommand({ set_sale_staff: 'Changed jobs' }, plain),
     body: 'setSaleStaff',
     status: 200,
     answer: saleStaffBody,
@@ -138,7 +141,7 @@ export const signInOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'staff.manage',
-    audit: 'command',
+    audit: byCommand(outsideSales, plain),
     status: 204,
   },
   listSaleHistory: {

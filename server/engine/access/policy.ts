@@ -1,7 +1,8 @@
 /**
  * The one policy: who holds which permission, and where.
  *
- * The dispatcher asks it before every operation. A handler asks it only to choose the rows and fields of a response.
+ * The dispatcher asks it before every operation, through guards and rules (rules.ts).
+ * A handler asks it only to choose the rows and fields of a response.
  * Source: docs/reference/permissions.md.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
@@ -14,6 +15,7 @@ import {
   salePermissions,
 } from '../../../protocol/permissions.ts'
 import type { Role } from '../../../protocol/server-frames.ts'
+import type { StreamName } from '../../../protocol/streams.ts'
 import type { BillingBookView, SaleView } from '../../../state-cluster/index.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 
@@ -109,3 +111,11 @@ export const listPermissions = (who: Principal, within: Staffed): SalePermission
 
 /** Whether the caller sees every buyer's details on records of money. */
 export const seesAllPayers = (who: Principal): boolean => may(who, 'money.read')
+
+/** Whether the caller may read a stream. Those of auctions, sales and order books are public. */
+export function mayReadStream(who: Identity | undefined, { id, kind }: StreamName): boolean {
+  if (kind === 'auction' || kind === 'sale' || kind === 'book') return true
+  if (who === undefined) return false
+  const isOwn = kind === 'account' && (id === undefined || id === who.subject)
+  return isOwn || may(who, 'history.read')
+}

@@ -68,11 +68,7 @@ async function issueToken(
  * there.
  */
 async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
-  const { subject, roles, issuedAtMs, expiresAtMs, isOwn, link } = identityOf(call)
-  if (!isOwn || isOutside(subject))
-    return problemAnswer('role_missing', {
-      detail: 'this token must be renewed at the identity provider that issued it',
-    })
+  const { subject, roles, issuedAtMs, expiresAtMs, link } = identityOf(call)
   const startedMs = clock.nowMs()
   if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
   const ended = await refuseEndedSession(cluster, identityOf(call))

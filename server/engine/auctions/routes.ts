@@ -15,6 +15,7 @@ import type {
   SaleView,
 } from '../../../state-cluster/index.ts'
 import { reads, termsFault } from '../../../state-cluster/index.ts'
+import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
@@ -26,7 +27,6 @@ import type { Call, Handlers, Outcome } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { listAuctions } from './auction-lists.ts'
 import { buildPrivate, buildTerms } from './auction-terms.ts'
-import { missingAnswer, missingAuction } from './missing-auction.ts'
 
 export interface AuctionContext {
   readonly config: ServerConfig

@@ -1,6 +1,5 @@
 import type { Metrics } from '../../../lib/runtime/metrics.ts'
 import type { Cluster } from '../../../state-cluster/index.ts'
-import type { Admission } from '../auth/admission.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { senderOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'
@@ -8,7 +7,6 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 
 export interface DeploymentContext {
-  readonly admission: Admission
   readonly cluster: Cluster
   readonly registry: Metrics
   readonly beforeUpgrade?: (() => Promise<void>) | undefined
@@ -16,7 +14,7 @@ export interface DeploymentContext {
 }
 
 /** Health checks and metrics. */
-export function processHandlers({ admission, cluster, isDraining, registry }: DeploymentContext) {
+export function processHandlers({ cluster, isDraining, registry }: DeploymentContext) {
   const alive = (): HttpAnswer => jsonAnswer(200, { status: 'up' })
   return {
     isUp: alive,
@@ -29,11 +27,7 @@ export function processHandlers({ admission, cluster, isDraining, registry }: De
         ? jsonAnswer(200, { status: 'ready' })
         : problemAnswer('unavailable', { detail: 'no leader of the state nodes is reachable' })
     },
-    readMetrics: async (call) => {
-      if (!admission.isFromOperator(call.request, call.identity))
-        return problemAnswer('role_missing', {
-          detail: "metrics need an operator's token, or a request from an operator network",
-        })
+    readMetrics: async () => {
       const headers = { 'Content-Type': registry.contentType, 'Cache-Control': 'no-store' }
       return { status: 200, headers, body: await registry.text() }
     },

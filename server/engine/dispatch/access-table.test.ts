@@ -47,12 +47,15 @@ function checkCommands(
 ): void {
   const sent = commands.filter((command) => 'subject' in command && command.subject === caller)
   if (isRefusedByDispatcher(operation, caller)) expect.soft(sent, `${label} as ${caller}`).toEqual([])
-  if (operation.audit === 'command') return
+  const writer = operation.audit === 'none' ? 'nobody' : operation.audit.by
+  if (writer === 'command') return
   // The first request of a caller also issues its token.
   const acts = commands.filter((command) => command.type === 'note_act' && command.act !== 'issue_token')
-  const isAct = operation.audit === 'dispatcher' && status < 300 && isStaffCaller(caller) && !isDryRun
+  const isAct = writer === 'dispatcher' && status < 300 && isStaffCaller(caller) && !isDryRun
   const act = { act: snakeCase(label.split(' ')[0] ?? ''), actor: expect.stringContaining(caller) }
-  expect.soft(acts, `${label} as ${caller}`).toMatchObject(isAct ? [act] : [])
+  // An act that spans sales has one event in each.
+  const homes = new Set([acts[0], ...acts].map((one) => Object(one).home))
+  expect.soft(acts, `${label} as ${caller}`).toMatchObject(isAct ? Array.from(homes, () => act) : [])
 }
 
 test('PERMIT1 every operation gives every kind of caller the recorded status and code', {

@@ -1,7 +1,7 @@
 /**
  * Writes the audit events of staff acts.
  *
- * With `audit: 'dispatcher'`, that is the whole event. With `audit: 'command'`, the state machine has written it, and any amounts
+ * With `byDispatcher`, that is the whole event. With `byCommand`, the state machine has written it, and any amounts
  * follow in an event `note_amounts` with the same request id.
  *
  * An event is committed before the response leaves, so a download never starts unrecorded. It holds ids, amounts and the names of
@@ -11,10 +11,15 @@ import { hash } from 'node:crypto'
 import { snakeCase } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
+import { type Audit, isDryRun, isLaterPage } from '../../../protocol/operations/effects.ts'
+import { amountsAct } from '../../../protocol/operations/history-lines.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { bookIdOfRecord, ClusterError, type Command } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
+import { type Fields, readField } from '../access/fields.ts'
+import type { Admitted } from '../access/guards.ts'
+import type { ActPart, Meter } from '../access/meters.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { hasRole } from '../auth/auth.ts'
 import { findHomeId } from '../auth/link-scope.ts'
@@ -22,13 +27,13 @@ import { problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Outcome } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { chooseMeasure, type Fields, listChanges, measurePayment } from './audit-amounts.ts'
-import type { Admitted } from './resources.ts'
 
 /** A request that the policy admitted. */
 interface Act {
   readonly id: OperationId
   readonly operation: Operation
+  readonly audit: Audit
+  readonly meter: Meter | undefined
   readonly call: Call
   readonly body: Fields
   readonly admitted: Admitted
@@ -44,24 +49,6 @@ const readResponse = ({ body }: HttpAnswer): Fields =>
 const isRecordId = (id: unknown): id is string =>
   typeof id === 'string' && (bookIdOfRecord(id) !== undefined || isId(id))
 
-function findPerson(
-  { body, call: { params }, operation }: Act,
-  response: Fields,
-  object?: string,
-): SubjectId | undefined {
-  const isOfPerson = /^\/(buyers|people|consignors)\b/.test(operation.path)
-  // An event's amounts are those of its invoice, even if the request names another buyer.
-  const payerId = operation.resource === 'invoice' && response['bidderId']
-  const candidates = [
-    isOfPerson && object,
-    payerId,
-    params['consignorId'],
-    body['bidderId'],
-    response['bidderId'],
-  ]
-  return candidates.find(isId) as SubjectId | undefined
-}
-
 /** Only a repeated command is the same act, and the later pages of an export belong to its first. */
 function identify(
   { body, call, id }: Act,
@@ -70,57 +57,41 @@ function identify(
   const { query, request, requestId } = call
   const isDownload = request.method === 'GET' || answer.stream !== undefined
   const parts = [identityOf(call).subject, request.path, id, ...(isDownload ? [] : [requestId, body])]
-  return { key: hash('sha256', JSON.stringify(parts)), isNew: isDownload && !Object(query).after }
+  return { key: hash('sha256', JSON.stringify(parts)), isNew: isDownload && !isLaterPage(query) }
 }
 
 export class AuditLog {
   /** A retry that reaches this server again writes no second event. On another server it does, with the same `request`. */
   readonly #written = new LRUCache<string, true>({ max: 10_000, ttl: 3_600_000 })
 
-  /** Runs the handler. Returns its response once the event is committed, and otherwise a problem that asks for a retry. */
+  /** Runs the handler. Returns its response once the events are committed, and otherwise a problem that asks for a retry. */
   async record(act: Act, handle: () => Outcome): Promise<HttpAnswer> {
-    const { admitted, body, call, id, operation } = act
-    const isWhole = operation.audit === 'dispatcher'
-    const measure = chooseMeasure(operation, call, body)
+    const { admitted, audit, body, call, meter, operation } = act
+    const isWhole = audit.by === 'dispatcher'
     const role = roles.find((one) => hasRole(call.identity, one))
     // Only staff use an operation that is closed to bidders, even on a record of their own.
     const isStaffAct = admitted.isGranted || operation.allow?.includes('bidder') === false
-    if (!isStaffAct || body['dryRun'] === true || role === undefined || !(isWhole || measure)) return handle()
+    if (!isStaffAct || isDryRun(body) || role === undefined || !(isWhole || meter)) return handle()
     const hasDetails = await isFeatureOn(call.cluster, 'staff_jobs')
     if (!hasDetails && !(isWhole && (role === 'operator' || role === 'seller'))) return handle()
 
-    const before = hasDetails && (await measure?.())
+    const readParts = hasDetails ? await meter?.(call, body) : undefined
     const answer = await handle()
     if (answer.status >= 300) return answer
     const { isNew, key } = identify(act, answer)
     if (!isNew && this.#written.has(key)) return answer
     const response = operation.method === 'GET' ? {} : readResponse(answer)
-    const isCreated = answer.status === 201
-    const createdId = [isCreated && response['id']].find(isRecordId)
     try {
-      const figures =
-        before &&
-        measure &&
-        ((isCreated && measurePayment(body, response)) || ([before, await measure(createdId)] as const))
-      const amounts = figures ? listChanges(...figures) : []
-      if (!isWhole && amounts.length === 0) return answer
-      const object = [call.params['id'], createdId, call.params['table']].find(isRecordId)
-      const note: Note = {
-        ...{
-          type: 'note_act',
-          act: isWhole ? snakeCase(id) : 'note_amounts',
-          actor: identityOf(call).subject,
-          role,
-        },
-        ...(object !== undefined && { object }),
-        ...(operation.method !== 'GET' && { request: call.requestId }),
-        ...(hasDetails && describe(act, response, object)),
-        ...(amounts.length > 0 && { amounts }),
+      const parts = (await readParts?.(response)) ?? []
+      for (const part of parts.length > 0 ? parts : [{ amounts: [] }]) {
+        if (!isWhole && part.amounts.length === 0) continue
+        const { details, facts } = describe(act, response, part)
+        const note: Note = { type: 'note_act', role, ...facts, ...(hasDetails && details) }
+        const homeId = note.home ?? admitted.homeId
+        const groupId =
+          homeId === undefined ? firstGroup(call.cluster) : call.cluster.groupOf(homeId as AuctionId)
+        if (!(await call.cluster.propose(groupId, note)).ok) return askForRetry(call, answer)
       }
-      const homeId = note.home ?? admitted.homeId
-      const groupId =
-        homeId === undefined ? firstGroup(call.cluster) : call.cluster.groupOf(homeId as AuctionId)
-      if (!(await call.cluster.propose(groupId, note)).ok) return askForRetry(call, answer)
       this.#written.set(key, true)
       return answer
     } catch (error) {
@@ -130,19 +101,35 @@ export class AuditLog {
   }
 }
 
-function describe(
-  act: Act,
-  response: Fields,
-  object: string | undefined,
-): Pick<Note, 'fields' | 'home' | 'person'> {
-  const { admitted, body, operation } = act
-  const homeId = [admitted.homeId, body['repriceSaleId']].find(isRecordId)
+interface Description {
+  readonly facts: Pick<Note, 'act' | 'actor' | 'object' | 'request'>
+  /** These need the feature `staff_jobs`. */
+  readonly details: Pick<Note, 'amounts' | 'fields' | 'home' | 'person'>
+}
+
+function describe(act: Act, response: Fields, part: ActPart): Description {
+  const { admitted, audit, body, call, id, operation } = act
+  const sources = { path: call.params, body, response }
+  const record = audit.record ? readField(sources, audit.record) : Object.values(call.params)[0]
+  const object = isRecordId(record) ? record : undefined
+  const homeId = [part.home, audit.home && readField(sources, audit.home), admitted.homeId].find(isRecordId)
   const home = homeId && findHomeId(homeId)
-  const person = findPerson(act, response, object)
+  const person = audit.concerns
+    .map((name) => (name === 'owner' ? admitted.ownerId : readField(sources, name)))
+    .find(isId) as SubjectId | undefined
   return {
-    ...(home && home !== findHomeId(object ?? '') && { home }),
-    ...(person && { person }),
-    ...(operation.method === 'PATCH' && { fields: Object.keys(body) }),
+    facts: {
+      act: audit.by === 'dispatcher' ? snakeCase(id) : amountsAct,
+      actor: identityOf(call).subject,
+      ...(object !== undefined && { object }),
+      ...(operation.method !== 'GET' && { request: call.requestId }),
+    },
+    details: {
+      ...(home && home !== findHomeId(object ?? '') && { home }),
+      ...(person && { person }),
+      ...(operation.method === 'PATCH' && { fields: Object.keys(body) }),
+      ...(part.amounts.length > 0 && { amounts: part.amounts }),
+    },
   }
 }
 

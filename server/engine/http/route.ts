@@ -7,13 +7,12 @@
  */
 
 import type { Span } from '../../../lib/runtime/traces.ts'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http-bodies.ts'
 import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../../protocol/http-queries.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import type { BillingBookView, Cluster, SaleView } from '../../../state-cluster/index.ts'
+import type { Cluster, SaleView } from '../../../state-cluster/index.ts'
 import type { Identity } from '../auth/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { problemAnswer, withIgnoredFields } from './answers.ts'
@@ -54,19 +53,15 @@ type BodyOf<Id extends OperationId> =
       ? Uint8Array
       : undefined
 
-/** What the dispatcher loads for each kind of resource. */
+/** What the dispatcher loads for each kind of resource. A feature adds its own kinds, beside their guards. */
 export interface Resources {
   readonly none: undefined
   readonly sale: SaleView
   readonly 'sale-if-any': SaleView | undefined
+  readonly admission: SaleView
   readonly 'chosen-sale': SaleView | undefined
   readonly lot: SaleView
   readonly auction: undefined
-  readonly book: BillingBookView
-  readonly 'sale-book': BillingBookView
-  readonly 'payment-problem': unknown
-  readonly statement: BillingBookView
-  readonly invoice: { readonly book: BillingBookView; readonly invoice: InvoiceBody }
   readonly person: undefined
   readonly 'person-billing': undefined
 }

@@ -1,7 +1,7 @@
 import type { StreamBody } from '../../../protocol/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../../protocol/streams.ts'
-import { missingAnswer } from '../auctions/missing-auction.ts'
+import { missingAnswer } from '../access/missing-auction.ts'
 import { streamEventBody } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
@@ -19,10 +19,6 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   if (name === undefined) return problemAnswer('not_found', { detail: 'there is no such stream' })
   const { after: cursor = firstCursor, from, limit, to, type } = call.query
   const stream = streamOf(cluster, name, call.identity)
-  if (stream === 'role_missing')
-    return problemAnswer(call.identity === undefined ? 'token_missing' : stream, {
-      detail: 'only its owner or an operator may read this stream',
-    })
   if (cursor !== firstCursor && readCursor(cursor) === undefined)
     return invalid('after must be the `next` or `cursor` of a page')
   const isFirst = from !== undefined && cursor === firstCursor

@@ -8,13 +8,14 @@
  * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM4, STREAM5.
  */
 
+import { assert } from '../../../lib/runtime/assert.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { firstCursor, type Place, readCursor, type StreamName } from '../../../protocol/streams.ts'
 import { type Cluster, reads, type StreamEvent } from '../../../state-cluster/index.ts'
+import { type Missing, missingAuction } from '../access/missing-auction.ts'
 import { may } from '../access/policy.ts'
 import { findSale } from '../access/sale-access.ts'
-import { type Missing, missingAuction } from '../auctions/missing-auction.ts'
 import type { Identity } from '../auth/auth.ts'
 import { type LinkScope, reaches } from '../auth/link-scope.ts'
 
@@ -36,20 +37,19 @@ export function isWithheld(stream: Stream, event: StreamEvent): boolean {
   return !reaches(stream, 'auctionId' in event ? event.auctionId : 'saleId' in event ? event.saleId : '')
 }
 
-/** Resolves a stream name, or returns `role_missing` if the reader may not read the stream. */
+/** Resolves a stream name for a reader who may read the stream (`mayReadStream`). */
 export function streamOf(
   cluster: Pick<Cluster, 'groupOf' | 'groups'>,
   name: StreamName,
   reader: Identity | undefined,
-): Stream | 'role_missing' {
+): Stream {
   const { id, kind } = name
   // A sale's stream is in the same group as its lots.
   if (kind === 'auction' || kind === 'sale' || kind === 'book')
     return { kind, key: id ?? '', groups: [cluster.groupOf(id as AuctionId)] }
-  if (reader === undefined) return 'role_missing'
+  assert(reader !== undefined, 'a private stream is read with a token')
   const isOwn = kind === 'account' && (id === undefined || id === reader.subject)
   const hidesOffers = !isOwn && !may(reader, 'people.manage')
-  if (hidesOffers && !may(reader, 'history.read')) return 'role_missing'
   return {
     kind,
     key: kind === 'account' ? (id ?? reader.subject) : '',

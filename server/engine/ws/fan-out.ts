@@ -30,7 +30,7 @@ import {
   reads,
   type Standing,
 } from '../../../state-cluster/index.ts'
-import { missingAuction } from '../auctions/missing-auction.ts'
+import { missingAuction } from '../access/missing-auction.ts'
 import { hasRole } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'
 import { privateEventFrame, publicEventFrame, wireStanding, wireView } from '../frames/frames.ts'

@@ -17,6 +17,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { booksPerSocketMax, streamsPerSocketMax } from '../../../protocol/limits.ts'
 import { readStreamName } from '../../../protocol/streams.ts'
 import type { Cluster, Rejected } from '../../../state-cluster/index.ts'
+import { mayReadStream } from '../access/policy.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
@@ -221,8 +222,9 @@ async function followStream(
   const decline = (code: FrameErrorCode, message: string): void => refuse(session, id, { code, message })
   const read = readStreamName(name)
   assert(read !== undefined, 'the schema of the frame has read the name')
+  if (!mayReadStream(session.identity, read))
+    return decline('role_missing', 'this token may not read that stream')
   const stream = streamOf(cluster, read, session.identity)
-  if (stream === 'role_missing') return decline(stream, 'this token may not read that stream')
   if (!streams.follows(session, name) && streams.countOf(session) >= streamsPerSocketMax)
     return decline('limit_exceeded', `a socket follows at most ${streamsPerSocketMax} streams`)
   const after = since === undefined ? undefined : placesOf(stream, since)

@@ -71,7 +71,6 @@ class Bench {
 
   follow(since: string, session = this.session): Promise<void> {
     const stream = streamOf(this.cluster, { kind: 'auction', id: auctionId }, undefined)
-    if (stream === 'role_missing') throw new Error('an auction is for all')
     return this.readers.follow(session, 1, {
       name: `auction/${auctionId}`,
       stream,

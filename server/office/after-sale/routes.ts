@@ -24,8 +24,8 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readFamily } from '../directory/aliases.ts'
-import { refuseMoneyMark } from '../marketplace/paid-purchases.ts'
 import { nameBuyers } from './order-names.ts'
+import { refuseMark } from './policy.ts'
 
 /** A filter for orders. An absent field matches all. */
 export interface WantedOrders {
@@ -134,11 +134,10 @@ async function markOrder(
   const { id = '' } = call.params
   const staff = identityOf(call)
   const order = orderIdShape.test(id) ? await found.order(id) : undefined
-  const mayMark = order !== undefined && (may(staff, 'orders.manage') || order.sellerId === staff.subject)
-  if (!mayMark && order?.buyerId === staff.subject) return problemAnswer('not_the_seller')
-  const refusal = mayMark && (await refuseMoneyMark(call, order.auctionId, mark.status))
-  if (refusal) return refusal
-  const outcome = mayMark ? await found.mark({ ...mark, id, by: staff.subject }) : undefined
+  if (order === undefined) return noOrder('there is no such order')
+  const refusal = await refuseMark(call, order, mark.status)
+  if (refusal !== undefined) return refusal
+  const outcome = await found.mark({ ...mark, id, by: staff.subject })
   if (outcome === undefined) return noOrder('there is no such order')
   if ('conflict' in outcome) return problemAnswer('state_changed', { detail: outcome.conflict })
   return okOr('there is no such order', (await nameBuyers(call, [outcome.order]))[0])

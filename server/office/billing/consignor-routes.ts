@@ -120,13 +120,11 @@ async function findKnownPerson(
 async function addConsignor(
   context: PeopleContext,
   call: Call,
-  { mayAdd, ownerId }: RegisterScope,
+  { ownerId }: RegisterScope,
   { code = '', commission: terms, ...given }: HttpBodyOf<'addConsignor'>,
 ): Promise<HttpAnswer> {
   const { cluster } = call
   const caller = identityOf(call)
-  if (!mayAdd)
-    return problemAnswer('role_missing', { detail: 'your jobs do not include consignors: ask a manager' })
   const limited = limitRegistration(context, call)
   if (limited !== undefined) return limited
   const checked = checkGuest(given)

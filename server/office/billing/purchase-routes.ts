@@ -20,6 +20,7 @@ import { readReadiness } from '../billing-readiness.ts'
 import { type Details, readPaddleHolders } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { missingBookAnswer, readPurchases, unreadyAnswer } from './find-book.ts'
+import { refuseOtherPaddle } from './policy.ts'
 import { purchaseBody } from './purchase-body.ts'
 import { purchaseRecord, readPurchasesOf } from './purchase-records.ts'
 import { linkConsignors } from './statements.ts'
@@ -48,7 +49,8 @@ async function listOfSale(sources: DebtSources, call: Call<HttpQueryOf<'purchase
   if (!isForStaff) {
     const own = book.isDraft ? undefined : await findOwnPaddle(cluster, book, subject)
     if (own === undefined && (book.isDraft || book.isRemoved)) return problemAnswer('sale_not_found')
-    if (own === undefined || (query.paddle ?? own) !== own) return problemAnswer('not_the_seller')
+    const refusal = refuseOtherPaddle(own, query.paddle)
+    if (refusal !== undefined) return refusal
   } else if (query.after === undefined) await linkConsignors(cluster, bookId)
   const page = await cluster.read(reads.salePurchases, {
     bookId,
@@ -146,8 +148,8 @@ async function listFromLots(sources: DebtSources, call: Call<HttpQueryOf<'purcha
     ? undefined
     : await cluster.read(reads.paddle, { saleId: sale.id, bidderId: identityOf(call).subject })
   const paddle = isHolder ? asked : own?.paddle
-  if (!isHolder && (paddle === undefined || (asked ?? paddle) !== paddle))
-    return problemAnswer('not_the_seller')
+  const refusal = isHolder ? undefined : refuseOtherPaddle(paddle, asked)
+  if (refusal !== undefined) return refusal
   const page = await cluster.read(reads.purchases, {
     saleId: sale.id,
     limit: Math.min(limit, purchasesPerPage),

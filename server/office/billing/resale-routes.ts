@@ -24,7 +24,6 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
-import { may } from '../../engine/access/policy.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
@@ -207,8 +206,6 @@ export async function withTaxExemption(
 ): Promise<HttpAnswer> {
   const book = await findBook(call)
   if ('headers' in book) return book
-  if (!may(call.identity, 'invoices.adjust', book))
-    return problemAnswer('not_the_seller', { detail: 'a tax exemption needs the permission invoices.adjust' })
   const refusal = await first()
   if (refusal !== undefined) return refusal
   const reply = await proposeInSteps(call.cluster, {

@@ -1,5 +1,7 @@
 /** Decides whether a person has made an account their own, after which only an operator can hand it to anybody. */
+
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import {
   type Cluster,
   type PersonView,
@@ -73,4 +75,41 @@ export async function* readAccountEvents(
       for (const { event } of events) yield event
       after = events[limit - 1]?.position
     }
+}
+
+/** Whether a seller must leave it to an operator to sign this person in. */
+export async function needsOperator(
+  cluster: Cluster,
+  sellerId: SubjectId,
+  buyerId: SubjectId,
+): Promise<boolean> {
+  const person = await cluster.read(reads.person, { buyerId })
+  return (
+    person === undefined ||
+    (await isAccountInUse(cluster, person)) ||
+    isUsedElsewhere(cluster, sellerId, buyerId)
+  )
+}
+
+/** Whoever sees a link can open it, so a seller gets one only for an account that is used nowhere else. */
+export async function isUsedElsewhere(
+  cluster: Cluster,
+  sellerId: SubjectId,
+  personId: SubjectId,
+): Promise<boolean> {
+  if (!isRegisteredId(personId)) return true
+  if (await cluster.read(reads.isInOtherSales, { personId, sellerId })) return true
+  const auctionIds = new Set<AuctionId>()
+  // The account's own events also name auctions that are over, which the list of its bids leaves out.
+  for await (const event of readAccountEvents(cluster, personId)) {
+    if ('auctionId' in event) auctionIds.add(event.auctionId)
+    else if (!('saleId' in event)) return true
+  }
+  for await (const auctionId of readRunningBids(cluster, personId)) auctionIds.add(auctionId)
+  for (const auctionId of auctionIds) {
+    // Bidding on a lot needs a paddle, so lots were covered above.
+    if (lotOfId(auctionId) !== undefined) continue
+    if ((await cluster.read(reads.auction, { auctionId }))?.sellerId !== sellerId) return true
+  }
+  return false
 }

@@ -45,9 +45,9 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
         return jsonAnswer(200, { people, ...(next !== undefined && { next }) } satisfies PeopleBody)
       }),
     addPerson: (call, body, sale) =>
-      withRightToAdd(context, call, sale, (directory) => addPerson(context, call, directory, body)),
+      withinRateLimit(context, call, sale, (directory) => addPerson(context, call, directory, body)),
     importPeople: (call, { dryRun = false, people, update = false }, sale) =>
-      withRightToAdd(context, call, sale, async (directory) => {
+      withinRateLimit(context, call, sale, async (directory) => {
         const results = await new Enrolment(context, directory).importGuests(people, {
           dryRun,
           update,
@@ -69,19 +69,13 @@ async function withDirectory(call: Call, sale: SaleView | undefined, use: UseDir
 }
 
 /** A request counts as one registration, however many guests it has. */
-function withRightToAdd(
+function withinRateLimit(
   context: PeopleContext,
   call: Call,
   sale: SaleView | undefined,
   use: UseDirectory,
 ): Promise<HttpAnswer> {
-  return withDirectory(call, sale, (directory) => {
-    if (sale === undefined && !directory.isOperator)
-      return problemAnswer('not_the_seller', {
-        detail: 'a seller adds people to one of their sales: choose the sale (saleId)',
-      })
-    return limitRegistration(context, call) ?? use(directory)
-  })
+  return withDirectory(call, sale, (directory) => limitRegistration(context, call) ?? use(directory))
 }
 
 /** Counts one registration towards the caller's rate limit. Returns the refusal if the limit is exceeded. */

@@ -4,7 +4,7 @@ import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import type { MoneyEvent } from '../../../protocol/billing/marketplace.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { ann, bob, house, openOneHouse } from '../../testing/one-house.ts'
-import { refuseMoneyMark } from './paid-purchases.ts'
+import { refuseMoneyMark } from './policy.ts'
 import { readSiteWebhooks, SiteWebhookJob } from './site-webhooks.ts'
 
 openOneHouse()

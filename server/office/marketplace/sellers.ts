@@ -3,11 +3,11 @@ import type { Commission } from '../../../protocol/billing/consignors.ts'
 import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { type Cluster, type Reply, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { listPermissions } from '../../engine/access/policy.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
-import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
@@ -58,19 +58,6 @@ export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
   return rejectionAnswer(reply, {
     details: { limit_exceeded: 'the marketplace cannot take another seller: ask its operator' },
   })
-}
-
-/** A deposit pays invoices, so a seller could use one to be paid out money that the platform never received. */
-export async function refuseSellerDeposit(
-  { cluster, identity }: Call,
-  { sellerId }: SaleView,
-): Promise<HttpAnswer | undefined> {
-  if (hasRole(identity, 'operator') || !(await isFeatureOn(cluster, 'customer_accounts'))) return undefined
-  const [seller] = await readConsignors(cluster, [sellerId])
-  return (
-    seller?.inMarketplace &&
-    problemAnswer('not_the_seller', { detail: 'only an operator of the marketplace records deposits' })
-  )
 }
 
 /** Leaves out the permissions that the platform keeps, which only the sale's book tells. */

@@ -44,11 +44,6 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
       const table = tableNames.find((name) => name === params['table'])
       if (table === undefined)
         return problemAnswer('not_found', { detail: `the tables are ${tableNames.join(', ')}` })
-      if ((table === 'bids' || table === 'sealed-bids') && !may(identity, 'secrets.read'))
-        return problemAnswer('role_missing', {
-          detail:
-            'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
-        })
       if (exportPace.isFull)
         return problemAnswer('overloaded', { detail: 'too many exports are running: try again shortly' })
       const hasNames =

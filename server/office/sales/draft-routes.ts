@@ -18,9 +18,9 @@ import {
   type StaffTerms,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
+import { missingAuction } from '../../engine/access/missing-auction.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
-import { missingAuction } from '../../engine/auctions/missing-auction.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, propose } from '../../engine/http/call-parts.ts'

@@ -3,10 +3,12 @@
  *
  * Source: docs/reference/spec.md PERMIT9.
  */
+
 import { isUndefined, omitBy, uniq } from 'es-toolkit'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { amountsAct, historyLines } from '../../../protocol/operations/history-lines.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../protocol/sale-staff.ts'
 import {
   type BillingBookView,
@@ -78,7 +80,7 @@ function joinAmounts(acts: readonly Act[]): Act[] {
   const joined: Act[] = []
   for (const one of acts) {
     const at =
-      one.act === 'note_amounts'
+      one.act === amountsAct
         ? joined.findIndex(({ actor, request }) => actor === one.actor && request === one.request)
         : -1
     if (at < 0) joined.push(one)
@@ -122,6 +124,7 @@ async function describeActs(
   return acts.map(({ act, actor, amounts, atMs, fields, object = '', person, position, reason }) => {
     const known = {
       ...{ actor, amounts, fields, person, reason, object: object || undefined },
+      line: historyLines.get(act),
       actorName: actor && names.get(actor),
       personName: person && names.get(person),
       lot: lots.get(object) ?? lotOfId(object as AuctionId)?.number,

@@ -48,7 +48,7 @@ import {
 } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
-import { narrowPermissions, refuseSellerDeposit } from '../marketplace/sellers.ts'
+import { narrowPermissions } from '../marketplace/sellers.ts'
 import {
   addCards,
   buildSalePatch,
@@ -98,8 +98,7 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     showPaddle: (call, _, { id }) => showOwnPaddle(call, id),
     admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body, context.config),
     listPaddles: (call, _, sale) => listPaddles(sourcesOf(call), call, sale),
-    recordDeposit: async (call, body, sale) =>
-      (await refuseSellerDeposit(call, sale)) ?? recordDeposit(sourcesOf(call), call, body),
+    recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
     listDeposits: (call, _, sale) => listDeposits(sourcesOf(call), call, sale),
   } satisfies Partial<Handlers>
 }

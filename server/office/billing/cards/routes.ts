@@ -9,7 +9,7 @@ import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
-import { may, theServer } from '../../../engine/access/policy.ts'
+import { theServer } from '../../../engine/access/policy.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
@@ -37,26 +37,18 @@ const chargesPerStep = 50
 const pageWaitMs = 5_000
 
 export function cardHandlers(context: CardContext) {
-  const withInvoice = async (
+  const withInvoice = (
     call: Call,
-    { book, invoice }: Resources['invoice'],
+    { invoice }: Resources['invoice'],
     use: (cards: Cards, invoice: InvoiceBody) => Promise<object>,
-  ): Promise<HttpAnswer> => {
-    // The dispatcher admits both owners of an invoice, but its payee has no business with the payer's card.
-    const isPayer = [invoice.bidderId, ...(invoice.sharedWith ?? [])].includes(identityOf(call).subject)
-    if (!isPayer && !may(call.identity, 'payments.record', book)) return problemAnswer('invoice_not_found')
-    return await withCards(context, call, (cards) => use(cards, requireOwedToUs(invoice)))
-  }
+  ): Promise<HttpAnswer> => withCards(context, call, (cards) => use(cards, requireOwedToUs(invoice)))
   const withPaddle = async (
     call: Call,
     book: BillingBookView,
     bidderId: SubjectId | undefined,
     use: (cards: Cards, holder: { bookId: string; payerId: SubjectId }) => Promise<object>,
   ): Promise<HttpAnswer> => {
-    const identity = identityOf(call)
-    const payerId = bidderId ?? identity.subject
-    if (payerId !== identity.subject && !may(identity, 'paddles.read', book))
-      return problemAnswer('not_the_seller')
+    const payerId = bidderId ?? identityOf(call).subject
     if (book.kind !== 'sale') return problemAnswer('sale_not_found')
     if (
       (await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId: payerId })) === undefined

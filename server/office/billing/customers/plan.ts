@@ -2,9 +2,10 @@
 
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import { formatMoney } from '../../../../protocol/local-formats.ts'
-import { may, type Principal } from '../../../engine/access/policy.ts'
+import type { Principal } from '../../../engine/access/policy.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { mayChange, refuseTransfer } from '../policy.ts'
 import { type Item, isDebt, sumAmounts } from './positions.ts'
 import type { Leg, Tender } from './transfer.ts'
 
@@ -20,11 +21,6 @@ export interface Plan {
   /** The items that it pays. */
   readonly paid: readonly Item[]
 }
-
-export const mayChange = (who: Principal, { book, side }: Pick<Item, 'book' | 'side'>): boolean =>
-  side === 'statement'
-    ? may(who, 'payouts.record', book)
-    : may(who, 'payments.record', book) && may(who, 'refunds.record', book)
 
 const nameSide = ({ book, personId, side }: Item): string => `${book.id} ${personId} ${side}`
 
@@ -83,8 +79,7 @@ export function planTransfer(who: Principal, visible: readonly Item[], wanted: W
   const debts = allowed
     .filter(isChosen)
     .sort((one, other) => Number(one.kind === 'uninvoiced') - Number(other.kind === 'uninvoiced'))
-  if (debts.length === 0)
-    return problemAnswer('not_the_seller', { detail: 'you may not record payments in these sales' })
+  if (debts.length === 0) return refuseTransfer()
   const isSetOff = wanted.method === 'set_off'
   const credits = isSetOff ? allowed.filter((item) => !isDebt(item)) : []
   const most = isSetOff ? Math.min(sumAmounts(debts), 0 - sumAmounts(credits)) : sumAmounts(debts)

@@ -1,4 +1,5 @@
 /** HTTP handlers of customers' accounts. Source: docs/guides/customers.md. */
+
 import { hash } from 'node:crypto'
 import { omit, pick, uniqBy } from 'es-toolkit'
 import type {
@@ -18,9 +19,10 @@ import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
 import { readIssuer } from '../invoice-reader.ts'
 import { issueInvoices } from '../issue-invoices.ts'
 import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
+import { refuseUndo } from '../policy.ts'
 import { type Customer, readEntries, readHistory, withAccounts, withCustomer } from './account.ts'
 import { readDebtors } from './debtors.ts'
-import { mayChange, planTransfer, type Wanted } from './plan.ts'
+import { planTransfer, type Wanted } from './plan.ts'
 import {
   createAgeCounter,
   hasDueDate,
@@ -207,10 +209,8 @@ async function prepareUndo(
   )
   if (!parts.some(customer.isShown))
     return problemAnswer('not_found', { detail: 'this account has no such payment or set-off' })
-  if (!parts.every((part) => mayChange(call.identity, part)))
-    return problemAnswer('not_the_seller', {
-      detail: 'it reaches a sale in which you may not correct payments: ask an operator',
-    })
+  const refusal = refuseUndo(call.identity, parts)
+  if (refusal !== undefined) return refusal
   if (parts.every(({ isUndone }) => isUndone))
     return problemAnswer('state_changed', { detail: 'it has already been undone' })
   const method = parts[0]?.method as Tender['method']

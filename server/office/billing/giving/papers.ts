@@ -6,7 +6,6 @@ import { type PaperKind, paperLotsMax } from '../../../../protocol/billing/givin
 import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
-import type { SalePermission } from '../../../../protocol/permissions.ts'
 import {
   type BillingBookView,
   type PaddleView,
@@ -40,13 +39,6 @@ interface Context extends Pick<DebtSources, 'orderDesk'> {
 
 type PaperCall = Call<HttpQueryOf<'paper'>>
 
-/** The papers that show more than the public may see. */
-const alsoNeeded: Partial<Record<PaperKind, SalePermission>> = {
-  'paddle-list': 'paddles.read',
-  'auctioneers-book': 'desk.read',
-  'consignment-receipts': 'statements.read',
-}
-
 const tooManyLots = (): HttpAnswer =>
   problemAnswer('limit_exceeded', {
     detail: `one file has at most ${paperLotsMax} lots: choose some with from and to`,
@@ -77,9 +69,6 @@ export async function composePaper(
   if (sale === undefined) return problemAnswer('sale_not_found')
   const site = { url: findGuestUrl(context, call) }
   const on = (paper: Stationery): SalePapers => new SalePapers(paper, sale, site)
-  const needed = alsoNeeded[kind]
-  if (needed !== undefined && !may(call.identity, needed, sale))
-    return problemAnswer('not_the_seller', { detail: `this paper needs the permission ${needed}` })
   if (kind === 'poster') return (paper) => on(paper).composePoster()
   if (kind === 'paddle-list') {
     const holders = await readHolders(context, call, sale.id)

@@ -23,7 +23,6 @@ import { isPractice } from '../../../../protocol/practice.ts'
 import { sha256 } from '../../../../protocol/sha256.ts'
 import { type BillingBookView, payersPerIssue, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
-import { may } from '../../../engine/access/policy.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -59,22 +58,18 @@ const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { 
 const noRecipient = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'this letter has no such recipient' })
 
-/** The donors' details are private fields of lots, which a cashier does not see. */
-async function findRefusal(call: Call, book: BillingBookView): Promise<HttpAnswer | undefined> {
-  if (readKind(call) === 'donors' && !may(call.identity, 'results.export', book))
-    return problemAnswer('not_the_seller', { detail: 'letters to donors need the permission results.export' })
+async function findRefusal(call: Call): Promise<HttpAnswer | undefined> {
   if (await isFeatureOn(call.cluster, 'whole_gala')) return undefined
   return refuse('letters need a feature that is not enabled yet: run `martillo house configure --upgrade`')
 }
 
 export function letterHandlers(context: Context) {
   return {
-    showLetter: async (call, _, book) => (await findRefusal(call, book)) ?? show(context, call, book),
-    setLetter: async (call, body, book) => (await findRefusal(call, book)) ?? save(call, book, body),
-    resetLetter: async (call, _, book) => (await findRefusal(call, book)) ?? save(call, book),
-    previewLetter: async (call, _, book) => (await findRefusal(call, book)) ?? preview(context, call, book),
-    sendLetters: async (call, body, book) =>
-      (await findRefusal(call, book)) ?? send(context, call, book, body),
+    showLetter: async (call, _, book) => (await findRefusal(call)) ?? show(context, call, book),
+    setLetter: async (call, body, book) => (await findRefusal(call)) ?? save(call, book, body),
+    resetLetter: async (call, _, book) => (await findRefusal(call)) ?? save(call, book),
+    previewLetter: async (call, _, book) => (await findRefusal(call)) ?? preview(context, call, book),
+    sendLetters: async (call, body, book) => (await findRefusal(call)) ?? send(context, call, book, body),
     async showLotDonor({ cluster, params }) {
       const id = params['id'] as AuctionId
       // This read finds no drafts.
@@ -171,7 +166,7 @@ export async function composeLetters(
   call: LetterCall,
   book: BillingBookView,
 ): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
-  const refusal = await findRefusal(call, book)
+  const refusal = await findRefusal(call)
   if (refusal !== undefined) return refusal
   const { addressees, mailing } = await readMailing(context, call, book, call.query)
   if (addressees.length === 0) return refuse('there is nobody to print this letter for')

@@ -1,15 +1,14 @@
-/** Decides which of a guest's details the door may correct. Source: docs/reference/spec.md GUEST1. */
+/** Plans the door's correction of a guest's details. Source: docs/reference/spec.md GUEST1. */
+
 import { pick, pickBy } from 'es-toolkit'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { checkGuest } from '../../../../protocol/same-guest.ts'
 import type { Command, PersonView } from '../../../../state-cluster/index.ts'
 import { may } from '../../../engine/access/policy.ts'
-import { problemAnswer } from '../../../engine/http/answers.ts'
-import { identityOf, invalid } from '../../../engine/http/call-parts.ts'
+import { invalid } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { isAccountInUse } from '../../directory/account-use.ts'
-import { isUsedElsewhere } from '../sign-in/sign-in-links.ts'
+import { refuseCorrection } from '../policy.ts'
 
 const fields = ['name', 'email', 'phone'] as const
 type Details = Partial<Record<(typeof fields)[number] | 'table', string>>
@@ -37,19 +36,11 @@ export async function planCorrection(
     ...(changes.email && { vouchFor: changes.email }),
   } as const
   if (may(call.identity, 'people.manage')) return command
-  if (person.addedBy !== undefined && !(await isClaimed(call, person, changes)))
-    return { ...command, onlyIfAddedBy: person.addedBy }
-  return problemAnswer('role_missing', {
-    detail:
-      'this account or its shared paddle is in use, so only the guest or an operator can change these details',
-  })
-}
-
-/** A new address would hand over the account, so a bid or a saved card locks it too. */
-async function isClaimed(call: Call, person: PersonView, { email }: Details): Promise<boolean> {
+  const { addedBy } = person
   return (
-    person.tokensValidAfterMs > 0 ||
-    (email !== undefined && (await isAccountInUse(call.cluster, person))) ||
-    (await isUsedElsewhere(call.cluster, identityOf(call).subject, person.id))
+    (await refuseCorrection(call, person, changes)) ?? {
+      ...command,
+      ...(addedBy && { onlyIfAddedBy: addedBy }),
+    }
   )
 }

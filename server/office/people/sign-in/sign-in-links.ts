@@ -5,14 +5,12 @@
 
 import { createHash, randomBytes } from 'node:crypto'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
-import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { SignedInBody } from '../../../../protocol/page-answers.ts'
 import type { Role } from '../../../../protocol/server-frames.ts'
 import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
 import { type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
-import { may } from '../../../engine/access/policy.ts'
 import {
   firstGroup,
   isRevoked,
@@ -21,20 +19,13 @@ import {
   revokedAnswer,
 } from '../../../engine/access/revoked.ts'
 import { hasRole, type Tokens } from '../../../engine/auth/auth.ts'
-import { isOutside } from '../../../engine/auth/outside.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer, HttpRequest } from '../../../engine/transport/socket.ts'
-import {
-  isAccountInUse,
-  isRegisteredId,
-  readAccountEvents,
-  readJoinedSales,
-  readRunningBids,
-} from '../../directory/account-use.ts'
-import { maySeePerson } from '../../directory/person-access.ts'
+import { needsOperator } from '../../directory/account-use.ts'
+import { chooseLinkSale } from '../policy.ts'
 
 /** The lifetime of a sign-in link that is opened on the spot, from a screen or a terminal. */
 export const signInCodeMsMax = 600_000
@@ -62,89 +53,15 @@ export function linkHandlers(context: LinkContext) {
   return {
     createBuyerSignInLink: async (call, { saleId }) => {
       const holder = call.params['id'] as SubjectId
-      const scope = (await refuseBuyerLink(call, holder)) ?? (await chooseSale(call, holder, saleId))
+      const scope = await chooseLinkSale(call, holder, saleId)
       if ('status' in scope) return scope
       return respondWithLink(context, call, { holder, roles: ['bidder'], lifeMs: signInCodeMsMax, ...scope })
     },
     createOwnSignInLink: (call) => {
       const { subject: holder, roles } = identityOf(call)
-      if (isOutside(holder)) return outsideAnswer()
       return respondWithLink(context, call, { holder, roles, lifeMs: signInCodeMsMax })
     },
   } satisfies Partial<Handlers>
-}
-
-const outsideAnswer = (): HttpAnswer =>
-  problemAnswer('role_missing', { detail: 'this account signs in at its identity provider' })
-
-async function refuseBuyerLink(call: Call, buyerId: SubjectId): Promise<HttpAnswer | undefined> {
-  const { cluster } = call
-  if (!(await isPeopleOn(cluster))) return peopleOffAnswer()
-  const unknown = problemAnswer('not_found', { detail: 'there is no such person in your sales' })
-  if (!isId(buyerId) || (await cluster.read(reads.buyer, { buyerId })) === undefined) return unknown
-  const caller = identityOf(call)
-  if (!(await maySeePerson(cluster, caller, buyerId))) return unknown
-  if (!may(caller, 'people.manage') && (await needsOperator(cluster, caller.subject, buyerId)))
-    return problemAnswer('role_missing', {
-      detail:
-        'this person has verified an address, bid, saved a card or taken part outside your sales: ask them to sign in by e-mail, or ask an operator',
-    })
-  return isOutside(buyerId) ? outsideAnswer() : undefined
-}
-
-/** Limits a clerk's link to a sale in which the clerk admits guests. An operator's link is limited only at check-in, so that an undo can end it. */
-async function chooseSale(
-  { cluster, identity }: Call,
-  holder: SubjectId,
-  saleId: SaleId | undefined,
-): Promise<Pick<Grant, 'saleId'> | HttpAnswer> {
-  if (!(await isFeatureOn(cluster, 'staff_jobs'))) return {}
-  if (may(identity, 'people.manage'))
-    return saleId && (await hasArrived(cluster, saleId, holder)) ? { saleId } : {}
-  const sales = saleId ? [await cluster.read(reads.sale, { saleId })] : await readJoinedSales(cluster, holder)
-  const sale = sales.find((one) => may(identity, 'paddles.admit', one))
-  if (sale !== undefined) return { saleId: sale.id }
-  return problemAnswer('role_missing', {
-    detail:
-      'your link works in one sale: add this person to a sale in which you admit guests, or ask an operator',
-  })
-}
-
-async function hasArrived(cluster: Cluster, bookId: SaleId, holder: SubjectId): Promise<boolean> {
-  if (!(await isFeatureOn(cluster, 'one_account'))) return false
-  return (await cluster.read(reads.arrivals, { bookId })).some(({ guestId }) => guestId === holder)
-}
-
-async function needsOperator(cluster: Cluster, sellerId: SubjectId, buyerId: SubjectId): Promise<boolean> {
-  const person = await cluster.read(reads.person, { buyerId })
-  return (
-    person === undefined ||
-    (await isAccountInUse(cluster, person)) ||
-    isUsedElsewhere(cluster, sellerId, buyerId)
-  )
-}
-
-/** Whoever sees a link can open it, so a seller gets one only for an account that is used nowhere else. */
-export async function isUsedElsewhere(
-  cluster: Cluster,
-  sellerId: SubjectId,
-  personId: SubjectId,
-): Promise<boolean> {
-  if (!isRegisteredId(personId)) return true
-  if (await cluster.read(reads.isInOtherSales, { personId, sellerId })) return true
-  const auctionIds = new Set<AuctionId>()
-  // The account's own events also name auctions that are over, which the list of its bids leaves out.
-  for await (const event of readAccountEvents(cluster, personId)) {
-    if ('auctionId' in event) auctionIds.add(event.auctionId)
-    else if (!('saleId' in event)) return true
-  }
-  for await (const auctionId of readRunningBids(cluster, personId)) auctionIds.add(auctionId)
-  for (const auctionId of auctionIds) {
-    // Bidding on a lot needs a paddle, so lots were covered above.
-    if (lotOfId(auctionId) !== undefined) continue
-    if ((await cluster.read(reads.auction, { auctionId }))?.sellerId !== sellerId) return true
-  }
-  return false
 }
 
 export async function respondWithLink(context: LinkContext, call: Call, grant: Grant): Promise<HttpAnswer> {

@@ -130,14 +130,6 @@ async function refuseTarget(call: Call, source: SaleView, to: SaleId): Promise<H
     return invalid('lots cannot move into or out of a practice sale')
   if (target.terms.currency !== source.terms.currency)
     return invalid(`to must be a sale in ${source.terms.currency}`)
-  if (target.sellerId !== source.sellerId && !may(identity, 'sale.remove', source))
-    return problemAnswer('not_the_seller', {
-      detail: "only the seller or an operator may move lots to another seller's sale",
-    })
-  if (may(identity, 'reserves.read', target) && !may(identity, 'reserves.read', source))
-    return problemAnswer('not_the_seller', {
-      detail: 'the move would show you reserves: ask a manager of this sale',
-    })
   return undefined
 }
 

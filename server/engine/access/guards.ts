@@ -1,23 +1,20 @@
 /**
  * Loads the resource that a request names, and asks the policy whether the caller may use it.
  *
- * A draft does not exist for anybody but its staff, and neither do a sale's records of money.
+ * A draft does not exist for anybody but its staff. Features supply the guards of their own resources.
  */
 
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import { type AuctionId, isId, type SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { Operation, ResourceKind } from '../../../protocol/operations/operation.ts'
-import { type BillingBookView, bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
-import { findBook, missingBookAnswer } from '../../office/billing/find-book.ts'
-import { findInvoice } from '../../office/billing/invoice-reader.ts'
-import { noStatement } from '../../office/billing/statement-routes.ts'
-import { readFamily } from '../../office/directory/aliases.ts'
-import { isKeptByPlatform, isStaff, may, type Staffed } from '../access/policy.ts'
-import { findSale } from '../access/sale-access.ts'
-import { missingAnswer, missingAuction } from '../auctions/missing-auction.ts'
+import { reads } from '../../../state-cluster/index.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call, Resources } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { missingAnswer, missingAuction } from './missing-auction.ts'
+import { isKeptByPlatform, isStaff, may, type Staffed } from './policy.ts'
+import { findSale } from './sale-access.ts'
 
 export interface Admitted<Resource = unknown> {
   readonly resource: Resource
@@ -25,17 +22,21 @@ export interface Admitted<Resource = unknown> {
   readonly isGranted: boolean
   /** The id of the sale or auction that the resource belongs to. */
   readonly homeId?: string
+  /** The payer, consignor or person whose record the resource is. */
+  readonly ownerId?: string | undefined
 }
 
-type Decision<Resource> = Admitted<Resource> | HttpAnswer
+export type Decision<Resource> = Admitted<Resource> | HttpAnswer
 
-type Guard<Resource> = (
+export type Guard<Resource> = (
   call: Call,
   operation: Operation,
   body: unknown,
 ) => Decision<Resource> | Promise<Decision<Resource>>
 
-const idOf = (call: Call): string => call.params['id'] ?? ''
+export type Guards = { readonly [Kind in ResourceKind & keyof Resources]: Guard<Resources[Kind]> }
+
+export const idOf = (call: Call): string => call.params['id'] ?? ''
 
 function refuseInSale({ identity }: Call, { permission }: Operation, within: Staffed): HttpAnswer {
   const whom = isKeptByPlatform(permission, within)
@@ -48,20 +49,26 @@ function refuseInSale({ identity }: Call, { permission }: Operation, within: Sta
   })
 }
 
-/** Admits the holders of the permission and, with `allowsOwn`, owners. Outsiders get `hidden`, if it is given. */
-function decide<Resource>(
+interface Ownership extends Pick<Admitted, 'ownerId'> {
+  /** The response for outsiders, if they must not learn that the resource exists. */
+  readonly hidden?: HttpAnswer | undefined
+  readonly isOwner?: boolean
+}
+
+/** Admits the holders of the permission and, with `allowsOwn`, owners. */
+export function decide<Resource>(
   call: Call,
   operation: Operation,
   resource: Resource,
   within: Staffed & { readonly id: string },
-  { hidden, isOwner = true }: { readonly hidden?: HttpAnswer | undefined; readonly isOwner?: boolean } = {},
+  { hidden, isOwner = true, ownerId }: Ownership = {},
 ): Decision<Resource> {
   const isGranted = may(call.identity, operation.permission, within)
   // The state machine lets all staff act for others, so it cannot confine those whose job lacks the permission.
   const isUnconfined =
     operation.method !== 'GET' && operation.resource !== 'invoice' && isStaff(call.identity, within)
   if (isGranted || (operation.allowsOwn && isOwner && !isUnconfined))
-    return { resource, isGranted, homeId: within.id }
+    return { resource, isGranted, homeId: within.id, ownerId }
   return hidden === undefined || isStaff(call.identity, within)
     ? refuseInSale(call, operation, within)
     : hidden
@@ -89,29 +96,18 @@ async function guardAuction(call: Call, operation: Operation): Promise<Decision<
     : missingAnswer(missing)
 }
 
-const guardBook =
-  (decideOn: (call: Call, operation: Operation, book: BillingBookView) => Decision<BillingBookView>) =>
-  async (call: Call, operation: Operation): Promise<Decision<BillingBookView>> => {
-    const found = await findBook(call)
-    return 'headers' in found ? found : decideOn(call, operation, found)
-  }
-
-const guardAnyBook = guardBook((call, operation, book) =>
-  decide(call, operation, book, book, { hidden: missingBookAnswer(call) }),
-)
-
 const guardPerson =
   (refusal: () => HttpAnswer): Guard<undefined> =>
   ({ identity, params }, { allowsOwn, permission }) => {
     if (identity === undefined) return problemAnswer('token_missing')
-    if (allowsOwn && identity.subject === (params['subject'] ?? params['id']))
-      return { resource: undefined, isGranted: false }
-    return may(identity, permission) ? { resource: undefined, isGranted: true } : refusal()
+    const ownerId = params['subject'] ?? params['id']
+    if (allowsOwn && identity.subject === ownerId) return { resource: undefined, isGranted: false, ownerId }
+    return may(identity, permission) ? { resource: undefined, isGranted: true, ownerId } : refusal()
   }
 
-const noSale = (): HttpAnswer => problemAnswer('sale_not_found')
+export const noSale = (): HttpAnswer => problemAnswer('sale_not_found')
 
-export const guards: { readonly [Kind in ResourceKind]: Guard<Resources[Kind]> } = {
+export const engineGuards = {
   none({ identity }, { allowsOwn, permission }) {
     const isGranted = may(identity, permission)
     if (isGranted || allowsOwn) return { resource: undefined, isGranted }
@@ -120,14 +116,14 @@ export const guards: { readonly [Kind in ResourceKind]: Guard<Resources[Kind]> }
       : problemAnswer('role_missing', { detail: `this needs the permission ${permission}` })
   },
 
-  async sale(call, operation, body) {
+  sale: async (call, operation) => (await guardSale(call, operation, idOf(call))) ?? noSale(),
+
+  async admission(call, operation, body) {
+    const { status, taxExempt } = body as HttpBodyOf<'admitBidder'>
     // A tax exemption is a record of money, which outsiders are told does not exist.
-    const hidden = Object(body).taxExempt === undefined ? undefined : noSale()
+    const hidden = taxExempt === undefined ? undefined : noSale()
     // Without a status, the request changes nothing else, so a cashier may send it.
-    const permission =
-      hidden && operation.body === 'admitBidder' && Object(body).status === undefined
-        ? 'invoices.adjust'
-        : operation.permission
+    const permission = hidden && status === undefined ? 'invoices.adjust' : operation.permission
     return (await guardSale(call, { ...operation, permission }, idOf(call), hidden)) ?? noSale()
   },
 
@@ -151,41 +147,9 @@ export const guards: { readonly [Kind in ResourceKind]: Guard<Resources[Kind]> }
 
   auction: guardAuction,
 
-  book: guardAnyBook,
-
-  'payment-problem'(call, operation) {
-    const homeId = bookIdOfRecord(idOf(call))
-    return homeId !== undefined && may(call.identity, operation.permission)
-      ? { resource: undefined, isGranted: true, homeId }
-      : guardAnyBook(call, operation)
-  },
-
-  'sale-book': guardBook((call, operation, book) =>
-    book.kind === 'sale' && book.id === idOf(call)
-      ? decide(call, operation, book, book, { hidden: noSale() })
-      : noSale(),
-  ),
-
-  async statement(call, operation) {
-    const { cluster, identity, params } = call
-    const book = await findBook(call)
-    if ('headers' in book) return book
-    const ids = identity === undefined ? [] : await readFamily(cluster, identity.subject)
-    return decide(call, operation, book, book, {
-      hidden: noStatement(),
-      isOwner: ids.some((id) => id === params['consignorId']),
-    })
-  },
-
-  async invoice(call, operation) {
-    const found = await findInvoice(call, idOf(call))
-    const hidden = problemAnswer('invoice_not_found')
-    return found === undefined ? hidden : decide(call, operation, found, found.book, { hidden })
-  },
-
   person: guardPerson(() =>
     problemAnswer('role_missing', { detail: "only the buyer or an operator may use a buyer's records" }),
   ),
 
   'person-billing': guardPerson(() => problemAnswer('not_found')),
-}
+} satisfies Partial<Guards>

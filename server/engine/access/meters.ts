@@ -1,0 +1,81 @@
+/**
+ * Meters measure the amounts that a staff act changes, for its audit event. An operation names its meter in `amounts`.
+ *
+ * Source: docs/reference/spec.md PERMIT9.
+ */
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { AmountsKind } from '../../../protocol/operations/effects.ts'
+import type { HistoryEntry } from '../../../protocol/sale-staff.ts'
+import { reads } from '../../../state-cluster/index.ts'
+import type { Call } from '../http/route.ts'
+import type { Fields } from './fields.ts'
+import { idOf } from './guards.ts'
+
+export type Figures = Readonly<Record<string, number>>
+
+/** What an act did in one sale. Each part becomes one audit event. */
+export interface ActPart {
+  /** Default: the sale that the operation declares. */
+  readonly home?: string
+  readonly amounts: NonNullable<HistoryEntry['amounts']>
+}
+
+/** Runs after the handler has succeeded. */
+export type Reading = (response: Fields) => Promise<readonly ActPart[]>
+
+/** Runs before the handler. Resolves with `undefined` if this request cannot change an amount. */
+export type Meter = (call: Call, body: Fields) => Promise<Reading | undefined>
+
+export type Meters = Readonly<Record<AmountsKind, Meter>>
+
+/** A missing figure counts as zero, except for a limit, whose absence means that there is none. */
+export function listChanges(before: Figures, after: Figures): ActPart['amounts'] {
+  return Object.keys({ ...before, ...after }).flatMap((name) => {
+    const none = name === 'limit' ? undefined : 0
+    const [from, to] = [before[name] ?? none, after[name] ?? none]
+    return from === to || to === undefined
+      ? []
+      : [{ name, ...(from !== undefined && { before: from }), after: to }]
+  })
+}
+
+/** A meter that measures the same figures before and after the handler. Only the second time has a response. */
+export const compare =
+  (measure: (call: Call, body: Fields, response?: Fields) => Promise<Figures>) =>
+  async (call: Call, body: Fields): Promise<Reading> => {
+    const before = await measure(call, body)
+    return async (response) => [{ amounts: listChanges(before, await measure(call, body, response)) }]
+  }
+
+type Bands = readonly { readonly from: number; readonly basisPoints: number }[]
+
+/** For example: `premiumRate`, `premiumFrom2`, `premiumRate2`. */
+export const measureBands = (name: string, bands: Bands): Figures =>
+  Object.fromEntries(
+    bands.flatMap(({ basisPoints, from }, at) =>
+      at === 0
+        ? [[`${name}Rate`, basisPoints]]
+        : [
+            [`${name}From${at + 1}`, from],
+            [`${name}Rate${at + 1}`, basisPoints],
+          ],
+    ),
+  )
+
+export const engineMeters = {
+  charges: compare(async (call) => {
+    const charges = (await call.cluster.read(reads.sale, { saleId: idOf(call) as SaleId }))?.terms.charges
+    return charges
+      ? {
+          ...measureBands('premium', charges.premium),
+          taxRate: charges.taxBasisPoints,
+          fee: charges.feePerLot,
+        }
+      : {}
+  }),
+  paddle: compare(async (call, body) => {
+    const paddle = { saleId: idOf(call) as SaleId, bidderId: body['bidderId'] as SubjectId }
+    const { deposit = 0, limit } = (await call.cluster.read(reads.paddle, paddle)) ?? {}
+    return { deposit, ...(limit !== undefined && { limit }) }
+  }),
+} satisfies Partial<Meters>

@@ -1,0 +1,91 @@
+/**
+ * The parts of the policy that the dispatcher applies, and the engine's own.
+ *
+ * A guard asks whether the caller holds the operation's permission. A rule is a further condition of one operation, which depends
+ * on the request or on the record. A feature supplies its own in a `Policy`. Source: docs/reference/spec.md PERMIT1.
+ */
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { Effects } from '../../../protocol/operations/effects.ts'
+import type { OperationId } from '../../../protocol/operations/index.ts'
+import { readStreamName } from '../../../protocol/streams.ts'
+import type { Admission } from '../auth/admission.ts'
+import { isOutside } from '../auth/outside.ts'
+import { problemAnswer } from '../http/answers.ts'
+import { identityOf } from '../http/call-parts.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+import type { Fields } from './fields.ts'
+import { engineGuards, type Guards, idOf } from './guards.ts'
+import { findReserveEditFault, PriceTrials } from './hidden-reserve.ts'
+import { engineMeters, type Meters } from './meters.ts'
+import { may, mayReadStream } from './policy.ts'
+
+/** The response that refuses a request, or `undefined` to let it pass. */
+export type Verdict = HttpAnswer | undefined
+
+export type AnyRule = (call: Call, body: unknown, resource: unknown) => Verdict | Promise<Verdict>
+
+/** A rule takes the same arguments as the operation's handler. */
+export type Rules = {
+  readonly [Id in OperationId]?: (...request: Parameters<Handlers[Id]>) => Verdict | Promise<Verdict>
+}
+
+export interface Policy {
+  readonly guards?: Partial<Guards>
+  /** A rule may prepare what its operation needs, such as a seller's entry in a register, and refuse if that fails. */
+  readonly rules?: Rules
+  /** The rule for every operation that declares these effects, if any. */
+  readonly ruleOfEffects?: (effects: Effects) => AnyRule | undefined
+  readonly meters?: Partial<Meters>
+}
+
+/** Refuses a caller whose position in a sale does not allow the request. */
+export const refuseStaff = (detail?: string): HttpAnswer =>
+  problemAnswer('not_the_seller', detail === undefined ? {} : { detail })
+
+/** Refuses a caller whose role, or relation to a person, does not allow the request. */
+export const refuseRole = (detail: string): HttpAnswer => problemAnswer('role_missing', { detail })
+
+async function refuseReserveEdit(call: Call, changes: Fields): Promise<Verdict> {
+  const fault = await findReserveEditFault(call, idOf(call) as AuctionId, changes)
+  return fault === undefined ? undefined : refuseStaff(fault)
+}
+
+function refuseStream({ identity, params: { id, kind } }: Call): Verdict {
+  const name = readStreamName(id === undefined ? `${kind}` : `${kind}/${id}`)
+  if (name === undefined || mayReadStream(identity, name)) return undefined
+  return problemAnswer(identity === undefined ? 'token_missing' : 'role_missing', {
+    detail: 'only its owner or an operator may read this stream',
+  })
+}
+
+export function createEnginePolicy(admission: Pick<Admission, 'isFromOperator'>): Policy {
+  const trials = new PriceTrials()
+  const rules: Rules = {
+    editAuction: refuseReserveEdit,
+    relistAuction: refuseReserveEdit,
+    async enterPaperResult(call, body) {
+      const fault = await trials.findFault(call, idOf(call) as AuctionId, body)
+      return fault === undefined ? undefined : refuseStaff(fault)
+    },
+    readStream: refuseStream,
+    readStreamOf: refuseStream,
+    readMetrics: ({ identity, request }) =>
+      admission.isFromOperator(request, identity)
+        ? undefined
+        : refuseRole("metrics need an operator's token, or a request from an operator network"),
+    exportTable: ({ identity, params: { table } }) =>
+      (table === 'bids' || table === 'sealed-bids') && !may(identity, 'secrets.read')
+        ? refuseRole(
+            'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
+          )
+        : undefined,
+    renewToken(call) {
+      const { isOwn, subject } = identityOf(call)
+      return isOwn && !isOutside(subject)
+        ? undefined
+        : refuseRole('this token must be renewed at the identity provider that issued it')
+    },
+  }
+  return { guards: engineGuards, meters: engineMeters, rules }
+}

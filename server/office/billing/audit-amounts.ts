@@ -1,0 +1,113 @@
+/** The meters of records of money. protocol/operations/effects.ts says what each measures. */
+import { groupBy, pick, sumBy } from 'es-toolkit'
+import type { CustomerTransferBody } from '../../../protocol/billing/customers.ts'
+import type { InvoiceBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
+import type { PeopleMergedBody } from '../../../protocol/identity.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import { bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
+import { idOf } from '../../engine/access/guards.ts'
+import {
+  compare,
+  type engineMeters,
+  type Figures,
+  listChanges,
+  type Meter,
+  type Meters,
+  measureBands,
+} from '../../engine/access/meters.ts'
+import { findHomeId } from '../../engine/auth/link-scope.ts'
+import type { Call } from '../../engine/http/route.ts'
+import { readFamily } from '../directory/aliases.ts'
+import { readConsignors } from './consignor-register.ts'
+import { type Entry, readEntries } from './customers/account.ts'
+import { readAccount } from './statements.ts'
+
+const invoiceFigures = ['credited', 'paid', 'refunded', 'balance'] as const
+
+const findBookId = (call: Call): string => findHomeId(idOf(call))
+
+/** Without an id, the whole book is measured. */
+const measureInBook = async (call: Call, id?: string): Promise<Figures> =>
+  Object.fromEntries(
+    await call.cluster.read(reads.bookFigures, { bookId: findBookId(call), ...(id && { id }) }),
+  )
+
+const measureRecord = async (call: Call, id: unknown): Promise<Figures> =>
+  typeof id === 'string' && bookIdOfRecord(id) === findBookId(call) ? measureInBook(call, id) : {}
+
+async function measureStatement({ cluster }: Call, bookId: unknown, consignorId: unknown): Promise<Figures> {
+  const account =
+    isId(bookId) && isId(consignorId) && (await readAccount(cluster, bookId, consignorId as SubjectId))
+  return account ? pick(account, ['commission', 'expenseTotal', 'paidOut', 'balance']) : {}
+}
+
+const meterInvoice = compare(async (call) => {
+  const invoice = await call.cluster.read(reads.invoice, { bookId: findBookId(call), invoiceId: idOf(call) })
+  return invoice ? pick(invoice, invoiceFigures) : {}
+})
+
+const meterLot = compare((call) => measureInBook(call, idOf(call)))
+
+/** A transfer's entries in one book are negative where it paid a debt, and positive where it drew credit or proceeds. */
+const measureLegs = (legs: readonly Entry[]): Figures => ({
+  amount: sumBy(legs, ({ amount }) => Math.max(0, -amount)),
+  refunded: sumBy(legs, ({ amount, side }) => (side === 'invoices' ? Math.max(0, amount) : 0)),
+  paidOut: sumBy(legs, ({ amount, side }) => (side === 'statement' ? Math.max(0, amount) : 0)),
+})
+
+const meterTransfer =
+  (isUndone: boolean): Meter =>
+  async ({ cluster }) =>
+  async (response) => {
+    const { personId, repeated, transferId } = response as CustomerTransferBody
+    const entries = await readEntries(cluster, await readFamily(cluster, personId))
+    const legs = entries.filter((one) => one.transferId === transferId)
+    return Object.entries(groupBy(legs, ({ book }) => book.id)).map(([home, inBook]) => {
+      const figures = repeated ? {} : measureLegs(inBook)
+      return { home, amounts: isUndone ? listChanges(figures, {}) : listChanges({}, figures) }
+    })
+  }
+
+export const billingMeters: Omit<Meters, keyof typeof engineMeters> = {
+  'lot-commission': async (call, body) => (body['private'] === undefined ? undefined : meterLot(call, body)),
+  'named-record': compare((call) => measureRecord(call, Object.values(call.params).at(-1))),
+  'new-record': compare((call, _, response) => measureRecord(call, response?.['id'])),
+  'sale-invoiced': compare(async (call) => pick(await measureInBook(call), ['invoiced'])),
+  'sale-charged': compare(async (call) => pick(await measureInBook(call), ['charged'])),
+  invoice: meterInvoice,
+  async 'invoice-payment'(call, body) {
+    const readAgain = await meterInvoice(call, body)
+    return async (response) => {
+      const payment = response['payment'] as PaymentBody | undefined
+      if (response['repeated'] === true || payment === undefined || payment.provider !== undefined)
+        return readAgain(response)
+      const after = pick(response as InvoiceBody, invoiceFigures)
+      const { amount, kind } = payment
+      const before =
+        kind === 'payment'
+          ? { paid: after.paid - amount, balance: after.balance + amount }
+          : { refunded: after.refunded - amount, balance: after.balance - amount }
+      return [{ amounts: listChanges({ ...after, ...before }, after) }]
+    }
+  },
+  'buyer-payment': async (_, body) => async (response) => {
+    const [amount, balance] = [Number(body['amount']), Number(response['balance'])]
+    if (response['repeated'] === true) return []
+    return [{ amounts: listChanges({ amount: 0, balance: balance + amount }, { amount, balance }) }]
+  },
+  statement: compare((call) => measureStatement(call, findBookId(call), call.params['consignorId'])),
+  consignor: compare(async (call, body, response) => {
+    const id = response?.['id'] ?? idOf(call)
+    const [consignor] = isId(id) ? await readConsignors(call.cluster, [id as SubjectId]) : []
+    const { bands = [], minimum = 0 } = consignor?.terms ?? {}
+    return {
+      ...measureBands('commission', bands),
+      commissionMinimum: minimum,
+      ...(await measureStatement(call, body['repriceSaleId'], id)),
+    }
+  }),
+  transfer: meterTransfer(false),
+  'undone-transfer': meterTransfer(true),
+  merge: async () => async (response) =>
+    (response as PeopleMergedBody).sales.map(({ saleId }) => ({ home: saleId, amounts: [] })),
+}

@@ -1,0 +1,95 @@
+/** The conditions on records of money that go beyond an operation's permission. Source: docs/reference/permissions.md. */
+import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
+import type { SalePermission } from '../../../protocol/permissions.ts'
+import type { BillingBookView } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { may, type Principal } from '../../engine/access/policy.ts'
+import { type Rules, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
+import { problemAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call, Resources } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { explainLinkRefusal, mayLink } from '../directory/link-rules.ts'
+import { findScope } from './consignor-scope.ts'
+import { findBook } from './find-book.ts'
+
+/** The papers that show more than the public may see. */
+const alsoNeeded: Partial<Record<PaperKind, SalePermission>> = {
+  'paddle-list': 'paddles.read',
+  'auctioneers-book': 'desk.read',
+  'consignment-receipts': 'statements.read',
+}
+
+/** The guard admits both owners of an invoice, but its payee has no business with the payer's card. */
+function refusePayee(call: Call, _: unknown, { book, invoice }: Resources['invoice']): Verdict {
+  const isPayer = [invoice.bidderId, ...(invoice.sharedWith ?? [])].includes(identityOf(call).subject)
+  return isPayer || may(call.identity, 'payments.record', book)
+    ? undefined
+    : problemAnswer('invoice_not_found')
+}
+
+/** The donors' details are private fields of lots, which a cashier does not see. */
+const refuseDonorLetters = ({ identity, params }: Call, _: unknown, book: BillingBookView): Verdict =>
+  params['kind'] === 'donors' && !may(identity, 'results.export', book)
+    ? refuseStaff('letters to donors need the permission results.export')
+    : undefined
+
+export const billingRules: Rules = {
+  openCardCheckout: refusePayee,
+  checkCardPayment: refusePayee,
+  checkSavedCard: ({ identity }, { bidderId }, book) =>
+    bidderId === undefined || bidderId === identity?.subject || may(identity, 'paddles.read', book)
+      ? undefined
+      : refuseStaff(),
+  showLetter: refuseDonorLetters,
+  setLetter: refuseDonorLetters,
+  resetLetter: refuseDonorLetters,
+  previewLetter: refuseDonorLetters,
+  printLetters: refuseDonorLetters,
+  sendLetters: refuseDonorLetters,
+  getPaper({ identity, params }, _, book) {
+    const needed = alsoNeeded[params['kind'] as PaperKind]
+    return needed === undefined || may(identity, needed, book)
+      ? undefined
+      : refuseStaff(`this paper needs the permission ${needed}`)
+  },
+  async admitBidder(call, { taxExempt }) {
+    if (taxExempt === undefined) return undefined
+    const book = await findBook(call)
+    return 'headers' in book || may(call.identity, 'invoices.adjust', book)
+      ? undefined
+      : refuseStaff('a tax exemption needs the permission invoices.adjust')
+  },
+  addConsignor: async (call) =>
+    (await findScope(call.cluster, identityOf(call))).mayAdd
+      ? undefined
+      : refuseRole('your jobs do not include consignors: ask a manager'),
+  async linkPeople(call, { bidderId, withId: intoId }, { id: bookId }) {
+    if (!(await isFeatureOn(call.cluster, 'one_account'))) return undefined
+    const isAllowed = await mayLink(call.cluster, identityOf(call), { bookId, bidderId, intoId })
+    return isAllowed ? undefined : refuseStaff(explainLinkRefusal({ ok: false, code: 'not_the_seller' }))
+  },
+}
+
+/** A bidder lists only the purchases of their own paddle. */
+export const refuseOtherPaddle = (own: number | undefined, asked: number | undefined): Verdict =>
+  own === undefined || (asked ?? own) !== own ? refuseStaff() : undefined
+
+/** One side of a customer's position in one book. */
+interface Position {
+  readonly book: BillingBookView
+  readonly side: 'invoices' | 'statement'
+}
+
+export const mayChange = (who: Principal, { book, side }: Position): boolean =>
+  side === 'statement'
+    ? may(who, 'payouts.record', book)
+    : may(who, 'payments.record', book) && may(who, 'refunds.record', book)
+
+/** For a transfer that finds no debt which the caller may change. */
+export const refuseTransfer = (): HttpAnswer => refuseStaff('you may not record payments in these sales')
+
+export const refuseUndo = (who: Principal, parts: readonly Position[]): Verdict =>
+  parts.every((part) => mayChange(who, part))
+    ? undefined
+    : refuseStaff('it reaches a sale in which you may not correct payments: ask an operator')

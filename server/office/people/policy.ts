@@ -1,0 +1,159 @@
+/**
+ * Who may see a person's record, change it, or sign that person in.
+ *
+ * The address in a record is a key to the account. So a seller changes only a person whom that seller added, who has never
+ * signed in with a code, and who takes part in no other seller's sale. Source: docs/reference/spec.md PERMIT7, GUEST1.
+ */
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import { subscriptionOf } from '../../../protocol/web-push.ts'
+import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
+import { idOf } from '../../engine/access/guards.ts'
+import { refuseLink } from '../../engine/access/link-confinement.ts'
+import { may } from '../../engine/access/policy.ts'
+import { type Policy, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
+import type { Identity } from '../../engine/auth/auth.ts'
+import { isOutside } from '../../engine/auth/outside.ts'
+import { problemAnswer } from '../../engine/http/answers.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { isAccountInUse, isUsedElsewhere, needsOperator, readJoinedSales } from '../directory/account-use.ts'
+import { maySeePerson } from '../directory/person-access.ts'
+import { readPerson } from './buyers/buyer-contact.ts'
+
+type Changes = HttpBodyOf<'changeBuyer'>
+/** How the caller is related to the person whom the path names. */
+type Relation = 'operator' | 'self' | 'seller'
+
+export const peoplePolicy: Policy = {
+  rules: {
+    showBuyer: refuseProfile,
+    changeBuyer: refuseLastingAccess,
+    registerBuyer: refuseLastingAccess,
+    setEndpoint: (call, { url }) => refuseLastingAccess(call, { endpoint: url }),
+    addPerson: refuseWithoutSale,
+    importPeople: refuseWithoutSale,
+    createBuyerSignInLink: refuseBuyerLink,
+    createOwnSignInLink: (call) => (isOutside(identityOf(call).subject) ? outsideAnswer() : undefined),
+  },
+}
+
+function refuseWithoutSale({ identity }: Call, _: unknown, sale: SaleView | undefined): Verdict {
+  if (sale !== undefined || may(identity, 'people.manage')) return undefined
+  return refuseStaff('a seller adds people to one of their sales: choose the sale (saleId)')
+}
+
+/** An address or a webhook would outlast a token from a clerk's link. */
+async function refuseLastingAccess(
+  { cluster, identity }: Call,
+  { email, endpoint }: Pick<HttpBodyOf<'registerBuyer'>, 'email' | 'endpoint'>,
+): Promise<Verdict> {
+  if (identity?.link === undefined) return undefined
+  if (endpoint !== undefined && subscriptionOf(endpoint) === undefined)
+    return refuseLink('cannot add a webhook')
+  if (email === undefined) return undefined
+  const person = await cluster.read(reads.person, { buyerId: identity.subject })
+  const isChange = person !== undefined && email !== (person.email ?? '')
+  return isChange && (person.emailStatus === 'vouched' || (await isAccountInUse(cluster, person)))
+    ? refuseLink('cannot change a confirmed address, or any address after a bid or a saved card')
+    : undefined
+}
+
+export function findRelation(call: Call): Relation {
+  if (may(call.identity, 'people.manage')) return 'operator'
+  return identityOf(call).subject === idOf(call) ? 'self' : 'seller'
+}
+
+export async function refuseProfile(call: Call): Promise<Verdict> {
+  if (findRelation(call) !== 'seller') return undefined
+  const [seller, buyerId] = [identityOf(call), idOf(call) as SubjectId]
+  const person = isId(buyerId) ? await readPerson(call.cluster, buyerId) : undefined
+  if (person && (person.addedBy === seller.subject || (await maySeePerson(call.cluster, seller, buyerId))))
+    return undefined
+  return refuseRole(
+    'a profile is only for the buyer, an operator, and the staff of a sale that the buyer joined',
+  )
+}
+
+export function refuseStaffFields(relation: Relation, changes: Changes, person: PersonView): Verdict {
+  if (relation === 'self' && changes.vouch === true) return refuseRole('only staff can vouch for an address')
+  if (relation === 'seller' && changes.mailOptOut === false && person.mailOptOut)
+    return refuseRole('only the buyer or an operator can undo an unsubscribe')
+  return undefined
+}
+
+export async function refuseEditBySeller(
+  cluster: Cluster,
+  seller: Identity,
+  person: PersonView,
+  { email }: Changes,
+): Promise<Verdict> {
+  if (email !== undefined && (await isAccountInUse(cluster, person)))
+    return refuseRole(
+      'only the person or an operator can change the address of somebody who has signed in by e-mail, bid or saved a card',
+    )
+  const isManaged = person.addedBy === seller.subject && person.tokensValidAfterMs === 0
+  if (isManaged && !(await isUsedElsewhere(cluster, seller.subject, person.id))) return undefined
+  return refuseRole(
+    'only the person or an operator can change these details: you can change a guest whom you added, until they sign in by e-mail or bid outside your sales',
+  )
+}
+
+/** For a correction at the door. A new address would hand over the account, so a bid or a saved card locks it too. */
+export async function refuseCorrection(
+  call: Call,
+  person: PersonView,
+  { email }: Pick<Changes, 'email'>,
+): Promise<Verdict> {
+  const isClaimed =
+    person.addedBy === undefined ||
+    person.tokensValidAfterMs > 0 ||
+    (email !== undefined && (await isAccountInUse(call.cluster, person))) ||
+    (await isUsedElsewhere(call.cluster, identityOf(call).subject, person.id))
+  return isClaimed
+    ? refuseRole(
+        'this account or its shared paddle is in use, so only the guest or an operator can change these details',
+      )
+    : undefined
+}
+
+const outsideAnswer = (): HttpAnswer => refuseRole('this account signs in at its identity provider')
+
+async function refuseBuyerLink(call: Call): Promise<Verdict> {
+  const buyerId = idOf(call) as SubjectId
+  const { cluster } = call
+  if (!(await isPeopleOn(cluster))) return peopleOffAnswer()
+  const unknown = problemAnswer('not_found', { detail: 'there is no such person in your sales' })
+  if (!isId(buyerId) || (await cluster.read(reads.buyer, { buyerId })) === undefined) return unknown
+  const caller = identityOf(call)
+  if (!(await maySeePerson(cluster, caller, buyerId))) return unknown
+  if (!may(caller, 'people.manage') && (await needsOperator(cluster, caller.subject, buyerId)))
+    return refuseRole(
+      'this person has verified an address, bid, saved a card or taken part outside your sales: ask them to sign in by e-mail, or ask an operator',
+    )
+  return isOutside(buyerId) ? outsideAnswer() : undefined
+}
+
+/** Limits a clerk's link to a sale in which the clerk admits guests. An operator's link is limited only at check-in, so that an undo can end it. */
+export async function chooseLinkSale(
+  { cluster, identity }: Call,
+  holder: SubjectId,
+  saleId: SaleId | undefined,
+): Promise<{ readonly saleId?: SaleId } | HttpAnswer> {
+  if (!(await isFeatureOn(cluster, 'staff_jobs'))) return {}
+  if (may(identity, 'people.manage'))
+    return saleId && (await hasArrived(cluster, saleId, holder)) ? { saleId } : {}
+  const sales = saleId ? [await cluster.read(reads.sale, { saleId })] : await readJoinedSales(cluster, holder)
+  const sale = sales.find((one) => may(identity, 'paddles.admit', one))
+  if (sale !== undefined) return { saleId: sale.id }
+  return refuseRole(
+    'your link works in one sale: add this person to a sale in which you admit guests, or ask an operator',
+  )
+}
+
+async function hasArrived(cluster: Cluster, bookId: SaleId, holder: SubjectId): Promise<boolean> {
+  if (!(await isFeatureOn(cluster, 'one_account'))) return false
+  return (await cluster.read(reads.arrivals, { bookId })).some(({ guestId }) => guestId === holder)
+}

@@ -1,0 +1,20 @@
+/** The conditions on a sale's operations that go beyond their permissions. */
+import { may } from '../../engine/access/policy.ts'
+import { type Policy, refuseStaff } from '../../engine/access/rules.ts'
+import { findSale } from '../../engine/access/sale-access.ts'
+
+export const salesPolicy: Policy = {
+  rules: {
+    async moveLots(call, { to }, source) {
+      const { identity } = call
+      const target = await findSale(call, to)
+      // The handler refuses such a target as invalid.
+      if (target === undefined || !may(identity, 'lots.edit', target)) return undefined
+      if (target.sellerId !== source.sellerId && !may(identity, 'sale.remove', source))
+        return refuseStaff("only the seller or an operator may move lots to another seller's sale")
+      return may(identity, 'reserves.read', target) && !may(identity, 'reserves.read', source)
+        ? refuseStaff('the move would show you reserves: ask a manager of this sale')
+        : undefined
+    },
+  },
+}
