@@ -3,11 +3,13 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { spanish, tables } from '../clients/web/base/all-spanish.ts'
 import { factsOfFormat } from '../protocol/formats.ts'
+import { historyLines } from '../protocol/operations/history-lines.ts'
 import { pageTexts, textsOf } from './page-texts.ts'
 
 const said = pageTexts(fileURLToPath(new URL('../clients/web', import.meta.url)))
 /** Texts of the protocol that the page shows. */
 const shown = [
+  ...historyLines.values(),
   ...['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words),
   ...textsOf(readFileSync(new URL('../protocol/cluster-picture.ts', import.meta.url), 'utf8'), 'ts'),
 ]

@@ -32,7 +32,7 @@ function toRow(entry: HistoryEntry, currency: string) {
     reason,
   } = entry
   const who = actorName ?? (actor === 'operator' ? t`Operator` : actor) ?? t`Automatic`
-  const what = describeAct(act)
+  const what = describeAct(entry)
   const about = [lot && t`Lot ${lot}`, invoice, paddle && t`Paddle ${paddle}`, personName ?? person]
     .filter(Boolean)
     .join(', ')
