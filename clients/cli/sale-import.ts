@@ -17,7 +17,7 @@ import { type Mapping, proposeMapping } from '../core/catalogue/mapping.ts'
 import { canStartFromValue } from '../core/catalogue/mapping-checks.ts'
 import { letterRepeats, withAnswers } from '../core/catalogue/numbering.ts'
 import type { Problem } from '../core/catalogue/problems.ts'
-import { type FileLots, readLots } from '../core/catalogue/read-lots.ts'
+import { type FileLots, findLikelyLots, readLots } from '../core/catalogue/read-lots.ts'
 import { readLotViews, readSaleLots, toSaleLot } from '../core/catalogue/sale-lots.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { applyFixes } from '../core/tables/fixes.ts'
@@ -124,7 +124,16 @@ async function readRows(
   const errors = [...read.errors, ...(await compareLots(lots, sale)).errors]
   const invalid = new Set(errors.map(({ row }) => row))
   const valid = lots.filter(({ row }) => !invalid.has(row))
-  return { ...read, lots: valid, errors: valid.length === 0 ? errors : skipInvalid(io, errors) }
+  if (valid.length === 0) return { ...read, lots: valid, errors }
+  const remaining = skipInvalid(io, errors)
+  const lost = findLikelyLots(
+    file,
+    mapping,
+    errors.flatMap(({ row }) => row ?? []),
+  )
+  if (lost.length > 0)
+    note(io, `warning: skipped rows that look like real lots: ${lost.length}, starting at row ${lost[0]}`)
+  return { ...read, lots: valid, errors: remaining }
 }
 
 /** A dry run works without a staff token too, on what everybody can see. `staff` is then absent. */

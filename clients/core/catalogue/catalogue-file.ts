@@ -33,10 +33,12 @@ export async function readCatalogueFile(
   }
   const table = await readTable(bytes, { ...options, isHeading, rowsMax: lotsPerSaleMax + spareRows }).catch(
     (error: unknown) => {
-      if (!(error instanceof TableError && /^there are more than \d+ rows/.test(error.message))) throw error
+      if (!(error instanceof TableError)) throw error
+      const advice = `a sale can have at most ${lotsPerSaleMax} lots: split the file into several sales`
       throw new TableError(
-        'too_large',
-        `a sale can have at most ${lotsPerSaleMax} lots: split the file into several sales`,
+        error.code,
+        error.message.replace(/there are more than \d+ rows.*/, advice),
+        error.place,
       )
     },
   )

@@ -5,7 +5,7 @@
  */
 
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { type Column, cellAt, pickSamples } from '../tables/table.ts'
+import { type Column, cellAt, pickSamples, showDate } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { AmountReader, type DecimalMark, meansWithdrawn, readLotNumber } from './cell-values.ts'
 import { clockTime } from './closing-times.ts'
@@ -22,6 +22,7 @@ import {
 import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
 import { isPrivateHeading, mentionsReserve, type PrivateValue, privateValueFinder } from './private-data.ts'
 import { matchSection } from './sections.ts'
+import { deriveTitle } from './titles.ts'
 
 /**
  * A field of the lot, or: `public`, a fact on the lot's page; `private`, a text that only staff see; `skip`, not imported;
@@ -98,7 +99,7 @@ export const withoutPrefix = (heading: string): string => heading.replace(/^(pub
 export function proposeMapping(file: CatalogueFile, options: MappingOptions): Mapping {
   const { currency, existing = [] } = options
   const scanned = file.columns.map((column): Scanned => {
-    const values = file.rows.map((row) => cellAt(row, column).text)
+    const values = file.rows.map((row) => showDate(cellAt(row, column)))
     return { ...column, values, key: headingKey(column.heading) }
   })
   const stored = new StoredNames(existing)
@@ -197,6 +198,7 @@ function proposeFields(
     if (match === undefined) return []
     if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
     if (match.field === 'chargeclass' && !charges?.classes?.length) return []
+    if (match.isPartial && !confirmsField(column, match.field)) return []
     const isNumbers = /^(item|articulo|tag)$/.test(column.key) && isMostly(column, readLotNumber)
     if (isNumbers) return [{ column, ...match, field: 'lot' as const, rank: vagueRank - 1 }]
     return fitsValues(column, match.field, match.rank, currency) ? [{ column, ...match }] : []
@@ -218,11 +220,25 @@ function proposeFields(
     proposals.set(column, { target: field, ...(tag !== undefined && { language: tag }) })
   }
   // Many auction houses call a lot's only text its description.
-  const description = taken.get('description')
-  if (description === undefined || taken.has('title')) return
-  const texts = new Set(description.values)
-  if (existing.length === 0 || existing.some(({ title }) => texts.has(title)))
-    proposals.set(description, { target: 'title' })
+  const title = taken.get('title')
+  const description = taken.get('description') ?? [...taken].find(([slot]) => slot.includes(':'))?.[1]
+  if (description === undefined || (title !== undefined && (isFilled(title) || !isFilled(description))))
+    return
+  const texts = new Set(description.values.flatMap((text) => [text, deriveTitle(text)]))
+  if (existing.length > 0 && !existing.some((lot) => texts.has(lot.title))) return
+  proposals.set(description, { ...proposals.get(description), target: 'title' })
+  if (title !== undefined) proposals.set(title, { target: 'skip', reason: 'repeated' })
+}
+
+/** Whether the values are of the kind that the field holds. "Auction Title" often repeats the sale's name in every row. */
+function confirmsField(column: Scanned, field: Field): boolean {
+  if (!isFilled(column)) return field !== 'title'
+  if (isMostly(column, (text) => /^(yes|no|y|n|x|sí|true|false)$/i.test(text))) return false
+  if (field === 'lot') return isMostly(column, readLotNumber)
+  if (amountFields.includes(field)) return isMostly(column, (text) => /\d/.test(text))
+  if (field !== 'title') return true
+  const filled = column.values.filter((text) => text !== '')
+  return isMostly(column, (text) => /\p{L}/u.test(text)) && (filled.length === 1 || new Set(filled).size > 1)
 }
 
 /** Headings such as "Table" and "Day" often mean something else, so their values must name sections. */

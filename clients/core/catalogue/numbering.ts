@@ -9,20 +9,10 @@ import { readLotNumber } from './cell-values.ts'
 import { type FileLot, isObject, readItem, type SaleLot, toText } from './lots.ts'
 import { titleKey } from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
+import { isSimilar } from './titles.ts'
 
 /** A title with more lots than this is compared only for exact repeats, and a question offers no more. */
 const candidatesMax = 200
-
-function listPairs(key: string): Set<string> {
-  return new Set(Array.from({ length: key.length - 1 }, (_, at) => key.slice(at, at + 2)))
-}
-
-/** Whether one text contains the other, or they share most of their letter pairs, as they do after a typo is corrected. */
-function isSimilar(a: string, b: string): boolean {
-  if (a.includes(b) || b.includes(a)) return true
-  const [first, second] = [listPairs(a), listPairs(b)]
-  return 2 * [...first].filter((pair) => second.has(pair)).length >= 0.6 * (first.size + second.size)
-}
 
 /** The folded texts that tell an item from others. */
 interface Item<Lot> {

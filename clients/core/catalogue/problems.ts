@@ -44,6 +44,7 @@ type ErrorCode =
 type NoticeCode =
   | 'row_skipped'
   | 'lots_numbered'
+  | 'title_from_description'
   | 'opening_from_estimate'
   | 'read_as_empty'
   | 'opening_from_value'

@@ -21,13 +21,14 @@ import {
   splitPictures,
 } from './cell-values.ts'
 import { readClosingTime } from './closing-times.ts'
-import { amountFields, type Field, privateFields } from './fields.ts'
+import { amountFields, type Field, matchHeading, privateFields } from './fields.ts'
 import { type FileLot, isObject, toText } from './lots.ts'
 import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { checkMapping } from './mapping-checks.ts'
 import { isOtherRow } from './other-rows.ts'
 import { cellProblem, groupNotices, type Problem } from './problems.ts'
 import { matchSection } from './sections.ts'
+import { deriveTitle } from './titles.ts'
 
 export interface FileLots {
   /** The rows without errors, in the order of the file. */
@@ -70,6 +71,22 @@ export function readLots(file: CatalogueFile, mapping: Mapping): FileLots {
       message: 'there is no column of lot numbers, so new lots are numbered in the order of the file',
     })
   return { lots, errors, notices }
+}
+
+/** The rows among `numbers` that have a title and an amount or a lot number, so that skipping them probably loses a lot. */
+export function findLikelyLots(
+  { rows }: CatalogueFile,
+  mapping: Mapping,
+  numbers: readonly number[],
+): number[] {
+  const wanted = new Set(numbers)
+  const has = (row: Row, targets: readonly string[], shape: RegExp): boolean =>
+    mapping.columns.some((column) => targets.includes(column.target) && shape.test(cellAt(row, column).text))
+  return rows
+    .filter((row) => wanted.has(row.number))
+    .filter((row) => has(row, ['title', 'description'], /\p{L}/u))
+    .filter((row) => has(row, ['lot', 'value', ...amountFields], /\d/))
+    .map(({ number }) => number)
 }
 
 class RowReader {
@@ -242,15 +259,7 @@ class RowReader {
         return
       }
       case 'title':
-        draft.title = text.replace(/\s*[\t\n]\s*/g, ' ')
-        if (text === '') this.#fail('cell_empty', column, 'is empty: every lot needs a title')
-        else if (draft.title.length > limits.titleLengthMax)
-          this.#fail(
-            'text_too_long',
-            column,
-            `is longer than ${limits.titleLengthMax} characters`,
-            limits.titleLengthMax,
-          )
+        this.#readTitle(column, draft, text)
         return
       case 'opening': {
         const amount = this.#readAmount(column)
@@ -281,6 +290,27 @@ class RowReader {
       default:
         this.#readDetail(column, draft, name, text)
     }
+  }
+
+  /** A description that stands in for the title is also kept whole, if the title has only its beginning. */
+  #readTitle(column: MappedColumn, draft: Draft, text: string): void {
+    const { heading, language = '' } = column
+    const { titleLengthMax } = limits
+    draft.title = text.replace(/\s*[\t\n]\s*/g, ' ')
+    const isLong = draft.title.length > titleLengthMax
+    if (isLong || language !== '') {
+      const isDescription =
+        matchHeading(heading, this.#mapping.currency)?.field !== 'title' &&
+        !this.#columns.some((other) => other.target === 'description' && (other.language ?? '') === language)
+      if (isDescription) draft.descriptions = { ...draft.descriptions, [language]: text }
+      if (isLong && isDescription) {
+        draft.title = deriveTitle(text)
+        const cause = 'is kept as the description, and its beginning becomes the title'
+        this.notices.push(this.#problem('title_from_description', column, cause))
+      } else if (isLong)
+        this.#fail('text_too_long', column, `is longer than ${titleLengthMax} characters`, titleLengthMax)
+    }
+    if (text === '') this.#fail('cell_empty', column, 'is empty: every lot needs a title')
   }
 
   #readDetail(column: MappedColumn, draft: Draft, name: string, text: string): void {

@@ -123,3 +123,83 @@ describe('a bid stays on its item', () => {
     expect((await readText(text, { existing })).errors).toMatchObject([{ code, row: 2 }])
   })
 })
+
+describe('a workbook with dates and several sheets', () => {
+  const head = textRow(1, 'Lot', 'Title', 'Opening', 'Valid')
+  const voucher = (cell: string) => textRow(2, '1', 'Voucher', '25').replace('</row>', `${cell}</row>`)
+
+  it.each([
+    ['mmmm yyyy', '<c s="1"><v>46539</v></c>', 'June 2027'],
+    ['mmm-yy', '<c s="1" t="d"><v>2027-06-01T00:00:00</v></c>', 'Jun-27'],
+    ['yyyy', '<c s="1"><v>46539</v></c>', '2027'],
+    ['d mmm', '<c s="1"><v>46539</v></c>', '1 Jun'],
+    ['d/m/yyyy', '<c s="1"><v>46539</v></c>', '2027-06-01'],
+  ])('adds no day or year to a date shown as %s', async (format, cell, valid) => {
+    const { lots } = await readText(buildWorkbook({ Lots: head + voucher(cell) }, { formats: [format] }))
+    expect(lots[0]?.item).toEqual({ valid })
+  })
+
+  it('ignores the size of the other sheets, and names a chosen sheet that is too long', async () => {
+    const members = Array.from({ length: 12_000 }, (_, at) => textRow(at + 2, `Member ${at}`)).join('')
+    const wide = '<row r="1"><c r="XFD1"><v>1</v></c></row>'
+    const { lots } = await readText(buildWorkbook({ Members: members, Lots: head + voucher(''), Wide: wide }))
+    expect(lots).toMatchObject([{ title: 'Voucher', openingBid: 2_500 }])
+    await expect(readText(buildWorkbook({ Members: head + members, Wide: wide }))).rejects.toThrow(
+      'sheet "Members": a sale can have at most',
+    )
+  })
+})
+
+describe('a file without titles', () => {
+  const rest = 'Forty prints in fair condition, some with foxing and short tears at the margins. '
+    .repeat(3)
+    .trim()
+
+  it.each([
+    ['Lot,Description,Opening', `Harbour scenes. ${rest}`, 'Harbour scenes'],
+    [
+      'Lot,Item Description,Opening',
+      `Views of St. Ives by J. Hill, c. 1850\n${rest}`,
+      'Views of St. Ives by J. Hill, c. 1850',
+    ],
+    ['Lot,Description,Opening,Title', 'Oak chairs '.repeat(30).trim(), `${'Oak chairs '.repeat(9).trim()}…`],
+  ])('takes them from long descriptions under %s, and keeps the text', async (head, description, title) => {
+    const file = `${head}\n1,"${description}",5\n2,Two maps,5`
+    const { errors, lots, notices } = await readText(file)
+    expect(errors).toEqual([])
+    expect(lots).toMatchObject([{ title, item: { description } }, { title: 'Two maps' }])
+    expect(notices).toMatchObject([{ code: 'title_from_description' }])
+    const existing = [{ ...lots[0], status: 'open', hasBids: false } as SaleLot]
+    expect((await readText(file, { existing })).errors).toEqual([])
+  })
+
+  it('takes them from a description in one language', async () => {
+    expect((await readText(`Lot,Description (es),Opening\n1,"Dos mapas. ${rest}",5`)).lots).toMatchObject([
+      { title: 'Dos mapas', item: { description: { es: `Dos mapas. ${rest}` } } },
+    ])
+  })
+})
+
+it.each([
+  ['Item Donated Title', 'Vase', 'title'],
+  ['Título del artículo donado', 'Jarrón', 'title'],
+  ['Artwork Title', 'Dawn', 'title'],
+  ['Item Starting Bid', '25', 'opening'],
+  ['Committee Approved Minimum Bid ($)', '25', 'opening'],
+  ['Item Donated Value', '25', 'value'],
+  ['Item Fair Market Value', '25', 'value'],
+  ['Item Buy Now Price', '25', 'buynow'],
+  ['Donation Description', 'Blue', 'description'],
+  ['Auction Lot Number', '7', 'lot'],
+  ['Title Sponsor', 'Acme', 'public'],
+  ['Job Title', 'Chef', 'public'],
+  ['Donor Title', 'Dr', 'private'],
+  ['Internal Description', 'Chipped', 'private'],
+  ['Last Year Starting Bid', '25', 'public'],
+  ['Item Starting Bid', 'Yes', 'public'],
+  ['Face Value', '25', 'public'],
+  ['Parking Lot', '7', 'public'],
+])('reads the heading "%s" above "%s" as %s', async (heading, value, target) => {
+  const { columns } = await readText(`${target === 'description' ? 'Title' : 'Maker'},${heading}\nx,${value}`)
+  expect(columns[1]?.target).toBe(target)
+})

@@ -27,6 +27,7 @@ import {
   type Notice,
   quote,
   type Row,
+  showDate,
   type Table,
   TableError,
   type TableNoticeCode,
@@ -174,7 +175,7 @@ class RowReader {
   readNotes(): string {
     const columns = (this.#byField.get('notes') ?? []).toSorted((a, b) => a.index - b.index)
     const notes = columns.flatMap((column) => {
-      const { text } = cellAt(this.#row, column)
+      const text = showDate(cellAt(this.#row, column))
       if (text === '' || placeholder.test(text)) return []
       return columns.length === 1 ? text : join([column.heading, text], ': ')
     })

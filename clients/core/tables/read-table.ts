@@ -61,7 +61,9 @@ export async function readTable(bytes: Uint8Array, options: TableOptions): Promi
   )
   if (best === undefined)
     throw new TableError('empty', `the ${options.sheet === undefined ? 'file' : 'sheet'} is empty`)
-  const table = buildTable(best.sheet, best.header)
+  const table = best.sheet.isPartial
+    ? await readChosenSheet(bytes, options, best.sheet.name ?? '')
+    : buildTable(best.sheet, best.header)
   if (table.rows.length > rowsMax) throw tooManyRows(rowsMax)
   const otherSheets = others.map(({ sheet }) => sheet.name ?? '')
   const skipped = otherSheets.map((value): Notice => {
@@ -69,6 +71,14 @@ export async function readTable(bytes: Uint8Array, options: TableOptions): Promi
     return { code: 'sheet_skipped', message, value }
   })
   return { ...table, otherSheets, notices: [...notices, ...skipped, ...table.notices] }
+}
+
+/** An error names the sheet, because the user may have meant another one. */
+async function readChosenSheet(bytes: Uint8Array, options: TableOptions, sheet: string): Promise<Table> {
+  return await readTable(bytes, { ...options, sheet }).catch((error: unknown) => {
+    if (!(error instanceof TableError)) throw error
+    throw new TableError(error.code, `sheet ${quote(sheet)}: ${error.message}`, error.place)
+  })
 }
 
 async function readSheets(

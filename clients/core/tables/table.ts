@@ -14,7 +14,7 @@ export interface Cell {
   readonly kind?: 'number' | 'date' | 'boolean' | 'error'
   /** The text that a number's format shows beside the digits, such as `€` or `kg`. */
   readonly unit?: string
-  /** The number as its format rounds it, if that is another number: `20.00` for 19.996. */
+  /** What the format shows, if it leaves out a part of the value: `20.00` for 19.996, or `June 2027` for 2027-06-01. */
   readonly shown?: string
 }
 
@@ -83,6 +83,8 @@ export interface Table {
 export interface Sheet {
   readonly name?: string
   readonly isHidden?: boolean
+  /** Only the first rows were read. */
+  readonly isPartial?: boolean
   /** The indexes of the first and the last column of each hidden range. */
   readonly hiddenColumns?: readonly (readonly [number, number])[]
   readonly notices?: readonly Notice[]
@@ -125,13 +127,16 @@ export class TableError extends Error {
 export const tableBytesMax = 64 * 1024 * 1024
 /** Rows above the header, the header included, that are searched for it. */
 export const titleRowsMax = 50
-const columnsMax = 1_000
-/** In all sheets, counting the empty cells to the left of filled ones, because they take memory too. */
+export const columnsMax = 1_000
+/** Counts the empty cells to the left of filled ones, because they take memory too. */
 const cellsMax = 2_000_000
 
 const emptyCell: Cell = { text: '' }
 
 export const cellAt = (row: Row, column: Column): Cell => row.cells[column.index] ?? emptyCell
+
+/** The cell's text, but a date without the day or the year that its format hides. */
+export const showDate = ({ kind, shown, text }: Cell): string => (kind === 'date' && shown) || text
 
 /** The first few different values of a column, shortened. */
 export const pickSamples = (values: readonly string[]): string[] =>

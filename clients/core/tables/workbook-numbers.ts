@@ -1,5 +1,5 @@
 /** Turns a workbook's numbers into cells. Only its number format tells a date, a percentage or `007` from a plain number. */
-import { format, getFormatDateInfo, getFormatFromId, getFormatInfo, isValidFormat } from 'numfmt'
+import { format, getFormatDateInfo, getFormatFromId, getFormatInfo, isValidFormat, parseDate } from 'numfmt'
 import type { Cell } from './table.ts'
 import type { WorkbookParts } from './workbook-parts.ts'
 
@@ -18,6 +18,18 @@ function plain(value: number): string {
 }
 
 export const readPlainNumber: NumberReader = (value) => ({ text: plain(value), kind: 'number' })
+
+/** Reads a date that the workbook stores as ISO 8601 text. `read` is the reader of the cell's style. */
+export function readIsoDate(iso: string, read: NumberReader | undefined, is1904: boolean): Cell {
+  const text = iso.replace(/T00:00:00(\.0+)?Z?$|(\.\d+)?Z?$/, '').replace('T', ' ')
+  const serial = parseDate(text)?.value
+  const cell = typeof serial === 'number' ? read?.(is1904 ? serial - daysFrom1900To1904 : serial) : undefined
+  return {
+    text,
+    kind: 'date',
+    ...(cell?.kind === 'date' && cell.shown !== undefined && { shown: cell.shown }),
+  }
+}
 
 /** The reader for each cell style, by its index. */
 export function readNumberStyles(
@@ -92,10 +104,14 @@ function roundingReader(pattern: string): NumberReader {
 function dateReader(pattern: string, is1904: boolean): NumberReader {
   const { year, month, day, hours } = getFormatDateInfo(pattern)
   const hasDay = year || month || day
+  const isWhole = year && month && day
   return (value) => {
     if (value < 0) return readPlainNumber(value)
     if (!hasDay) return { text: format('[hh]:mm:ss', value), kind: 'date' }
     const iso = hours || !Number.isInteger(value) ? 'yyyy-mm-dd hh:mm:ss' : 'yyyy-mm-dd'
-    return { text: format(iso, is1904 ? value + daysFrom1900To1904 : value, { nbsp: false }), kind: 'date' }
+    const write = (as: string): string =>
+      format(as, is1904 ? value + daysFrom1900To1904 : value, { nbsp: false })
+    // A spreadsheet invents the day of "June 2027" and the year of "6 June".
+    return { text: write(iso), kind: 'date', ...(!isWhole && { shown: write(pattern).trim() }) }
   }
 }

@@ -20,6 +20,8 @@ export interface XmlVisitor {
   open(name: string, attribute: (name: string) => string | undefined): void
   close?(name: string): void
   text?(text: string): void
+  /** Ends the visit early. The size of the rest then does not count. */
+  readonly hasEnough?: (() => boolean) | undefined
 }
 
 interface Part {
@@ -68,7 +70,8 @@ export class WorkbookParts {
   visit(path: string, visitor: XmlVisitor): boolean {
     const part = this.#parts.get(path.toLowerCase())
     if (part === undefined) return false
-    if (this.#expandedBytes + (part.size ?? 0) > expandedBytesMax) throw tooLarge()
+    if (visitor.hasEnough === undefined && this.#expandedBytes + (part.size ?? 0) > expandedBytesMax)
+      throw tooLarge()
     const parser = createParser(visitor)
     const decoder = createDecoder('utf-8')
     const parse = (bytes: Uint8Array): void => {
@@ -82,6 +85,7 @@ export class WorkbookParts {
         const step = chunk.subarray(at, at + stepBytes)
         if (part.isDeflated) inflate.push(step)
         else parse(step)
+        if (visitor.hasEnough?.()) return true
       }
     parser.end()
     return true
@@ -110,7 +114,9 @@ function createParser(visitor: XmlVisitor): Parser {
       return value === undefined ? undefined : decodeWith(decode, value)
     }),
   )
-  parser.on('closeTag', (name) => visitor.close?.(localName(name)))
+  parser.on('closeTag', (name) => {
+    if (!visitor.hasEnough?.()) visitor.close?.(localName(name))
+  })
   parser.on('text', (text, decode) => visitor.text?.(decodeWith(decode, text)))
   parser.on('cdata', (text) => visitor.text?.(text))
   return parser

@@ -6,14 +6,16 @@
 import {
   type Cell,
   columnLetter,
+  columnsMax,
   type Notice,
   quote,
   type Row,
   type Sheet,
   type SizeLimit,
   TableError,
+  titleRowsMax,
 } from './table.ts'
-import { type NumberReader, readNumberStyles, readPlainNumber } from './workbook-numbers.ts'
+import { type NumberReader, readIsoDate, readNumberStyles, readPlainNumber } from './workbook-numbers.ts'
 import { WorkbookParts, type XmlVisitor } from './workbook-parts.ts'
 
 const saveAgain = 'open it in your spreadsheet program and save it as .xlsx or CSV'
@@ -24,15 +26,20 @@ interface SheetEntry {
   readonly path: string
 }
 
-/** Reads every sheet, or only the one named `wanted`. */
+/**
+ * Reads the sheet named `wanted`, or the only one. Of several sheets it reads just enough to find their headers, and marks
+ * them `isPartial`, so that the size of a sheet that nobody wants does not matter.
+ */
 export function readWorkbook(bytes: Uint8Array, limit: SizeLimit, wanted?: string): readonly Sheet[] {
   try {
     const parts = new WorkbookParts(bytes)
     const { entries, is1904, pathOf } = readIndex(parts)
     const styles = readNumberStyles(parts, pathOf('styles'), is1904)
+    const chosen = chooseEntries(entries, wanted)
+    const isPartial = chosen.length > 1
     // The sheets come first, so that one with too many rows is refused before all its texts are in memory.
-    const sheets = chooseEntries(entries, wanted).map((entry) => {
-      const reader = new SheetReader(styles, limit)
+    const sheets = chosen.map((entry) => {
+      const reader = new SheetReader(styles, is1904, isPartial ? undefined : limit)
       if (!parts.visit(entry.path, reader)) throw new Error('a sheet is missing')
       return { entry, reader }
     })
@@ -45,6 +52,7 @@ export function readWorkbook(bytes: Uint8Array, limit: SizeLimit, wanted?: strin
       return {
         name,
         isHidden,
+        isPartial,
         rows,
         hiddenColumns: reader.hiddenColumns,
         notices: reader.listOmissions(rows, hasMedia),
@@ -58,7 +66,9 @@ export function readWorkbook(bytes: Uint8Array, limit: SizeLimit, wanted?: strin
 
 function chooseEntries(entries: readonly SheetEntry[], wanted: string | undefined): readonly SheetEntry[] {
   if (wanted === undefined) return entries
-  const found = entries.find(({ name }) => name.trim().toLowerCase() === wanted.trim().toLowerCase())
+  const found =
+    entries.find(({ name }) => name === wanted) ??
+    entries.find(({ name }) => name.trim().toLowerCase() === wanted.trim().toLowerCase())
   if (found !== undefined) return [found]
   const names = entries.map(({ name }) => quote(name)).join(', ')
   throw new TableError('sheet_not_found', `there is no sheet ${quote(wanted)}; the workbook has ${names}`)
@@ -173,6 +183,7 @@ function readSharedStrings(
   const collector = new TextCollector()
   let index = 0
   parts.visit(path, {
+    hasEnough: () => strings.size === used.size,
     open: (name) => collector.toggle(name, true),
     text: (text) => collector.add(text),
     close(name) {
@@ -209,15 +220,20 @@ class SheetReader implements XmlVisitor {
   #hasCellPictures = false
   #isInFormula = false
   readonly #styles: readonly NumberReader[]
-  readonly #limit: SizeLimit
+  readonly #is1904: boolean
+  readonly #limit: SizeLimit | undefined
+  readonly hasEnough: (() => boolean) | undefined
   readonly #collector = new TextCollector()
   readonly #rows: RawRow[] = []
   readonly #merges: { column: number; top: number; bottom: number }[] = []
   #row: RawRow = { number: 0, isHidden: false, cells: [] }
   #cell = { column: -1, type: 'n', style: 0, hasFormula: false, isPicture: false }
 
-  constructor(styles: readonly NumberReader[], limit: SizeLimit) {
+  /** Without a `limit`, reads only the rows in which a header can be. */
+  constructor(styles: readonly NumberReader[], is1904: boolean, limit: SizeLimit | undefined) {
     this.#styles = styles
+    this.#is1904 = is1904
+    this.hasEnough = limit ? undefined : () => this.#rows.length >= titleRowsMax
     this.#limit = limit
   }
 
@@ -248,7 +264,7 @@ class SheetReader implements XmlVisitor {
       if (place !== undefined) this.#links.push(place)
     } else if (name === 'mergeCell') {
       const [from, to] = (attribute('ref') ?? '').split(':').map(parseReference)
-      if (from === undefined || to === undefined || to.row <= from.row) return
+      if (from === undefined || to === undefined || to.row <= from.row || !this.#limit) return
       this.#limit.countCells(to.row - from.row)
       this.#merges.push({ column: from.column, top: from.row, bottom: to.row })
     } else this.#collector.toggle(name, true)
@@ -268,12 +284,14 @@ class SheetReader implements XmlVisitor {
       const cell = this.#readCell(this.#collector.take(this.#cell.type !== 'inlineStr'))
       this.#hasCellPictures ||= this.#cell.isPicture
       if (cell === undefined || this.#cell.isPicture) return
-      this.#limit.checkColumn(this.#cell.column, number)
+      this.#limit?.checkColumn(this.#cell.column, number)
+      if (this.#cell.column >= columnsMax) return
       if (typeof cell === 'number') this.sharedIndexes.push(cell)
       cells[this.#cell.column] = cell
-    } else if (name === 'row' && cells.length > 0)
-      this.#limit.countRow(this.#rows.push(this.#row), cells.length)
-    else this.#collector.toggle(name, false)
+    } else if (name === 'row' && cells.length > 0) {
+      this.#rows.push(this.#row)
+      this.#limit?.countRow(this.#rows.length, cells.length)
+    } else this.#collector.toggle(name, false)
   }
 
   #readCell(text: string): Cell | number | undefined {
@@ -284,8 +302,7 @@ class SheetReader implements XmlVisitor {
     if (type === 's') return Number(text)
     if (type === 'e') return { text, kind: 'error' }
     if (type === 'b') return { text: isTrue(text) ? 'TRUE' : 'FALSE', kind: 'boolean' }
-    if (type === 'd')
-      return { text: text.replace(/T00:00:00(\.0+)?Z?$|(\.\d+)?Z?$/, '').replace('T', ' '), kind: 'date' }
+    if (type === 'd') return readIsoDate(text, this.#styles[style], this.#is1904)
     const isNumber = type === 'n' && Number.isFinite(Number(text))
     return isNumber ? (this.#styles[style] ?? readPlainNumber)(Number(text)) : { text }
   }

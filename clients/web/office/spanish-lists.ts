@@ -63,4 +63,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Which lot is this row?': '¿A qué lote corresponde esta fila?',
   'With new details: {0}.': 'Con datos nuevos: {0}.',
   'Write the date and time as 2027-03-06 20:30.': 'Escribe la fecha y la hora como 2027-03-06 20:30.',
+  'Rows with problems that look like real lots: {0}. Correct them, because skipping leaves these lots out.':
+    'Filas con problemas que parecen lotes reales: {0}. Corrígelas, porque al omitirlas estos lotes quedan fuera.',
+  'Skipped rows that look like real lots: {0}, starting at row {1}. They will not be imported.':
+    'Filas omitidas que parecen lotes reales: {0}, a partir de la fila {1}. No se importarán.',
+  'The title is the beginning of the description. Rows affected: {0}.':
+    'El título es el comienzo de la descripción. Filas afectadas: {0}.',
 }

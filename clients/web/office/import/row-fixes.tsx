@@ -13,13 +13,15 @@ interface RowFixesProps {
   readonly table: Pick<Table, 'columns' | 'rows'>
   readonly fixes: Signal<Fixes>
   readonly faults: readonly Fault[]
+  /** The rows among these that look like real lots. Skipping them gets a warning. */
+  readonly findLots?: (rows: readonly number[]) => readonly number[]
   /** More buttons that fix many rows. */
   readonly children?: ComponentChildren
 }
 
 const rowsStep = 20
 
-export function RowFixes({ children, faults, fixes, table }: RowFixesProps): JSX.Element {
+export function RowFixes({ children, faults, findLots, fixes, table }: RowFixesProps): JSX.Element {
   const count = useSignal(rowsStep)
   const opened = useSignal('')
   /** Rows that were fixed one by one. Those that a button fixed together are folded away. */
@@ -29,7 +31,9 @@ export function RowFixes({ children, faults, fixes, table }: RowFixesProps): JSX
   const others = table.rows.filter((row) => row !== extra)
   const isListed = ({ number }: Row): boolean => faulty.has(number) || touched.value.includes(number)
   const folded = others.filter((row) => fixes.value.has(row.number) && !isListed(row))
-  const skipped = [...fixes.value.values()].filter(({ isSkipped }) => isSkipped).length
+  const skippedRows = [...fixes.value].flatMap(([row, { isSkipped }]) => (isSkipped ? row : []))
+  const skipped = skippedRows.length
+  const [faultyLots = [], skippedLots = []] = [[...faulty], skippedRows].map((rows) => findLots?.(rows))
   function change(row: number, fix: RowFix): void {
     if (faulty.has(row)) touched.value = [...touched.value, row]
     fixes.value = addFixes(fixes.value, [[row, fix]])
@@ -63,6 +67,14 @@ export function RowFixes({ children, faults, fixes, table }: RowFixesProps): JSX
     <section class="stack" aria-label={t`Corrections to the file`}>
       <h3>{t`Corrections to the file`}</h3>
       <p aria-live="polite">{t`Rows with problems: ${faulty.size}. Corrected: ${fixes.value.size - skipped}. Skipped by you: ${skipped}.`}</p>
+      {faultyLots.length > 0 && (
+        <p class="office-warning">{t`Rows with problems that look like real lots: ${faultyLots.length}. Correct them, because skipping leaves these lots out.`}</p>
+      )}
+      {skippedLots.length > 0 && (
+        <p class="office-warning" role="alert">
+          {t`Skipped rows that look like real lots: ${skippedLots.length}, starting at row ${Math.min(...skippedLots)}. They will not be imported.`}
+        </p>
+      )}
       {faulty.size + fixes.value.size > 0 && (
         <div class="actions">
           {children}

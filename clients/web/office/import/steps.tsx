@@ -20,7 +20,7 @@ import {
 import { canStartFromValue } from '../../../core/catalogue/mapping-checks.ts'
 import { letterRepeats, withAnswers } from '../../../core/catalogue/numbering.ts'
 import type { Problem } from '../../../core/catalogue/problems.ts'
-import { type FileLots, readLots } from '../../../core/catalogue/read-lots.ts'
+import { type FileLots, findLikelyLots, readLots } from '../../../core/catalogue/read-lots.ts'
 import { readSaleLots } from '../../../core/catalogue/sale-lots.ts'
 import { addFixes, applyFixes, type Fixes } from '../../../core/tables/fixes.ts'
 import { TableError } from '../../../core/tables/table.ts'
@@ -180,6 +180,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
         <RowFixes
           table={{ columns: mapping.columns, rows: table.rows }}
           fixes={fixes}
+          findLots={(rows) => findLikelyLots(table, mapping, rows)}
           faults={errors.map((error) => ({ ...error, text: describeProblem(error) }))}
         >
           {errors.some(({ code }) => code === 'lot_repeated') && (

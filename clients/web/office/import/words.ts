@@ -112,6 +112,7 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   section_unknown: (titles) => t`Add this section to the sale first, or use one of these: ${titles}.`,
   time_invalid: t`Write the date and time as 2027-03-06 20:30.`,
   closes_read: (_, time) => t`This is read as ${time}.`,
+  title_from_description: (rows) => t`The title is the beginning of the description. Rows affected: ${rows}.`,
   opening_from_value: (rows) => t`The opening bid is worked out from the value. Rows affected: ${rows}.`,
   value_unread: t`This is not one amount, so the receipt will state no value.`,
   private_unsupported: t`Private columns are left out until the operator finishes the upgrade.`,
