@@ -1,6 +1,7 @@
 # Installs the outside programs and the npm packages that the tests need, and makes a missing program a failure.
 # Source it from the root of a checkout: `. .ci/setup.sh`, or `. .ci/setup.sh peers` to add those of `npm run test:peers`.
-# Needs bash on Debian or Ubuntu, and root or sudo when something is missing.
+# Needs bash on Debian or Ubuntu, and root or sudo when something is missing. Ubuntu has no packages of Chromium and Firefox ESR,
+# so there it needs Google Chrome and Firefox to be installed, as they are on GitHub's runners.
 
 as_root=(env DEBIAN_FRONTEND=noninteractive)
 [ "$(id -u)" = 0 ] || as_root=(sudo "${as_root[@]}")
@@ -28,7 +29,7 @@ command -v stripe-mock >/dev/null || command -v go >/dev/null || [ -x /usr/local
 if [ "${1:-}" = peers ]; then
   [ -x /usr/sbin/nginx ] || need+=(nginx)
   [ -x /usr/sbin/haproxy ] || need+=(haproxy)
-  command -v firefox-esr >/dev/null || need+=(firefox-esr)
+  command -v firefox-esr >/dev/null || command -v firefox >/dev/null || need+=(firefox-esr)
   command -v WebKitWebDriver >/dev/null || need+=(webkit2gtk-driver)
   command -v xvfb-run >/dev/null || need+=(xvfb xauth)
   command -v mvn >/dev/null || need+=(maven)
@@ -41,6 +42,10 @@ npm ci --no-audit --no-fund &
 npm_ci=$!
 if [ ${#need[@]} -gt 0 ]; then
   "${as_root[@]}" apt-get update -qq
+  for package in "${need[@]}"; do
+    apt-cache show "$package" 2>/dev/null | grep '^Package:' >/dev/null ||
+      echo "This system has no package $package. Install the program in another way, and run this again." >&2
+  done
   "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${need[@]}" >/dev/null
 fi
 if ! command -v stripe-mock >/dev/null; then

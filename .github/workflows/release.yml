@@ -1,7 +1,8 @@
 name: release
 
-# For a version tag: runs the tests, publishes the image, certifies it for dev, and attaches the packages and downloads to a GitHub release.
-# The packages also go to npm if the repository has the secret NPM_TOKEN. Started by hand: promotes a certified image.
+# For a version tag: runs the tests, and then three things that do not wait for each other: the image, certified for dev; the downloads;
+# and the packages. The last two are attached to a GitHub release. The packages also go to npm if the repository has the variable
+# PUBLISH_TO_NPM=true. Started by hand: promotes a certified image.
 on:
   push:
     tags: ["v*"]
@@ -28,13 +29,12 @@ concurrency:
   group: release
 
 jobs:
-  certify:
+  test:
     if: github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    permissions:
-      contents: write
-      packages: write
+    outputs:
+      passed: ${{ steps.test.outputs.passed }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -50,12 +50,32 @@ jobs:
         run: test "v$(node --print 'require("./package.json").version')" = "$GITHUB_REF_NAME"
       - run: .github/prepare-runner.sh peers
       - name: Test
+        id: test
         run: |
           set -o pipefail
           npm run --silent test:all | tee "$RUNNER_TEMP/test.log"
-          echo "PASSED=$(grep -oP '^\d+(?= passed, 0 failed)' "$RUNNER_TEMP/test.log" | tail -1)" >> "$GITHUB_ENV"
+          echo "passed=$(grep -oP '^\d+(?= passed, 0 failed)' "$RUNNER_TEMP/test.log" | tail -1)" >> "$GITHUB_OUTPUT"
       - run: npm run --silent test:peers
       - run: npm run --silent k8s:check
+
+  certify:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    env:
+      PASSED: ${{ needs.test.outputs.passed }}
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version-file: .nvmrc
+          cache: npm
+      - run: npm ci
       - name: Build and push
         run: |
           IMAGE="ghcr.io/${GITHUB_REPOSITORY,,}"
@@ -71,8 +91,23 @@ jobs:
           git config user.email "$GITHUB_ACTOR@users.noreply.github.com"
           git add k8s && git commit --message "Certify $GITHUB_REF_NAME for dev" && git push origin HEAD:main
 
+  release:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: write
+    steps:
+      - name: Create the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          gh release view "$GITHUB_REF_NAME" > /dev/null ||
+            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md for the changes."
+
   packages:
-    needs: certify
+    needs: release
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -96,22 +131,42 @@ jobs:
       - name: Attach them to the release
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          gh release view "$GITHUB_REF_NAME" > /dev/null ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md for the changes."
-          gh release upload "$GITHUB_REF_NAME" "$RUNNER_TEMP"/packages/*.tgz --clobber
-      - name: Publish them to npm
+        run: gh release upload "$GITHUB_REF_NAME" "$RUNNER_TEMP"/packages/*.tgz --clobber
+
+  # Uses trusted publishing, so each package must already exist on npm and name this workflow as its publisher.
+  npm:
+    needs: packages
+    if: vars.PUBLISH_TO_NPM == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          # Trusted publishing needs npm 11.5.1 or later.
+          node-version: 24
+      - name: Publish the packages of the release
         env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
         run: |
-          if [ -z "$NPM_TOKEN" ]; then echo "::notice::NPM_TOKEN is not set, so nothing was published to npm."; exit 0; fi
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" '${NPM_TOKEN}'
+          gh release download "$GITHUB_REF_NAME" --pattern '*.tgz'
           case "$GITHUB_REF_NAME" in *-*) tag=next ;; *) tag=latest ;; esac
-          for package in "$RUNNER_TEMP"/packages/*.tgz; do npm publish "$package" --access public --tag "$tag"; done
+          for package in *.tgz; do
+            folder=$(mktemp -d)
+            tar -xzf "$package" -C "$folder" --strip-components 1
+            (
+              cd "$folder"
+              # npm compares this with the repository that the workflow runs in.
+              npm pkg set repository.type=git repository.url="git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+              npm publish --ignore-scripts --access public --tag "$tag"
+            )
+          done
 
   downloads:
-    needs: packages
+    needs: release
     permissions:
       contents: write
     runs-on: ${{ matrix.os }}

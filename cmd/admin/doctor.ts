@@ -20,6 +20,7 @@ import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
 import { connectionSeen } from '../../protocol/page-answers.ts'
 import { checkDiskSpace, serverSection } from '../../server/index.ts'
 import { afterSaleSection } from '../wiring/after-sale-settings.ts'
+import { nameCommand } from '../wiring/command-name.ts'
 import { examineProviders } from '../wiring/order-providers.ts'
 import { knownVariables, roles } from '../wiring/table.ts'
 import { checkServer } from './doctor-server.ts'
@@ -172,7 +173,7 @@ async function houseFindings(url: string, isNamed: boolean): Promise<readonly Fi
   } catch (error) {
     const { cause, message } = error as Error
     const why = cause instanceof Error ? cause.message : message
-    const text = `no server responds at ${url} (${why})${isNamed ? '' : ': start one with npx martillo start'}`
+    const text = `no server responds at ${url} (${why})${isNamed ? '' : `: start one with ${nameCommand()} start`}`
     return [{ name: 'house', state: isNamed ? 'fault' : 'well', text }]
   }
   const endedMs = Date.now()

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { formatBanner } from './banner.ts'
+import { nameCommand } from './command-name.ts'
 
 test.each([
   ['http://127.0.0.1:8080', './data', ''],
@@ -9,7 +10,7 @@ test.each([
   ['http://[::1]:8080', "Ann's sales", ` --url 'http://[::1]:8080' --data 'Ann'\\''s sales'`],
 ])('the example commands reach a server at %s with its data in %s', (url, dataDir, options) => {
   const banner = formatBanner({ url, dataDir })
-  for (const command of ['martillo sign-in', '--opening 10', 'bid ID 12.50', 'watch ID'])
+  for (const command of [`${nameCommand()} sign-in`, '--opening 10', 'bid ID 12.50', 'watch ID'])
     expect(banner).toContain(`${command}${options}\n`)
 })
 

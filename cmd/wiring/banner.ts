@@ -1,15 +1,9 @@
 /** The text that `martillo start` prints once the server is ready. */
 
-import { join, resolve } from 'node:path'
-import { downloadDir } from './installation.ts'
+import { resolve } from 'node:path'
+import { nameCommand, quoteForShell } from './command-name.ts'
 import { describeProviders, type Providers } from './order-providers.ts'
 import type { RoleFacts } from './role.ts'
-
-/** Quotes a word for the shell, if it needs quoting. */
-function quoteForShell(word: string): string {
-  if (process.platform === 'win32') return /^[\w:./\\-]+$/.test(word) ? word : `"${word}"`
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
-}
 
 /** The example commands name the URL and the data folder unless the command line finds them by default. */
 export function formatBanner({
@@ -21,7 +15,7 @@ export function formatBanner({
   url: ownUrl,
 }: RoleFacts): string {
   const url = String(publicUrl ?? ownUrl)
-  const martillo = downloadDir === undefined ? 'npx martillo' : quoteForShell(join(downloadDir, 'martillo'))
+  const martillo = nameCommand()
   const folder = String(dataDir)
   const target =
     (url === 'http://127.0.0.1:8080' ? '' : ` --url ${quoteForShell(url)}`) +

@@ -36,13 +36,15 @@ case $self in */*) app=\${self%/*}/app ;; *) app=./app ;; esac
 exec "$app/node" "$app/dist/main.js" "$@"
 `
 // The data lives outside the download, so that the next version finds it.
-const shellStart = `#!/bin/sh
-case $0 in */*) cd "\${0%/*}" ;; esac
-./martillo start --lan --open --data "$HOME/Martillo Data" "$@" || { echo 'Press Enter to close.'; read -r _; exit 1; }
+const shellStart = (preparation = ''): string => `#!/bin/sh
+case $0 in */*) cd "\${0%/*}" || exit 1 ;; esac
+${preparation}./martillo start --lan --open --data "$HOME/Martillo Data" "$@" || { echo 'Press Enter to close.'; read -r _; exit 1; }
 `
-const launchers: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  linux: { martillo: shellCommand, 'Start Martillo.sh': shellStart },
-  darwin: { martillo: shellCommand, 'Start Martillo.command': shellStart },
+// Allowing the launcher does not allow Node or the native modules, which macOS would block one by one.
+const clearQuarantine = 'if [ -f martillo ]; then xattr -dr com.apple.quarantine "$PWD" 2>/dev/null; fi\n'
+export const launchers: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  linux: { martillo: shellCommand, 'Start Martillo.sh': shellStart() },
+  darwin: { martillo: shellCommand, 'Start Martillo.command': shellStart(clearQuarantine) },
   win32: {
     'martillo.cmd': '@"%~dp0app\\node.exe" "%~dp0app\\dist\\main.js" %*\r\n',
     'Start Martillo.cmd':

@@ -1,7 +1,7 @@
 /** A guest bids in the two browser engines that the other tests do not use. */
 import { expect, onTestFinished, test } from 'vitest'
 import { houseHttp } from '../support/bidder.ts'
-import { openFirefox, openWebKit } from '../support/other-browsers.ts'
+import { firefoxCommand, openFirefox, openWebKit } from '../support/other-browsers.ts'
 import { hasTool, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 
 const engines = [
@@ -10,7 +10,7 @@ const engines = [
     launch: openWebKit,
     isHere: hasTool('webkit2gtk-driver', 'which', ['WebKitWebDriver', 'xvfb-run']),
   },
-  { name: 'Firefox', launch: openFirefox, isHere: hasTool('firefox-esr', 'firefox-esr', ['--version']) },
+  { name: 'Firefox', launch: openFirefox, isHere: hasTool('firefox-esr', firefoxCommand, ['--version']) },
 ]
 const bidButton =
   "[...document.querySelectorAll('button:enabled')].find((one) => one.textContent.includes('Place bid'))"

@@ -1,5 +1,5 @@
 /** Drives Debian's WebKitGTK and Firefox through their own WebDriver endpoints. Playwright can drive only its patched builds. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -67,13 +67,16 @@ const firefoxPreferences = [
   'network.connectivity-service.enabled',
 ]
 
+/** Debian's name, or else that of other systems. */
+export const firefoxCommand = spawnSync('which', ['firefox-esr']).status === 0 ? 'firefox-esr' : 'firefox'
+
 export async function openFirefox(home: string, onEnd: OnEnd): Promise<OtherBrowser> {
   const port = await freePort()
   writeFileSync(
     join(home, 'user.js'),
     firefoxPreferences.map((name) => `user_pref("${name}", false);\n`).join(''),
   )
-  launch('firefox-esr', ['--headless', '--profile', home, `--remote-debugging-port=${port}`], home, onEnd)
+  launch(firefoxCommand, ['--headless', '--profile', home, `--remote-debugging-port=${port}`], home, onEnd)
   await untilListening(port)
   const socket = new WebSocket(`ws://127.0.0.1:${port}/session`).on('error', () => {})
   await once(socket, 'open')
