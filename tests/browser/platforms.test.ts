@@ -1,27 +1,38 @@
 /** A third of a sale is won on an outside platform. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
+import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type { ResultsImportedBody } from '../../protocol/platform-results.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { findButton, waitForText } from '../support/journey.ts'
+import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { findingsOn, screens } from './views.ts'
 
 const dataDir = temporaryFolder()
 const ann = { name: 'Ann Lee', email: 'ann@example.org' }
 let house: House
+let mail: MailServer
+const countMail = (name: string): number =>
+  mail.messages.filter(({ to }) => to === `${name}@example.org`).length
 let http: ReturnType<typeof houseHttp>
 
 beforeAll(async () => {
-  house = await startHouse({ dataDir })
+  mail = await startMailServer()
+  house = await startHouse({ dataDir, env: mail.env })
   http = houseHttp(house.url, house.operatorToken())
 })
 afterAll(async () => {
   await house?.stop()
+  await mail?.close()
   removeFolder(dataDir)
 })
+
+const importResults = (id: string, body: HttpBodyOf<'importResults'>) =>
+  apiOf(http).importResults({ id, body })
 
 /** At 100.00 each, the platform's paddle 900 has lot 1, and Ann has lots 2 and 3. Lots 4 and 5 are unsold. */
 async function holdSale() {
@@ -111,6 +122,59 @@ test('another premium replaces the invoice, once for each buyer, and the payment
   ])
 })
 
+test('a buyer is never taken for a namesake, and a row that may be about another lot is a conflict', async () => {
+  const { id } = await holdSale()
+  await http.importPeople({ saleId: id, people: [{ name: 'John Miller' }] })
+  for (const lot of ['6', '7', '8']) await http.createLot(id, { lot, title: 'Chair', openingBid: 1_000 })
+  const john = { hammerPrice: 9_000, buyer: { name: 'John Miller' } }
+  const body = {
+    results: [
+      { ...john, lot: '4', title: 'A CHAIR', buyerNumber: '1' },
+      { ...john, lot: '5', buyerNumber: '2' },
+      { ...john, lot: '6', buyer: { name: 'John Miller', email: 'far@example.org', phone: '353' } },
+      { ...john, lot: '7', title: 'Diamond ring' },
+      { ...john, lot: '8', quantity: 6 },
+    ],
+    unsold: [{ lot: '2' }],
+  }
+  const { results, unsold } = await importResults(id, body)
+  expect(results).toMatchObject([
+    ...Array(3).fill({ outcome: 'sold' }),
+    { outcome: 'conflict', differs: ['title'], lotTitle: 'Chair' },
+    { outcome: 'conflict', differs: ['quantity'] },
+  ])
+  expect(unsold).toMatchObject([{ soldHere: { paddle: 7, price: 10_000 } }])
+  const again = await importResults(id, body)
+  expect(again.results.slice(0, 3)).toMatchObject(Array(3).fill({ outcome: 'unchanged' }))
+  expect((await http.sale(id)).paddles).toBe(6)
+})
+
+test('held mail goes out once, after its confirmation, and only about the final result', async () => {
+  const { id } = await holdSale()
+  const row = (lot: string, name: string) => ({
+    lot,
+    hammerPrice: 10_000,
+    buyer: { name, email: `${name}@example.org` },
+  })
+  const first = { results: [row('1', 'eve'), row('4', 'eve'), row('5', 'wrong')], platformPaddle: 900 }
+  const held = await importResults(id, { ...first, holdsMail: true, premiumBasisPoints: 2_500 })
+  expect(held.results).toMatchObject(Array(3).fill({ outcome: 'sold', isMailHeld: true }))
+  const wrong = (await http.purchases(id)).purchases.find(({ lot }) => lot === '5')
+  await http.send('POST', `/purchases/${wrong?.id}/void`, { reason: 'A mistake' })
+  /** Mail is sent in order, so this one arrives after any that the import has caused. */
+  async function drainMail(lot: string): Promise<number[]> {
+    await http.createLot(id, { lot, title: 'Chair', openingBid: 1_000 })
+    await importResults(id, { results: [row(lot, `last${lot}`)] })
+    await expect.poll(() => countMail(`last${lot}`), { timeout: 30_000 }).toBe(1)
+    return [countMail('eve'), countMail('wrong')]
+  }
+  expect(await drainMail('8')).toEqual([0, 0])
+  await importResults(id, first)
+  await importResults(id, first)
+  await expect.poll(() => countMail('eve'), { timeout: 30_000 }).toBe(2)
+  expect(await drainMail('9')).toEqual([2, 0])
+})
+
 test.runIf(hasChromium())(
   'the office exports the catalogue, and imports results with a conflict',
   async ({ onTestFinished }) => {
@@ -129,18 +193,37 @@ test.runIf(hasChromium())(
     await waitForText(page, 'a high estimate for these lots: 1, 2, 3, 4, 5')
 
     await findButton(page, 'Import a platform’s results').click()
-    const buffer = Buffer.from('Lot,Realised,Buyer\n1,100,Dee Fox\n2,110,Dee Fox\n4,,\n')
+    const buffer = Buffer.from(
+      [
+        'Lot,Title,Realised,Buyer,Email,Status',
+        '1,Chair,100,Dee Fox,dee@example.org,Sold',
+        '2,Chair,110,Dee Fox,dee@example.org,Approved',
+        '3,Chair,,,,',
+        '4,Diamond ring,900,Dee Fox,dee@example.org,Sold',
+        '5,Chair,80,on site,,Sold',
+      ].join('\n'),
+    )
     await page.getByLabel('Results file').setInputFiles({ name: 'results.csv', mimeType: 'text/csv', buffer })
     await page.getByLabel('Import “Realised” as').selectOption({ label: 'Hammer price' })
+    await page.getByLabel('Meaning of “Approved”').selectOption({ label: 'Sold' })
+    await page.getByLabel('Meaning of “on site”').selectOption('nobody')
+    await page.screenshot({ path: '.shots/platforms/words.png' })
     await page.getByLabel('Premium for these lots').fill('25')
     await page.getByLabel('The platform’s paddle').fill('900')
     await findButton(page, 'Compare with the sale').click()
     await waitForText(page, 'Sold here to paddle 7')
+    await waitForText(page, 'Lot 3 is unsold in the file')
     await page.getByLabel('Use the file for lot 2').check()
+    await findButton(page, 'Import results').scrollIntoViewIfNeeded()
     await page.screenshot({ path: '.shots/platforms/conflict.png' })
     expect(await findingsOn(page)).toEqual([])
     await findButton(page, 'Import results').click()
     await waitForText(page, 'Imported: 2.')
     expect(await listPurchases()).toEqual(['1 Dee Fox 2500', '2 Dee Fox 2750', '3 Ann Lee 2000'])
+    await findButton(page, 'Tell the buyers that they won').scrollIntoViewIfNeeded()
+    await page.screenshot({ path: '.shots/platforms/imported.png' })
+    expect(countMail('dee')).toBe(0)
+    await findButton(page, 'Tell the buyers that they won').click()
+    await expect.poll(() => countMail('dee'), { timeout: 30_000 }).toBe(2)
   },
 )

@@ -3,13 +3,13 @@
  * withdrawn lot back, the row becomes a question.
  */
 import { nextLotNumber } from '../../../protocol/lots.ts'
+import { isSimilar } from '../../../protocol/same-title.ts'
 import type { RowFix } from '../tables/fixes.ts'
 import { cellAt, quote, type Table } from '../tables/table.ts'
 import { readLotNumber } from './cell-values.ts'
 import { type FileLot, isObject, readItem, type SaleLot, toText } from './lots.ts'
 import { titleKey } from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
-import { isSimilar } from './titles.ts'
 
 /** A title with more lots than this is compared only for exact repeats, and a question offers no more. */
 const candidatesMax = 200

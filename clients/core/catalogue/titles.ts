@@ -1,4 +1,4 @@
-/** Makes a title from a description, and compares titles. */
+/** Makes a title from a description. */
 
 /** A list of lots shows about this much of a title. */
 const derivedLengthMax = 100
@@ -16,15 +16,4 @@ export function deriveTitle(description: string): string {
     if (isEnd && (first.includes(' ') || first.length >= 10)) return first
   }
   return `${flatten(start).replace(/[\s,;:(–-]+\S{0,30}$|[\uD800-\uDBFF]$/, '')}…`
-}
-
-function listPairs(key: string): Set<string> {
-  return new Set(Array.from({ length: key.length - 1 }, (_, at) => key.slice(at, at + 2)))
-}
-
-/** Whether one `titleKey` contains the other, or they share most of their letter pairs, as they do after a typo is corrected. */
-export function isSimilar(a: string, b: string): boolean {
-  if (a.includes(b) || b.includes(a)) return true
-  const [first, second] = [listPairs(a), listPairs(b)]
-  return 2 * [...first].filter((pair) => second.has(pair)).length >= 0.6 * (first.size + second.size)
 }

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
+import { isSameTitle } from '../../../protocol/same-title.ts'
 import { writeLiveAuctioneers } from './live-auctioneers.ts'
-import { mapResultColumns, readResults, readResultsTable } from './results-file.ts'
+import { mapResultColumns } from './result-columns.ts'
+import { readResults, readResultsTable } from './results-file.ts'
 
 async function read(...lines: string[]) {
   const table = await readResultsTable(new TextEncoder().encode(lines.join('\n')))
@@ -22,10 +24,10 @@ test('a results file gives sold lots with their buyers, and names each faulty ro
   )
   const buyer = { name: 'Ann Lee', email: 'ann@example.org' }
   expect(results).toEqual([
-    { row: 2, lot: '1', hammerPrice: 120_050, buyer },
-    { row: 3, lot: '2A', hammerPrice: 8_000, buyer },
+    { row: 2, lot: '1', title: 'Chair', hammerPrice: 120_050, buyer, buyerNumber: '5012' },
+    { row: 3, lot: '2A', title: 'Desk', hammerPrice: 8_000, buyer, buyerNumber: '5012' },
   ])
-  expect(unsold).toBe(2)
+  expect(unsold.map(({ title }) => title)).toEqual(['Urn', 'Jug'])
   expect(faults.map(({ row }) => row)).toEqual([6, 7, 8, 9, 10])
 })
 
@@ -33,10 +35,88 @@ test('a sum or a row of units is neither an unsold lot nor a fault, and a file w
   const head = 'Lot,Hammer,Buyer'
   expect(await read(head, ',GBP,', '１２,120,Ann Lee', '13,,', ',50,', 'Total,170,')).toMatchObject({
     results: [{ lot: '12', hammerPrice: 12_000 }],
-    unsold: 1,
+    unsold: [{ lot: '13' }],
     faults: [{ row: 5 }],
   })
   await expect(read(head)).rejects.toMatchObject({ code: 'empty' })
+})
+
+test('each status is listed once, and an unknown one sells nothing until it has an answer', async () => {
+  const statuses = [
+    'Sold',
+    'Reserve not met',
+    'Subject to Approval',
+    'subject to approval',
+    'Sold?',
+    '',
+    'Closed',
+  ]
+  const lines = ['Lot,Hammer,Buyer,Result', ...statuses.map((text, at) => `${at + 1},80,Ann Lee,${text}`)]
+  const { results, undecided, unsold, words } = await read(...lines)
+  expect([results, unsold]).toMatchObject([[{ lot: '1' }], [{ lot: '2' }]])
+  expect(undecided).toEqual([4, 5, 6, 7, 8])
+  expect(words.map(({ rows }) => rows.length)).toEqual([1, 1, 2, 1, 1, 1])
+  const table = await readResultsTable(Buffer.from(lines.join('\n')))
+  const answered = readResults(table, mapResultColumns(table), 'GBP', (key) =>
+    key === words[2]?.key ? 'sold' : undefined,
+  )
+  expect(answered.results.map(({ lot }) => lot)).toEqual(['1', '3', '4'])
+})
+
+test.each([
+  ['Sold?', 'No'],
+  ['Passed', 'Yes'],
+  ['Sale Status', 'Pending'],
+  ['Payment status', 'Refunded'],
+  ['Remark', 'Reserve not met'],
+])('a row with "%s: %s" is not a sale', async (heading, text) => {
+  expect((await read(`Lot,Hammer,Buyer,${heading}`, `1,80,Ann Lee,${text}`)).results).toEqual([])
+})
+
+test.each(['on site', 'FLOOR', 'Room Bidder', 'Bidder #12', 'N/A', '-', 'j***n', 'Anonymous', 'Bidspot'])(
+  'the buyer "%s" is a question',
+  async (name) => {
+    const file = await read(
+      'Lot,Hammer,Buyer,Email',
+      '1,80,Ann Lee,ann@example.org',
+      `2,80,${name},`,
+      '3,80,Bob House,',
+    )
+    expect(file).toMatchObject({
+      results: [{ lot: '1' }, { lot: '3' }],
+      words: [{ kind: 'buyer', text: name, meaning: undefined }],
+    })
+  },
+)
+
+test.each([
+  ['Donor Name,Donor Email,Winner,Winner Email', 'Kay Giver,kay@example.org,Ann Lee,ann@example.org'],
+  ['Donor,Email,Winning Bidder,E-mail', 'Kay Giver,kay@example.org,Ann Lee,ann@example.org'],
+  ['Buyer,Email,Consignor,Phone', 'Ann Lee,ann@example.org,Kay Giver,503 555 0100'],
+  [
+    'Contact name,Contact email,Winner name,Winner’s email',
+    'Kay Giver,kay@example.org,Ann Lee,ann@example.org',
+  ],
+  ['Seller,Qty,First name,Last name,Email', 'Kay Giver,1,Ann,Lee,ann@example.org'],
+  [
+    'Underbidder,Underbidder email,Nombre del comprador,Correo',
+    'Kay Giver,kay@example.org,Ann Lee,ann@example.org',
+  ],
+  ['Buyer,Email,Phone', 'Ann Lee,ann@example.org,353'],
+])('the buyer under %s gets only their own usable details', async (headings, cells) => {
+  const { results } = await read(`Lot,Hammer,${headings}`, `1,80,${cells}`)
+  expect(results.map(({ buyer }) => buyer)).toEqual([{ name: 'Ann Lee', email: 'ann@example.org' }])
+})
+
+test.each([
+  ['A Georgian oak chair, c. 1780', 'OAK CHAIR', true],
+  ['Mahogany chest of drawers', 'Mahogony chest of draw...', true],
+  ['Cup & saucer', 'Cup &amp; saucer', true],
+  ['A pair of silver salts', 'A pair of silver spoons', false],
+  ['Spring landscape', 'Ring', false],
+  ['Rolex watch 1965', 'Rolex watch 1985', false],
+])('"%s" and "%s" are one item: %s', (one, other, isSame) => {
+  expect(isSameTitle(one, other)).toBe(isSame)
 })
 
 test('a total or a price in another currency is never taken for the hammer price', async () => {

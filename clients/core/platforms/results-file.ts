@@ -1,139 +1,267 @@
-/** Reads a platform's results: one row for each lot, with its hammer price and its buyer. The user confirms the columns. */
-import type { PlatformResult } from '../../../protocol/platform-results.ts'
+/** Reads a platform's results: one row for each lot, with its hammer price and its buyer. The user confirms columns and words. */
+import { groupBy } from 'es-toolkit'
+import { titleLengthMax } from '../../../protocol/limits.ts'
+import type { ListedLot, PlatformResult } from '../../../protocol/platform-results.ts'
 import { foldWords } from '../../../protocol/same-guest.ts'
 import { AmountReader, findDecimalMarks, readLotNumber } from '../catalogue/cell-values.ts'
-import { type GuestColumn, isGuestHeading, mapGuestColumns } from '../tables/guest-columns.ts'
+import type { GuestColumn } from '../tables/guest-columns.ts'
 import { readGuests } from '../tables/guest-list.ts'
 import { cellError, checkRowLengths } from '../tables/named-columns.ts'
 import { type FileOptions, readTable } from '../tables/read-table.ts'
 import { type Column, cellAt, type Notice, type Row, type Table, TableError } from '../tables/table.ts'
+import {
+  buyerFields,
+  isAmong,
+  isResultHeading,
+  nameFields,
+  type ResultColumn,
+  type ResultField,
+} from './result-columns.ts'
+import { type Meaning, mayBeStandIn, readStatus, readStatusWord } from './result-words.ts'
 
 const rowsMax = 10_000
-
-/** A platform's paddle numbers are its own, so they are not imported. */
-const buyerFields = [
-  'name',
-  'firstName',
-  'middleName',
-  'lastName',
-  'secondLastName',
-  'email',
-  'phone',
-  'street',
-  'street2',
-  'city',
-  'region',
-  'postcode',
-  'country',
-] as const
-export const resultFields = ['lot', 'hammer', 'status', ...buyerFields] as const
-export type ResultField = (typeof resultFields)[number]
-export type ResultColumn = Omit<GuestColumn, 'field'> & { readonly field: ResultField | undefined }
-
-const headings: readonly (readonly [ResultField | undefined, RegExp])[] = [
-  ['lot', /^(lot(n|no|nr|num|number)?|(n|no|numero)?(de)?lote)$/],
-  ['hammer', /^(hammer(price)?|(sale|sold)price|soldfor|winningbid|(preciode)?(remate|martillo))$/],
-  ['status', /^((lot)?status|result|sold|estado|resultado)$/],
-  ['name', /^(winner(name)?|winningbidder|adjudicatario)$/],
-  [undefined, /^(lot|item)?(title|description)$|^(lot|item)name$/],
-]
-
-const recognise = (heading: string): (typeof headings)[number] | undefined =>
-  headings.find(([, shape]) => shape.test(foldWords(heading.replace(/\(.*\)|_/g, ' ')).replaceAll(' ', '')))
-
-const meansUnsold = (text: string): boolean =>
-  /^(no|unsold|not sold|no sale|pass(ed)?|withdrawn|bought in|cancell?ed|false|no vendido|retirado)$/i.test(
-    text,
-  )
 
 const meansSum = (text: string): boolean => /^(grand |sub ?)?total(s|es)?\b/i.test(text)
 
 export const readResultsTable = (bytes: Uint8Array, options: FileOptions = {}): Promise<Table> =>
-  readTable(bytes, {
-    ...options,
-    rowsMax,
-    isHeading: (text) => isGuestHeading(text) || recognise(text) !== undefined,
-  })
+  readTable(bytes, { ...options, rowsMax, isHeading: isResultHeading })
 
-/** Proposes a field for each column. */
-export const mapResultColumns = (table: Table): ResultColumn[] =>
-  mapGuestColumns(table).map((column) => {
-    const own = recognise(column.heading)
-    return { ...column, field: own ? own[0] : buyerFields.find((field) => field === column.field) }
-  })
+/** `row` is the row number that a spreadsheet program shows. */
+export type ResultRow = PlatformResult & { readonly row: number }
+export type UnsoldRow = ListedLot & { readonly row: number }
 
-export interface ResultRow extends PlatformResult {
-  /** The row number that a spreadsheet program shows. */
-  readonly row: number
+/** A status, or a buyer's name that may be nobody's. */
+export interface Word {
+  /** The same in every file that has this word. */
+  readonly key: string
+  readonly kind: 'status' | 'buyer'
+  readonly text: string
+  /** The heading of a status. */
+  readonly heading: string
+  /** Absent: the user must say, and the word's rows are left out until then. */
+  readonly meaning: Meaning | undefined
+  readonly rows: number[]
 }
 
 export interface ResultsFile {
   readonly results: readonly ResultRow[]
   readonly faults: readonly Notice<string>[]
-  /** Rows of lots that the platform did not sell. */
-  readonly unsold: number
+  /** Contact details that are left out. Their rows are imported. */
+  readonly notices: readonly Notice<'detail_unused'>[]
+  readonly words: readonly Word[]
+  /** Lots that the platform did not sell. */
+  readonly unsold: readonly UnsoldRow[]
+  /** Rows with a word that has no meaning yet. */
+  readonly undecided: readonly number[]
+  /** Rows whose buyer is nobody's name. */
+  readonly unnamed: readonly number[]
 }
 
-function findColumn(columns: readonly ResultColumn[], wanted: ResultField, meaning: string): Column {
-  const [found, second] = columns.filter(({ field }) => field === wanted)
-  if (found === undefined || second !== undefined)
-    throw new TableError('column_missing', `choose exactly one column for the ${meaning}`)
-  return found
-}
+type FindAnswer = (key: string) => Meaning | undefined
 
-function readBuyer(table: Table, columns: readonly ResultColumn[], row: Row): PlatformResult['buyer'] {
-  const own = columns.filter(({ field }) => buyerFields.some((one) => one === field)) as GuestColumn[]
-  const {
-    faults: [fault],
-    guests: [first],
-  } = readGuests({ ...table, rows: [row] }, own)
-  if (first !== undefined) return first.guest
-  throw new TableError('damaged', fault?.message ?? `row ${row.number}: the buyer's name is missing`, fault)
-}
-
-/** Throws `TableError` if a needed column is missing, or no row is a lot. */
-export function readResults(table: Table, columns: readonly ResultColumn[], currency: string): ResultsFile {
-  const lotColumn = findColumn(columns, 'lot', 'lot number')
-  const priceColumn = findColumn(columns, 'hammer', 'hammer price')
-  if (!columns.some(({ field = '' }) => /name$/i.test(field)))
-    throw new TableError('column_missing', "choose a column for the buyer's name")
-  checkRowLengths(table)
-  const amounts = new AmountReader(
-    currency,
-    findDecimalMarks(table.rows.map((row) => cellAt(row, priceColumn).text)),
-  )
-  if (amounts.namesOtherCurrency(priceColumn.heading))
-    throw new TableError('column_missing', `choose a column with hammer prices in ${currency}`)
-  const telling = columns.filter(({ field }) => field === 'status' || field === 'hammer')
-  const names = columns.filter(({ field = '' }) => /name$/i.test(field))
-  const hasNoBuyer = (row: Row): boolean => names.every((column) => cellAt(row, column).text === '')
-  const hasNoPrice = (row: Row): boolean => !/[1-9]/.test(cellAt(row, priceColumn).text)
-  /** A sum, a row of units or a remark. Any other row with a price or a buyer is reported, so that no sale is lost. */
-  const isAside = (row: Row): boolean => {
-    const { text } = cellAt(row, lotColumn)
-    return hasNoBuyer(row) && readLotNumber(text) === undefined && (hasNoPrice(row) || meansSum(text))
-  }
-  const rows = table.rows.filter((row) => !isAside(row))
+/** Throws `TableError` if a needed column is missing, or no row is a lot. `findAnswer` gives the user's meaning of a word. */
+export function readResults(
+  table: Table,
+  columns: readonly ResultColumn[],
+  currency: string,
+  findAnswer: FindAnswer = () => undefined,
+): ResultsFile {
+  const reader = new ResultReader(table, columns, currency, findAnswer)
+  const rows = table.rows.filter((row) => !reader.isAside(row))
   if (rows.length === 0)
     throw new TableError('empty', `there are no lots below the headings in row ${table.headerRow}`)
-  const isUnsold = (row: Row): boolean =>
-    telling.some((column) => meansUnsold(cellAt(row, column).text)) || (hasNoPrice(row) && hasNoBuyer(row))
-  const sold = rows.filter((row) => !isUnsold(row))
-  const lots = sold.map((row) => readLotNumber(cellAt(row, lotColumn).text))
+  const judged = rows.map((row) => ({ row, ...reader.identify(row), verdict: reader.judge(row) }))
+  const byLot = groupBy(judged, ({ lot = '' }) => `lot ${lot}`)
   const results: ResultRow[] = []
+  const unsold: UnsoldRow[] = []
   const faults: Notice<string>[] = []
-  for (const [at, row] of sold.entries()) {
-    const [lot, price] = [lots[at], amounts.read(cellAt(row, priceColumn))]
+  for (const { lot, name, row, verdict } of judged) {
+    const others = byLot[`lot ${lot ?? ''}`]?.filter((other) => other.row !== row) ?? []
+    if (verdict === 'unsold' && lot !== undefined && others.every((other) => other.verdict === 'unsold'))
+      unsold.push({ row: row.number, lot, ...reader.readTitle(row) })
+    if (verdict !== 'sold') continue
+    // A file may also list the bidders who lost.
+    const isRepeated = others.some((other) => other.verdict !== 'unsold' || ['', name].includes(other.name))
     try {
-      if (lot === undefined) throw cellError(row, lotColumn, 'is not a lot number')
-      if (lots.indexOf(lot) !== lots.lastIndexOf(lot))
-        throw cellError(row, lotColumn, 'is in more than one row')
-      if ('cause' in price) throw cellError(row, priceColumn, price.cause)
-      results.push({ row: row.number, lot, hammerPrice: price.amount, buyer: readBuyer(table, columns, row) })
+      results.push(reader.readSale(row, lot, isRepeated))
     } catch (error) {
       if (!(error instanceof TableError)) throw error
       faults.push({ ...error.place, row: row.number, code: error.code, message: error.message })
     }
   }
-  return { results, faults, unsold: rows.length - sold.length }
+  const list = (wanted: Verdict): number[] =>
+    judged.flatMap(({ row, verdict }) => (verdict === wanted ? row.number : []))
+  return {
+    results,
+    faults,
+    notices: reader.notices,
+    words: [...reader.words.values()],
+    unsold,
+    undecided: list('undecided'),
+    unnamed: list('unnamed'),
+  }
+}
+
+type Verdict = 'sold' | 'unsold' | 'undecided' | 'unnamed'
+
+class ResultReader {
+  readonly words = new Map<string, Word>()
+  readonly notices: Notice<'detail_unused'>[] = []
+  readonly #table: Table
+  readonly #columns: readonly ResultColumn[]
+  readonly #findAnswer: FindAnswer
+  readonly #lot: Column
+  readonly #price: Column
+  readonly #statuses: readonly Column[]
+  readonly #amounts: AmountReader
+  readonly #hasContacts: boolean
+
+  constructor(table: Table, columns: readonly ResultColumn[], currency: string, findAnswer: FindAnswer) {
+    this.#table = table
+    this.#columns = columns
+    this.#findAnswer = findAnswer
+    this.#lot = this.#findOnly('lot', 'lot number')
+    this.#price = this.#findOnly('hammer', 'hammer price')
+    if (this.#find(nameFields).length === 0)
+      throw new TableError('column_missing', "choose a column for the buyer's name")
+    checkRowLengths(table)
+    const prices = table.rows.map((row) => cellAt(row, this.#price).text)
+    this.#amounts = new AmountReader(currency, findDecimalMarks(prices))
+    if (this.#amounts.namesOtherCurrency(this.#price.heading))
+      throw new TableError('column_missing', `choose a column with hammer prices in ${currency}`)
+    this.#statuses = this.#find(['status']).filter((column) =>
+      table.rows.some((row) => cellAt(row, column).text !== ''),
+    )
+    this.#hasContacts = table.rows.some((row) => this.#hasContact(row))
+  }
+
+  #find(fields: readonly ResultField[]): ResultColumn[] {
+    return this.#columns.filter(({ field }) => isAmong(fields, field))
+  }
+
+  #findOnly(field: ResultField, meaning: string): Column {
+    const [found, second] = this.#find([field])
+    if (found === undefined || second !== undefined)
+      throw new TableError('column_missing', `choose exactly one column for the ${meaning}`)
+    return found
+  }
+
+  #join(row: Row, fields: readonly ResultField[]): string {
+    return this.#find(fields)
+      .map((column) => cellAt(row, column).text)
+      .filter((text) => text !== '')
+      .join(' ')
+  }
+
+  #hasContact(row: Row): boolean {
+    return /@|\d{3}/.test(this.#join(row, ['email', 'phone']))
+  }
+
+  #hasPrice(row: Row): boolean {
+    return /[1-9]/.test(cellAt(row, this.#price).text)
+  }
+
+  identify(row: Row): { readonly lot: string | undefined; readonly name: string } {
+    return { lot: readLotNumber(cellAt(row, this.#lot).text), name: this.#join(row, nameFields) }
+  }
+
+  /** A sum, a row of units or a remark. Any other row with a price or a buyer is reported, so that no sale is lost. */
+  isAside(row: Row): boolean {
+    const { lot, name } = this.identify(row)
+    return name === '' && lot === undefined && (!this.#hasPrice(row) || meansSum(cellAt(row, this.#lot).text))
+  }
+
+  /** Lists the word, and returns its meaning. The user's answer comes before the `usual` one. */
+  #ask(row: Row, kind: Word['kind'], text: string, heading: string, usual?: Meaning): Meaning | undefined {
+    // A question mark or a tick can be all that tells two statuses apart.
+    const key = [kind, foldWords(heading), text.toLowerCase().replace(/[\s_]+/g, ' ')].join(':')
+    const word = this.words.get(key) ?? {
+      key,
+      kind,
+      text,
+      heading,
+      meaning: this.#findAnswer(key) ?? usual,
+      rows: [],
+    }
+    this.words.set(key, word)
+    word.rows.push(row.number)
+    return word.meaning
+  }
+
+  judge(row: Row): Verdict {
+    const { name } = this.identify(row)
+    if (readStatusWord(cellAt(row, this.#price).text) === 'unsold') return 'unsold'
+    if (!this.#hasPrice(row) && (name === '' || readStatusWord(name) === 'unsold')) {
+      const saysSold = this.#statuses.some((column) => /^sold$/i.test(cellAt(row, column).text))
+      if (!saysSold) return 'unsold'
+    }
+    const meanings = this.#statuses.map((column) => {
+      const { text } = cellAt(row, column)
+      return this.#ask(row, 'status', text, column.heading, readStatus(text, column.heading))
+    })
+    if (meanings.includes('unsold')) return 'unsold'
+    const isDoubtful = name !== '' && mayBeStandIn(name, this.#hasContacts && !this.#hasContact(row))
+    const buyer = isDoubtful ? this.#ask(row, 'buyer', name, '') : 'person'
+    if (buyer === 'nobody') return 'unnamed'
+    return [...meanings, buyer].includes(undefined) ? 'undecided' : 'sold'
+  }
+
+  readTitle(row: Row): Pick<ListedLot, 'title'> {
+    const title = this.#join(row, ['title'])
+      .slice(0, titleLengthMax)
+      .replace(/[\uD800-\uDBFF]$/, '')
+    return title === '' ? {} : { title: title.replace(/\s+/g, ' ') }
+  }
+
+  /** Throws `TableError` for a faulty row. */
+  readSale(row: Row, lot: string | undefined, isRepeated: boolean): ResultRow {
+    if (lot === undefined) throw cellError(row, this.#lot, 'is not a lot number')
+    if (isRepeated) throw cellError(row, this.#lot, 'is in more than one row')
+    const price = this.#amounts.read(cellAt(row, this.#price))
+    if ('cause' in price) throw cellError(row, this.#price, price.cause)
+    const buyerNumber = this.#join(row, ['buyerNumber']).slice(0, 100)
+    return {
+      row: row.number,
+      lot,
+      ...this.readTitle(row),
+      ...this.#readQuantity(row),
+      hammerPrice: price.amount,
+      buyer: this.#readBuyer(row, this.#find(buyerFields) as GuestColumn[]),
+      ...(buyerNumber !== '' && { buyerNumber }),
+    }
+  }
+
+  #readQuantity(row: Row): Pick<PlatformResult, 'quantity'> {
+    const [column] = this.#find(['quantity'])
+    const text = column === undefined ? '' : cellAt(row, column).text.normalize('NFKC')
+    if (column === undefined || text === '') return {}
+    if (!/^\d{1,9}([.,]00?)?$/.test(text)) throw cellError(row, column, 'is not a whole number')
+    return { quantity: Number.parseInt(text, 10) }
+  }
+
+  /** Only the name is needed for a sale, so any other detail that cannot be read is left out. */
+  #readBuyer(row: Row, columns: readonly GuestColumn[]): PlatformResult['buyer'] {
+    const { faults, guests } = readGuests({ ...this.#table, rows: [row] }, columns)
+    if (guests[0] !== undefined) return guests[0].guest
+    const [fault] = faults
+    const detail = columns.find(
+      ({ field, letter }) => letter === fault?.column && !isAmong(nameFields, field),
+    )
+    if (fault === undefined || detail === undefined)
+      throw new TableError(
+        'damaged',
+        fault?.message ?? `row ${row.number}: the buyer's name is missing`,
+        fault,
+      )
+    const buyer = this.#readBuyer(
+      row,
+      columns.filter((column) => column !== detail),
+    )
+    this.notices.push({
+      ...fault,
+      code: 'detail_unused',
+      message: `${fault.message}; the lot is imported without it`,
+    })
+    return buyer
+  }
 }

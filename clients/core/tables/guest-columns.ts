@@ -99,7 +99,7 @@ function recognise(heading: string): { field: GuestField; rank: number } | undef
 export const isGuestHeading = (heading: string): boolean => recognise(heading) !== undefined
 
 /** Values overrule a heading: `Guests` can be a count, `Bidder` a paddle, and `Mail` a tick. */
-function judge(heading: string, values: readonly string[]): ReturnType<typeof recognise> {
+export function judgeGuestColumn(heading: string, values: readonly string[]): ReturnType<typeof recognise> {
   const isMostly = (shape: RegExp): boolean =>
     2 * values.filter((text) => shape.test(text)).length > values.length
   const found = recognise(heading)
@@ -114,16 +114,21 @@ function judge(heading: string, values: readonly string[]): ReturnType<typeof re
 export function mapGuestColumns({ columns, rows }: Table): GuestColumn[] {
   const found = columns.map((column): GuestColumn => {
     const values = rows.map((row) => cellAt(row, column).text).filter((text) => text !== '')
-    const { field, rank = 0 } = judge(column.heading, values) ?? {}
+    const { field, rank = 0 } = judgeGuestColumn(column.heading, values) ?? {}
     return { ...column, field, rank: column.isHidden ? rank + 100 : rank, samples: pickSamples(values) }
   })
-  const mapped = separateBuyer(found)
-  const has = (wanted: GuestField): boolean => mapped.some(({ field }) => field === wanted)
-  // Beside a column of last names, "Name" and "Nombre" hold first names.
-  const first = mapped.find(
+  return markFirstNames(separateBuyer(found))
+}
+
+/** Beside a column of last names, "Name" and "Nombre" hold first names. */
+export function markFirstNames<Mapped extends Column & { readonly field?: string | undefined }>(
+  columns: readonly Mapped[],
+): Mapped[] {
+  const has = (wanted: GuestField): boolean => columns.some(({ field }) => field === wanted)
+  const first = columns.find(
     ({ field, heading }) => field === 'name' && /^(names?|nombres?)$/.test(keyOf(heading)),
   )
-  return mapped.map((column) =>
+  return columns.map((column) =>
     column === first && has('lastName') && !has('firstName') ? { ...column, field: 'firstName' } : column,
   )
 }

@@ -37,4 +37,30 @@ export const spanish: Readonly<Record<string, string>> = {
   'Unsold in the file: {0}.': 'Sin vender en el archivo: {0}.',
   'Use the file': 'Usar el archivo',
   'Use the file for lot {0}': 'Usar el archivo para el lote {0}',
+  'Not a name: leave out': 'No es un nombre: omitir',
+  'A real buyer': 'Un comprador real',
+  'What do these words mean?': '¿Qué significan estas palabras?',
+  'Rows are left out until their words have an answer. This browser remembers your answers.':
+    'Las filas se omiten hasta que sus palabras tengan respuesta. Este navegador recuerda tus respuestas.',
+  '{0}. Rows: {1}, starting at row {2}.': '{0}. Filas: {1}, a partir de la fila {2}.',
+  'Meaning of “{0}” under {1}': 'Significado de «{0}» en {1}',
+  'Buyer’s number on the platform': 'Número del comprador en la plataforma',
+  'The lot is imported without this detail.': 'El lote se importa sin este dato.',
+  'The file has another title: “{0}”': 'El archivo tiene otro título: «{0}»',
+  'The file has a quantity of {0}. This price would be for the whole lot':
+    'El archivo indica una cantidad de {0}. Este precio sería el del lote entero',
+  'The file has no titles, so check that it belongs to this sale.':
+    'El archivo no tiene títulos: comprueba que es de esta subasta.',
+  'This may be the file of another sale: {0} of its {1} titles are not those of these lots.':
+    'Puede ser el archivo de otra subasta: {0} de sus {1} títulos no son los de estos lotes.',
+  'Lot {0} is unsold in the file, but sold here to paddle {1} for {2}. If the file is right, cancel the purchase under Results.':
+    'El lote {0} figura sin vender en el archivo, pero aquí se vendió a la paleta {1} por {2}. Si el archivo es correcto, anula la compra en Resultados.',
+  'Waiting for an answer above: {0}.': 'Pendientes de una respuesta más arriba: {0}.',
+  'Without a named buyer: {0}.': 'Sin nombre de comprador: {0}.',
+  'New buyers are not told yet.': 'Todavía no se avisa a los nuevos compradores.',
+  'Tell the buyers that they won': 'Avisar a los compradores de que ganaron',
+  'Lots whose buyers have not been told: {0}. A message cannot be taken back. To send it later, compare this file again.':
+    'Lotes cuyos compradores no han recibido aviso: {0}. Un mensaje no se puede retirar. Para enviarlo más tarde, vuelve a comparar este archivo.',
+  'Buyers with an e-mail address are being told. Lots: {0}.':
+    'Se está avisando a los compradores que tienen correo. Lotes: {0}.',
 }

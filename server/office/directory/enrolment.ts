@@ -94,16 +94,20 @@ export class Enrolment {
 
   async importGuests(
     guests: readonly Guest[],
-    options: Omit<UpdateOptions, 'isEnabled'> & { readonly dryRun: boolean },
+    options: Omit<UpdateOptions, 'isEnabled'> & {
+      readonly dryRun: boolean
+      /** The `Step.mark` of each guest. */
+      readonly marks?: readonly string[]
+    },
   ): Promise<GuestResult[]> {
     const directory = this.#directory
     const isEnabled = await isFeatureOn(directory.cluster, 'working_lists')
     // Release 0.4.0 derived ids from the words of a name in any order.
-    const idsOf = (guest: Guest): SubjectId[] => [
-      ...this.#idsOf(guest),
-      ...(guest.namesake ? [] : this.#idsOf(guest, nameKey(guest.name))),
+    const idsOf = (guest: Guest, mark?: string): SubjectId[] => [
+      ...this.#idsOf(guest, mark),
+      ...(guest.namesake || mark !== undefined ? [] : this.#idsOf(guest, undefined, nameKey(guest.name))),
     ]
-    const steps = await planImport(directory, guests, idsOf, options.update && isEnabled)
+    const steps = await planImport(directory, guests, idsOf, options.update && isEnabled, options.marks)
     const limit = pLimit(importConcurrency)
     await limit.map(steps, (step) => planUpdate(directory, step, { ...options, isEnabled }))
     if (!options.dryRun) {
@@ -125,8 +129,11 @@ export class Enrolment {
 
   #idsOf(
     { email, name, namesake = 0, paddle, phone, postalAddress }: Guest,
+    buyerMark: string | undefined,
     legacyKey?: string,
   ): readonly SubjectId[] {
+    if (buyerMark !== undefined)
+      return Array.from({ length: idsPerGuest }, (_, at) => this.deriveId('platform buyer', [buyerMark, at]))
     const key = legacyKey ?? [orderedNameKey(name), email === undefined ? namesake : 0]
     const mark =
       email ?? (phone === undefined ? [paddle, foldWords(postalAddress ?? '')] : phoneDigits(phone))
@@ -181,7 +188,7 @@ export class Enrolment {
       await propose(cluster, firstGroup(cluster), { type: 'keep_buyer', buyerId: person.id })
       return
     }
-    for (const id of this.#idsOf(guest)) {
+    for (const id of this.#idsOf(guest, step.mark)) {
       if (batch.some((other) => other.person?.id === id)) continue
       const reply = await this.register(id, guest)
       if (!reply.ok && reply.code !== 'duplicate_request_differs') return refuseStep(step, explain(reply))

@@ -10,6 +10,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import {
   areNamesakesOnePerson,
   checkGuest,
+  foldWords,
   isRepeatedRow,
   isSamePhone,
   isStandIn,
@@ -26,6 +27,8 @@ export const importConcurrency = 16
 export interface Step {
   /** Normalised. */
   guest: Guest
+  /** Identifies a platform's buyer. Such a step is never matched with a person by name alone. */
+  mark?: string | undefined
   outcome: GuestResult['outcome']
   /** The known person who is this guest. */
   person?: Person | undefined
@@ -46,7 +49,7 @@ export interface Step {
 }
 
 /** The ids that an earlier import by the caller may have given to this guest. */
-export type IdsOf = (guest: Guest) => readonly SubjectId[]
+export type IdsOf = (guest: Guest, mark?: string) => readonly SubjectId[]
 
 const withoutEmail = ({ email: _, ...guest }: Guest): Guest => guest
 const isOpen = ({ outcome }: Step): boolean => outcome === 'added'
@@ -61,14 +64,16 @@ export async function planImport(
   guests: readonly Guest[],
   idsOf: IdsOf,
   mayRename: boolean,
+  marks: readonly string[] = [],
 ): Promise<readonly Step[]> {
   const steps = checkBatch(guests, await isFeatureOn(directory.cluster, 'one_account'))
+  for (const [at, step] of steps.entries()) step.mark = marks[at]
   const open = steps.filter(isOpen)
   const limit = pLimit(importConcurrency)
   const { cluster } = directory
-  const earlierIds = open.map(({ guest }) => [
-    ...idsOf(guest),
-    ...(guest.email === undefined ? [] : idsOf(withoutEmail(guest))),
+  const earlierIds = open.map(({ guest, mark }) => [
+    ...idsOf(guest, mark),
+    ...(guest.email === undefined || mark !== undefined ? [] : idsOf(withoutEmail(guest))),
   ])
   const [roster, imported, ...byEmail] = await Promise.all([
     directory.readRoster(),
@@ -239,7 +244,13 @@ class Matcher {
 
   matchByName(step: Step): void {
     if (step.person !== undefined) return
-    this.#takeAny(step, this.#candidates(step))
+    const address = foldWords(step.guest.postalAddress ?? '')
+    const hasAddress = ({ postalAddress = '' }: Person): boolean =>
+      /\d/.test(address) && foldWords(postalAddress) === address
+    this.#takeAny(
+      step,
+      this.#candidates(step).filter((person) => step.mark === undefined || hasAddress(person)),
+    )
     if (
       step.person === undefined &&
       !step.guest.namesake &&

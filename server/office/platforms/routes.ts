@@ -1,9 +1,8 @@
 /**
- * Imports a platform's results: each row adds its buyer as a guest list would, and sells the lot as a paper result would.
+ * Imports a platform's results: each row adds its buyer, and sells the lot as a paper result would.
  *
  * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
  */
-import { isEqual, uniqWith } from 'es-toolkit'
 import pLimit from 'p-limit'
 import type { GuestResult } from '../../../protocol/guests.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
@@ -28,7 +27,8 @@ import { Enrolment } from '../directory/enrolment.ts'
 import type { RefuseEdit } from '../directory/guest-updates.ts'
 import { importConcurrency } from '../directory/import-plan.ts'
 import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
-import { planResult, refuseRow } from './plan-result.ts'
+import { enrolBuyers } from './buyers.ts'
+import { compareUnsold, findRecordedBuyer, planResult, refuseRow } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
 
@@ -39,29 +39,28 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
     async importResults(call, body, sale) {
       const { cluster } = call
       const { dryRun = false, results: rows } = body
-      if (!(await isFeatureOn(cluster, 'customer_accounts')))
-        return problemAnswer('not_found', {
-          detail: 'the feature customer_accounts is off: finish the upgrade',
-        })
+      const feature = body.holdsMail ? 'outside_checks' : 'customer_accounts'
+      if (!(await isFeatureOn(cluster, feature)))
+        return problemAnswer('not_found', { detail: `the feature ${feature} is off: finish the upgrade` })
       const limited = dryRun ? undefined : limitRegistration(context, call)
       if (limited !== undefined) return limited
 
       const enrolment = new Enrolment(context, new Directory(cluster, identityOf(call), sale))
+      const limit = pLimit(importConcurrency)
+      const recordedBuyers = new Map(
+        await limit.map(rows, async (row) => [row, await findRecordedBuyer(cluster, sale.id, row)] as const),
+      )
       async function enrol(chosen: readonly PlatformResult[], isPreview: boolean) {
-        const guests = uniqWith(
-          chosen.map(({ buyer }) => buyer),
-          isEqual,
-        )
-        const found = await enrolment.importGuests(guests, { dryRun: isPreview, update: false, refuseEdit })
-        return ({ buyer }: PlatformResult) =>
-          found[guests.findIndex((one) => isEqual(one, buyer))] as GuestResult
+        const unknown = chosen.filter((row) => recordedBuyers.get(row) === undefined)
+        const find = await enrolBuyers(enrolment, sale.id, unknown, { dryRun: isPreview, refuseEdit })
+        return (row: PlatformResult) => recordedBuyers.get(row) ?? find(row)
       }
       const findKnown = await enrol(rows, true)
-      const results = await pLimit(importConcurrency).map(rows, (row) =>
-        planResult(cluster, sale.id, body, row, findKnown(row)),
-      )
+      const results = await limit.map(rows, (row) => planResult(cluster, sale.id, body, row, findKnown(row)))
+      const unsold =
+        body.unsold && (await limit.map(body.unsold, (row) => compareUnsold(cluster, sale.id, row)))
       if (!dryRun) {
-        const due = rows.filter((_, at) => ['sold', 'repriced'].includes(results[at]?.outcome ?? ''))
+        const due = rows.filter((_, at) => isDue(results[at] as ResultOutcome, body))
         const findBuyer = await enrol(due, false)
         for (const row of due)
           results[rows.indexOf(row)] = await recordResult(call, sale.id, body, row, findBuyer(row))
@@ -69,10 +68,14 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         const recorded = rows.filter((_, at) => !['conflict', 'refused'].includes(results[at]?.outcome ?? ''))
         await invoiceAgain(context, call, sale.id, recorded)
       }
-      return jsonAnswer(200, { dryRun, results } satisfies ResultsImportedBody)
+      return jsonAnswer(200, { dryRun, results, ...(unsold && { unsold }) } satisfies ResultsImportedBody)
     },
   } satisfies Partial<Handlers>
 }
+
+/** Whether the row changes a purchase, or releases the mail about one. */
+const isDue = ({ isMailHeld, outcome }: ResultOutcome, { holdsMail }: HttpBodyOf<'importResults'>): boolean =>
+  outcome === 'sold' || outcome === 'repriced' || (isMailHeld === true && !holdsMail)
 
 async function recordResult(
   call: Call,
@@ -84,17 +87,18 @@ async function recordResult(
   const { cluster } = call
   // The lot may have changed while the buyers were added.
   const plan = await planResult(cluster, saleId, body, row, buyer)
+  if (!isDue(plan, body)) return plan
+  const { isMailHeld, ...done } = plan
   const { outcome, paddle } = plan
-  if (outcome !== 'sold' && outcome !== 'repriced') return plan
   if (paddle === undefined || buyer.id === undefined) return refuseRow('the buyer has no paddle')
   const auctionId = lotIdOf(saleId, row.lot)
-  const { premiumBasisPoints: basisPoints } = body
+  const { holdsMail, premiumBasisPoints: basisPoints } = body
   const start = () => ({ ...actorOf(call), requestId: newRequestId(), auctionId, reason })
   const commands: Command[] = []
   // The premium goes first, so that the buyer is never told another total.
-  if (basisPoints !== undefined)
+  if (basisPoints !== undefined && outcome !== 'unchanged')
     commands.push({ type: 'set_buyer_premium', ...start(), bookId: saleId, bidderId: buyer.id, basisPoints })
-  if (outcome === 'sold')
+  if (outcome === 'sold' || (isMailHeld && !holdsMail))
     commands.push({
       type: 'enter_paper_result',
       ...start(),
@@ -102,12 +106,15 @@ async function recordResult(
       amount: row.hammerPrice,
       overrides: true,
       belowReserve: true,
+      ...(holdsMail && { holdsWin: true }),
     })
   for (const command of commands) {
     const reply = await propose(cluster, cluster.groupOf(auctionId), command)
     if (!reply.ok) return refuseRow((reply as Explained).detail ?? problems[reply.code].title)
   }
-  return plan
+  const wanted = { bookId: saleId, auctionId, after: 0, limit: 1 }
+  const after = holdsMail ? await cluster.read(reads.bookPurchases, wanted) : undefined
+  return { ...done, ...(after?.isWinHeld && { isMailHeld: true }) }
 }
 
 /** Issues one replacement for each payer whose invoice has lost one of these lots to a correction. Payments move to it. */
@@ -130,10 +137,11 @@ async function invoiceAgain(
   for (const payerId of payerIds) {
     const [account] = await cluster.read(reads.payerAccounts, { bookId, payerIds: [payerId] })
     const credited = account?.invoices.flatMap(({ lines }) => lines.filter((line) => line.credited)) ?? []
-    const isDue = account?.purchases.some(
+    const needsInvoice = account?.purchases.some(
       ({ auctionId = '' }) =>
         correctedIds.has(auctionId) && credited.some((line) => line.auctionId === auctionId),
     )
-    if (isDue) await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
+    if (needsInvoice)
+      await issueReplacements({ cluster, config }, bookId, { payerId, by: identityOf(call).subject })
   }
 }

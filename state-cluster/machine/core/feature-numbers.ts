@@ -60,4 +60,6 @@ export const featureNumbers = {
   whole_gala: 24,
   /** Customer accounts and transfers between sales, carried lots, charge classes, and the platform fee. */
   customer_accounts: 25,
+  /** Imported wins are announced when staff confirm them, and staff see failed payment pages and disputes of unknown outcome. */
+  outside_checks: 26,
 } as const satisfies Readonly<Record<string, number>>

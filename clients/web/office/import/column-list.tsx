@@ -16,45 +16,52 @@ const isRepeated = ({ heading, index }: Column, columns: readonly Column[]): boo
 /** Choices that this browser remembers for each kind of list. */
 const rememberedMax = 200
 
-interface Choices<Choice> {
+interface Choices<Key, Choice> {
   /** Changes whenever a choice does. */
   readonly version: unknown
   /** `isEarlier` marks a choice that was made for another file. */
-  find(column: Column): { readonly choice: Choice; readonly isEarlier: boolean } | undefined
-  choose(column: Column, choice: Choice): void
+  find(key: Key): { readonly choice: Choice; readonly isEarlier: boolean } | undefined
+  choose(key: Key, choice: Choice): void
 }
 
-/** The user's choices by heading. They also apply to the next file, wherever it has the column. */
-export function useColumnChoices<Choice>(
-  kind: 'lots' | 'guests' | 'results',
-  columns: readonly Column[],
-): Choices<Choice> {
-  const storeKey = `martillo.columns.${kind}`
+/** The user's choices by key, which this browser remembers for the next file. */
+export function useChoices<Choice>(storeKey: string): Choices<string, Choice> {
   const current = useSignal<ReadonlyMap<string, Choice>>(new Map())
-  const keyOf = (column: Column): string =>
-    (column.heading === '' || isRepeated(column, columns)
-      ? `${column.letter} of ${columns.map(({ heading }) => heading)}`
-      : column.heading
-    ).toLowerCase()
   function recall(): [string, Choice][] {
     const read = readJson(localStore.getItem(storeKey) ?? '[]')
     return read.ok && Array.isArray(read.value) ? read.value : []
   }
   return {
     version: current.value,
-    find(column) {
-      const key = keyOf(column)
+    find(key) {
       const choice = current.value.get(key) ?? new Map(recall()).get(key)
       return choice === undefined ? undefined : { choice, isEarlier: !current.value.has(key) }
     },
-    choose(column, choice) {
-      const key = keyOf(column)
+    choose(key, choice) {
       localStore.setItem(
         storeKey,
         JSON.stringify([...recall().filter(([other]) => other !== key), [key, choice]].slice(-rememberedMax)),
       )
       current.value = new Map(current.value).set(key, choice)
     },
+  }
+}
+
+/** The user's choices by heading. They also apply to the next file, wherever it has the column. */
+export function useColumnChoices<Choice>(
+  kind: 'lots' | 'guests' | 'results',
+  columns: readonly Column[],
+): Choices<Column, Choice> {
+  const { choose, find, version } = useChoices<Choice>(`martillo.columns.${kind}`)
+  const keyOf = (column: Column): string =>
+    (column.heading === '' || isRepeated(column, columns)
+      ? `${column.letter} of ${columns.map(({ heading }) => heading)}`
+      : column.heading
+    ).toLowerCase()
+  return {
+    version,
+    find: (column) => find(keyOf(column)),
+    choose: (column, choice) => choose(keyOf(column), choice),
   }
 }
 

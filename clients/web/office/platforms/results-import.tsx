@@ -2,13 +2,9 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import {
-  mapResultColumns,
-  type ResultField,
-  readResults,
-  readResultsTable,
-  resultFields,
-} from '../../../core/platforms/results-file.ts'
+import { mapResultColumns, type ResultField, resultFields } from '../../../core/platforms/result-columns.ts'
+import type { Meaning } from '../../../core/platforms/result-words.ts'
+import { readResults, readResultsTable } from '../../../core/platforms/results-file.ts'
 import { applyFixes, type Fixes } from '../../../core/tables/fixes.ts'
 import { type Table, TableError } from '../../../core/tables/table.ts'
 import { InputError } from '../../base/errors.ts'
@@ -19,15 +15,19 @@ import { Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { readPercent } from '../catalogue/typed-values.ts'
 import { Findings, formatFinding, readTableBytes } from '../findings.tsx'
-import { ColumnList, useColumnChoices } from '../import/column-list.tsx'
+import { ColumnList, useChoices, useColumnChoices } from '../import/column-list.tsx'
 import { FileDrop } from '../import/file-drop.tsx'
 import { RowFixes } from '../import/row-fixes.tsx'
 import { describeFinding, fieldNames } from '../people/guest-findings.ts'
-import { type Preview, ResultsPreview, sendResults } from './results-preview.tsx'
+import { compareResults, type Preview, ResultsPreview } from './results-preview.tsx'
+import { ResultWords } from './results-words.tsx'
 
 const names = {
   ...fieldNames,
   lot: t`Lot number`,
+  title: t`Title`,
+  quantity: t`Quantity`,
+  buyerNumber: t`Buyer’s number on the platform`,
   hammer: t`Hammer price`,
   status: t`Sold or unsold`,
   '': t`Do not import`,
@@ -99,6 +99,7 @@ function readOptions(premium: string, paddle: string): Preview['options'] {
 function Mapping({ table, sale }: { readonly table: Table; readonly sale: SaleBody }): JSX.Element {
   const { http } = useApp()
   const choices = useColumnChoices<ResultField | ''>('results', table.columns)
+  const answers = useChoices<Meaning>('martillo.result-words')
   const fixes = useSignal<Fixes>(new Map())
   const premium = useSignal('')
   const paddle = useSignal('')
@@ -107,15 +108,16 @@ function Mapping({ table, sale }: { readonly table: Table; readonly sale: SaleBo
     const made = choices.find(column)
     return made === undefined ? column : { ...column, field: made.choice || undefined, rank: -1 }
   })
-  const read = async () => readResults(applyFixes(table, fixes.value), columns, sale.currency)
-  const faults = useLoad(() => read().catch(explain), [choices.version, fixes.value]).data?.faults ?? []
-  const inputs = [choices.version, fixes.value, premium.value, paddle.value]
+  const read = async () =>
+    readResults(applyFixes(table, fixes.value), columns, sale.currency, (key) => answers.find(key)?.choice)
+  const reading = [choices.version, answers.version, fixes.value]
+  const { faults = [], notices = [], words = [] } = useLoad(() => read().catch(explain), reading).data ?? {}
+  const inputs = [...reading, premium.value, paddle.value]
   async function check(): Promise<void> {
     preview.value = undefined
     const options = readOptions(premium.value.trim(), paddle.value.trim())
     const file = await read().catch(explain)
-    const rows = await sendResults(http, sale.id, file.results, { ...options, dryRun: true })
-    preview.value = { file, inputs, options, rows }
+    preview.value = { ...(await compareResults(http, sale.id, file, options)), inputs }
   }
   return (
     <div class="import-step stack">
@@ -126,10 +128,18 @@ function Mapping({ table, sale }: { readonly table: Table; readonly sale: SaleBo
         options={listOptions}
         onSelect={(column, field) => choices.choose(column, field as ResultField | '')}
       />
-      <Findings title={t`Please check`} lines={table.notices.map(describeFinding)} />
+      <ResultWords words={words} onAnswer={answers.choose} />
+      <Findings
+        title={t`Please check`}
+        lines={[
+          ...table.notices.map(describeFinding),
+          ...notices.map((notice) => formatFinding(notice, t`The lot is imported without this detail.`)),
+        ]}
+      />
       <RowFixes
         table={table}
         fixes={fixes}
+        findLots={(rows) => rows}
         faults={faults.map((fault) => ({ ...fault, text: formatFinding(fault, t`Check this value.`) }))}
       />
       <Form submit={t`Compare with the sale`} onSubmit={check}>

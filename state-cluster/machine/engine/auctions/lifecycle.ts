@@ -111,7 +111,7 @@ function bidderIn(auction: Auction, { id }: BidderFacts): Bidder {
 export function sell(
   context: ApplyContext,
   auction: Auction,
-  { winner: first, price, allocations }: Hammer,
+  { winner: first, price, allocations, holdsWin }: Hammer & { readonly holdsWin?: boolean },
   isBuyNow = false,
 ): void {
   const { reserve } = auction.terms
@@ -139,7 +139,7 @@ export function sell(
   for (const bidder of standingBidders(auction))
     if (bidder !== winner) publishPrivate(context, 'lost', bidder, price)
   publishSale(context, auction, winner, { price, isBuyNow })
-  notify(context, 'WON_AUCTION', auction, winner.id, price)
+  if (!holdsWin) notify(context, 'WON_AUCTION', auction, winner.id, price)
   notify(context, 'END_OF_AUCTION', auction, undefined, price)
 }
 

@@ -225,7 +225,7 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
     context.publish(saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
   if (why.keepsLot !== true && !(why.isMerge && findPayerId(book, bidderId) !== bidderId))
     tellBuyer(context, book, purchase)
-  if (!why.keepsLot && !why.isMerge) correctWinNotice(context, 'WIN_UNDONE', purchase)
+  if (!why.keepsLot && !why.isMerge) correctWinNotice(context, book, 'WIN_UNDONE', purchase)
   creditVoided(context, book, purchase)
 }
 

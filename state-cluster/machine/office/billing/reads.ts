@@ -11,6 +11,7 @@ import {
   id,
   integer,
   list,
+  mark,
   message,
   optional,
   record,
@@ -24,6 +25,7 @@ import { debtCodec, findDebt } from './debts.ts'
 import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
 import { bookId, bookIdOfRecord, ofBook, recordId } from './ids.ts'
 import { openBooksOf, pageByLot } from './purchase-pages.ts'
+import { isWinHeld } from './resale/notices.ts'
 import { listAffectedSharers, listSharedPurchases } from './shared-bills.ts'
 import { bookView, bookViewCodec, type PurchaseView, purchaseView, purchaseViewCodec } from './view.ts'
 
@@ -67,7 +69,12 @@ const bookPurchases = readOfGroup({
     after: count,
     limit: pageLimit,
   }),
-  answer: message('purchases of a book', { purchases: list(purchaseViewCodec), next: optional(count) }),
+  answer: message('purchases of a book', {
+    purchases: list(purchaseViewCodec),
+    next: optional(count),
+    /** With `auctionId`: the lot's buyer has not been told. */
+    isWinHeld: added(mark),
+  }),
   scope: ofBook,
   run({ state }, { after, auctionId, bookId, limit, personId }) {
     const book = state.books.get(bookId)
@@ -75,7 +82,13 @@ const bookPurchases = readOfGroup({
     const ofPerson = personId === undefined ? book.purchases : listSharedPurchases(book, personId)
     const all = auctionId === undefined ? ofPerson : book.purchasesOfLot(auctionId)
     const purchases = all.slice(after, after + limit).map((one) => purchaseView(book, one))
-    return { purchases, ...(after + limit < all.length && { next: after + limit }) }
+    const isHeld =
+      auctionId !== undefined && all.some((one) => one.voided === undefined && isWinHeld(book, one))
+    return {
+      purchases,
+      ...(after + limit < all.length && { next: after + limit }),
+      ...(isHeld && { isWinHeld: true as const }),
+    }
   },
 })
 

@@ -8,12 +8,15 @@ export const desk: Domain = {
   name: 'desk',
   firstCode: 320,
   commands: [
-    defineStaffCommand(commands.enterPaperResult, enterPaperResult, [
-      'auctionId',
-      'paddle',
-      'amount',
-      'belowReserve',
-      'overrides',
-    ]),
+    {
+      ...defineStaffCommand(commands.enterPaperResult, enterPaperResult, [
+        'auctionId',
+        'paddle',
+        'amount',
+        'belowReserve',
+        'overrides',
+      ]),
+      feature: ({ holdsWin }: commands.EnterPaperResult) => (holdsWin ? 'outside_checks' : 'sale_day'),
+    },
   ],
 }

@@ -27,6 +27,7 @@ import {
 import { bookOf } from '../billing/follow-auctions.ts'
 import { chargesFor, factsOfLot } from '../billing/purchases.ts'
 import { hasPayerConsent, refuseOverLimit, refuseUnits } from '../billing/resale/admission.ts'
+import { isWinHeld, sendWinNotice, setWinHeld } from '../billing/resale/notices.ts'
 import { findWinningPurchase } from '../billing/resale/offers.ts'
 import { resell, withdrawOvertaken } from '../billing/resale/resell.ts'
 
@@ -69,7 +70,13 @@ function endOnPaper(
   // Only a lot that has opened can be reopened, which is how a mistake is undone.
   auction.opensAtMs = Math.min(auction.opensAtMs, context.atMs)
   noteReserve(context, auction, amount, command)
-  sellToNamed(context, auction, buyerId, amount, true)
+  const holdsWin = command.holdsWin === true
+  sellToNamed(context, auction, buyerId, amount, { holdsWin, onPaper: true })
+  const book =
+    context.state.group.has('outside_checks') && context.state.books.isReady
+      ? bookOf(context, auction)
+      : undefined
+  if (book !== undefined) setWinHeld(context, book, { auctionId: auction.id, bidderId: buyerId }, holdsWin)
   return undefined
 }
 
@@ -83,8 +90,11 @@ function replaceResult(
   const { amount: price, reason = 'Entered from paper', subject: by } = command
   const book = bookOf(context, auction)
   const old = findWinningPurchase(book, auction.id)
-  // This buyer and price are already recorded, so nothing changes.
-  if (old?.bidderId === bidderId && old.price === price) return undefined
+  // This buyer and price are already recorded, so only a held notice is left to send.
+  if (old?.bidderId === bidderId && old.price === price) {
+    if (isWinHeld(book, old) && !command.holdsWin) sendWinNotice(context, book, auction, old)
+    return undefined
+  }
   const lot = factsOfLot(auction)
   const charges = chargesFor(book, lot, bidderId, price)
   const refusal =
@@ -103,6 +113,7 @@ function replaceResult(
     charges,
     hasConsent,
     replaces: old?.id,
+    holdsWin: command.holdsWin === true,
     by,
     reason,
   })

@@ -9,6 +9,7 @@ import type { Sale } from '../../../engine/auctions/sales/sales.ts'
 import { listUnfinishedLots } from '../../../engine/auctions/sales/sections/terms.ts'
 import type { BookPart } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
+import { isWinHeld } from '../resale/notices.ts'
 import { winsAnnounced } from './records.ts'
 import { queueLetters } from './send.ts'
 
@@ -47,7 +48,9 @@ const endings: ReadonlySet<string> = new Set([
 
 export function announceSectionWins(context: ApplyContext): void {
   const { books, sales } = context.state
-  const ids = books.written.filter(({ type }) => type === 'purchase_recorded').map(({ bookId }) => bookId)
+  const ids = books.written
+    .filter(({ type }) => type === 'purchase_recorded' || type === 'win_hold_set')
+    .map(({ bookId }) => bookId)
   for (const event of context.events)
     if (endings.has(event.type) && 'auctionId' in event)
       ids.push(bookIdOfAuction(event.auctionId as AuctionId))
@@ -61,7 +64,7 @@ export function announceSectionWins(context: ApplyContext): void {
 function announceInSale(context: ApplyContext, sale: Sale): void {
   const { state } = context
   const book = state.books.getAny(sale.id)
-  const waiting = [...book.part(wins).waiting.values()]
+  const waiting = [...book.part(wins).waiting.values()].filter((one) => !isWinHeld(book, one))
   if (waiting.length === 0) return
   const open = new Set(listUnfinishedLots(state, sale).map(({ terms }) => terms.section))
   const sectionOf = waiting.map(({ auctionId }) => state.auctions.inMemory(auctionId)?.terms.section)

@@ -11,6 +11,7 @@ import { defineBookCommand, withBook, withStaffBook } from '../book-commands.ts'
 import * as commands from './commands.ts'
 import { correctValue } from './correct-value.ts'
 import { cancelPurchase, correctPurchase, mergePaddles, setTaxExempt } from './corrections.ts'
+import { winHoldSet } from './notices.ts'
 import { answerOffer, offerLot, withdrawOffer } from './offer-lot.ts'
 import { lotRelisted, offerEnded, offerSent, taxExemptionSet } from './offers.ts'
 import { relistAuction } from './relist-auction.ts'
@@ -53,6 +54,6 @@ export const resale: Domain = {
     { ...forStaff(commands.correctValue, correctValue), feature: () => 'working_lists' },
   ],
   replies: [commands.purchasesChanged, commands.offerChanged],
-  events: { billing: [offerSent, offerEnded, lotRelisted, taxExemptionSet] },
+  events: { billing: [offerSent, offerEnded, lotRelisted, taxExemptionSet, winHoldSet] },
   loader: () => ({ load: () => true, finish: () => [] }),
 }

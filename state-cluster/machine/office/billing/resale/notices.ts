@@ -1,8 +1,48 @@
 /** Queues the notices about a lot whose result has changed. Source: docs/reference/spec.md UNDO6. */
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { flag, id, type VariantOf } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, OutboxKind } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
-import type { Purchase } from '../book.ts'
+import type { Book, BookPart, Purchase } from '../book.ts'
+import { bookEvent } from '../events.ts'
+
+/** Staff hold back the notice of a win, or release it. Needs the feature `outside_checks`. */
+export const winHoldSet = bookEvent('win_hold_set', 276, {
+  auctionId: id<AuctionId>(),
+  bidderId: id<SubjectId>(),
+  isHeld: flag,
+})
+
+declare module '../../../core/domain.ts' {
+  interface BookEventTypes {
+    readonly win_hold_set: VariantOf<typeof winHoldSet>
+  }
+}
+
+type Win = Pick<Purchase, 'auctionId' | 'bidderId'>
+
+/** By lot, the buyer who has not been told. A correction of their purchase keeps the hold, and a new sale of the lot ends it. */
+const heldWins: BookPart<Map<AuctionId, SubjectId>> = {
+  create: () => new Map(),
+  fold(part, event) {
+    if (event.type === 'win_hold_set' && event.isHeld) part.set(event.auctionId, event.bidderId)
+    else if (event.type === 'win_hold_set' || (event.type === 'purchase_recorded' && event.via === 'hammer'))
+      part.delete(event.auctionId)
+  },
+}
+
+export const isWinHeld = (book: Book, { auctionId, bidderId }: Win): boolean =>
+  book.part(heldWins).get(auctionId) === bidderId
+
+export function setWinHeld(context: ApplyContext, book: Book, win: Win, isHeld: boolean): void {
+  const { auctionId, bidderId } = win
+  if (isWinHeld(book, win) !== isHeld) book.write(context, winHoldSet, { auctionId, bidderId, isHeld })
+}
+
+export function sendWinNotice(context: ApplyContext, book: Book, auction: Auction, purchase: Purchase): void {
+  setWinHeld(context, book, purchase, false)
+  queueNotice(context, 'WON_AUCTION', auction, purchase.bidderId, { price: purchase.price })
+}
 
 /** Queues a notification about an ended auction, whose owner may have left the cluster since. */
 export function queueNotice(
@@ -19,13 +59,15 @@ export function queueNotice(
   if (owner !== undefined) context.queue({ owner, kind, atMs, auctionId, seq, recipient, price })
 }
 
-/** Corrects the e-mail that told a buyer of their win. */
+/** Corrects the e-mail that told a buyer of their win, unless it is still held. */
 export function correctWinNotice(
   context: ApplyContext,
+  book: Book,
   kind: 'WIN_UNDONE' | 'WIN_REPRICED',
   { auctionId, bidderId, price }: Purchase,
 ): void {
   const { auctions, group } = context.state
   const auction = group.has('corrections') ? auctions.get(auctionId) : undefined
-  if (auction !== undefined) queueNotice(context, kind, auction, bidderId, { price })
+  if (auction !== undefined && !isWinHeld(book, { auctionId, bidderId }))
+    queueNotice(context, kind, auction, bidderId, { price })
 }

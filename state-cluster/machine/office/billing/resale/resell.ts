@@ -11,7 +11,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { carryDiscount } from '../invoices/carry.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
 import { refuseOffered } from './admission.ts'
-import { correctWinNotice, queueNotice } from './notices.ts'
+import { correctWinNotice, sendWinNotice, setWinHeld } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded } from './offers.ts'
 import { tellBuyer } from './outcome.ts'
 
@@ -43,6 +43,8 @@ interface Resale extends NewPurchase {
   readonly reason: string
   /** The buyer of the replaced purchase is the same person under another id. */
   readonly isMerge?: boolean
+  /** A new buyer is not told yet. */
+  readonly holdsWin?: boolean
 }
 
 /** Voids the purchase that `resale` replaces, if it is live, records the new one, and tells its buyer. */
@@ -56,9 +58,11 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   const purchase = recordPurchase(context, book, resale)
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
   if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
-  if (keepsLot && replaced.price !== price) correctWinNotice(context, 'WIN_REPRICED', purchase)
+  if (keepsLot && replaced.price !== price) correctWinNotice(context, book, 'WIN_REPRICED', purchase)
   const isKnown = keepsLot || (resale.isMerge && book.paddleOf(bidderId)?.link !== undefined)
   const auction = isKnown ? undefined : context.state.auctions.get(lot.auctionId)
-  if (auction !== undefined) queueNotice(context, 'WON_AUCTION', auction, bidderId, { price })
+  if (auction === undefined) return purchase
+  if (resale.holdsWin) setWinHeld(context, book, purchase, true)
+  else sendWinNotice(context, book, auction, purchase)
   return purchase
 }

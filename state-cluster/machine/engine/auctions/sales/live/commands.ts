@@ -4,6 +4,7 @@
  * Source: docs/reference/spec.md LIVE5 to LIVE10.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -52,6 +53,8 @@ export const enterPaperResult = variant('enter_paper_result', 324, {
   overrides: optional(mark),
   ...resent,
   reason,
+  /** A new buyer is told only when the same result is entered without this. Needs the feature `outside_checks`. */
+  holdsWin: added(mark),
 })
 
 export type HammerLot = VariantOf<typeof hammerLot>

@@ -58,7 +58,7 @@ export function sellToNamed(
   auction: Auction,
   bidderId: SubjectId,
   price: Amount,
-  onPaper = false,
+  { holdsWin = false, onPaper = false } = {},
 ): void {
   const { state } = context
   const lot = auction.lot as LotState
@@ -77,7 +77,7 @@ export function sellToNamed(
   nameBidder(state, buyer)
   state.buyers.noteBid(bidderId)
   state.changes.touch(buyer)
-  sell(context, auction, { winner: buyer, price })
+  sell(context, auction, { winner: buyer, price, holdsWin })
 }
 
 /** Who would lead if the lot were reopened, at what price and with what maximum. */
