@@ -1,5 +1,6 @@
-/** The doctor's check of Stripe. It makes one request that changes nothing. */
+/** The doctor's check of Stripe. Its requests change nothing. */
 import { isHttpUrl } from '../../lib/runtime/config.ts'
+import { tryKey } from '../../lib/stripe/trial.ts'
 
 export interface Finding {
   readonly name: string
@@ -25,7 +26,7 @@ export async function checkStripe(env: Readonly<Record<string, string | undefine
   const { StripeAdapter } = await import('../../lib/stripe/adapter.ts')
   const stripe = new StripeAdapter({ key, url, timeoutMs: responseWaitMs })
   try {
-    await stripe.listNotices(Date.now())[Symbol.asyncIterator]().next()
+    await tryKey(stripe, false)
   } catch (error) {
     return [found('fault', `${url ?? 'api.stripe.com'}: ${(error as Error).message}`)]
   } finally {

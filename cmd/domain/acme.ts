@@ -8,6 +8,7 @@ import { checkCertificates } from '../../lib/runtime/certificates.ts'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
 import { unlessAbsent } from '../backup/snapshot.ts'
 import { createFolder, publishFile, streamOf } from '../backup/streams.ts'
+import { RetryAfter } from './retry-after.ts'
 
 // The library's own retries wait silently, for days after a rate limit, and lose the cause of a network error.
 acme.axios.interceptors.request.clear()
@@ -23,10 +24,11 @@ export interface Order {
   readonly challenges: Map<string, string>
 }
 
-/** Rejects with a message that says what to do. */
+/** Rejects with an error whose message says what to do, and whose `retryAfterMs` is the wait that the authority asked for. */
 export async function orderCertificate(order: Order): Promise<void> {
   const { challenges, directoryUrl, domain, file } = order
   const accountFile = join(dirname(file), 'account.json')
+  const retryAfter = new RetryAfter()
   try {
     const client = await openAccount(accountFile, directoryUrl)
     const [key, csr] = await acme.crypto.createCsr(
@@ -47,7 +49,10 @@ export async function orderCertificate(order: Order): Promise<void> {
     const reason = (cause as Error).message.replace(/\p{C}/gu, ' ').slice(0, 400)
     // The next attempt registers again.
     if (/account.*(not found|not exist|deactivated)/i.test(reason)) await rm(accountFile, { force: true })
-    throw new Error(`${advise(cause as Error, order)} (${reason})`, { cause })
+    const error = new Error(`${advise(cause as Error, order)} (${reason})`, { cause })
+    throw Object.assign(error, { retryAfterMs: retryAfter.remainingMs })
+  } finally {
+    retryAfter.end()
   }
 }
 

@@ -3,8 +3,8 @@
  *
  *   none or expired ── order ──► valid ── two thirds of its life ──► order ──► valid
  *
- * A failed order is retried with a doubling delay. The process does not exit, because a supervisor's restarts would use up the
- * authority's limits.
+ * A failed order is retried with a doubling delay, or later if the authority asks for that. The process does not exit, because
+ * a supervisor's restarts would use up the authority's limits.
  */
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
@@ -102,8 +102,9 @@ class CertificateKeeper {
         this.problem = undefined
         return logger.info('certificate_issued', { domain })
       } catch (error) {
-        const retryInMs = acmeRetryMs * 2 ** Math.min(failures, 5)
-        this.problem = (error as Error).message
+        const { message, retryAfterMs = 0 } = error as Error & { readonly retryAfterMs?: number }
+        const retryInMs = Math.max(acmeRetryMs * 2 ** Math.min(failures, 5), retryAfterMs)
+        this.problem = message
         logger.error('certificate_failed', { domain, remedy: this.problem, retryInMs })
         await sleep(clock, retryInMs, signal)
       }

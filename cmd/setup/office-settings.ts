@@ -8,6 +8,7 @@
 import pLimit from 'p-limit'
 import { configSection, flag } from '../../lib/runtime/config.ts'
 import { judgeReach } from '../../lib/runtime/reach.ts'
+import { tryKey, tryPages } from '../../lib/stripe/trial.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { SetupPart } from '../../protocol/setup.ts'
 import { type OfficeSetup, type ServerConfig, SetupRefusal } from '../../server/index.ts'
@@ -131,14 +132,19 @@ export class OfficeSettings implements OfficeSetup {
 
   setUpCards({ dryRun, key: entered }: HttpBodyOf<'setUpCards'>): Promise<void> {
     return this.#inTurn(async () => {
-      const { paymentsUrl, publicUrl = '' } = this.#given.server
+      const { paymentsUrl, publicUrl = '', stripeMethods } = this.#given.server
       const key = entered?.trim() ?? this.#saved.cards?.key ?? ''
       await tryStripe(key, paymentsUrl, async (stripe) => {
-        await stripe.listNotices(this.#parts.clock.nowMs())[Symbol.asyncIterator]().next()
-        if (dryRun === true) return
-        const old = this.#saved.cards
         const url = `${publicUrl}/stripe/webhook`
         const isPublic = url.startsWith('https:') && judgeReach(url) === 'internet'
+        const currency = await tryKey(stripe, isPublic)
+        await tryPages(stripe, {
+          currency,
+          backUrl: publicUrl || 'http://localhost/',
+          methods: stripeMethods,
+        })
+        if (dryRun === true) return
+        const old = this.#saved.cards
         const cards = { key, webhook: isPublic ? await stripe.addWebhook(url) : undefined }
         await this.#save('cards', cards).catch(async (error: unknown) => {
           await this.#removeWebhook(cards)

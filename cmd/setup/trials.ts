@@ -72,10 +72,11 @@ export async function tryStripe<Result>(
     return await use(stripe)
   } catch (error) {
     if (!(error instanceof StripeCallError)) throw error
+    if (error.reason.code === 'not_ready') throw new SetupRefusal(error.message)
     throw new SetupRefusal(
       error.reason.code === 'key_refused'
         ? "Stripe refused the secret key. Copy it again from Stripe's dashboard."
-        : `The request to Stripe failed: ${error.message.replace(/\b[sr]k_[\w*]+/g, '[key]')}`,
+        : `The request to Stripe failed: ${error.message}`,
     )
   } finally {
     stripe.close()

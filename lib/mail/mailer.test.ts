@@ -209,3 +209,16 @@ it('honours or refuses every option of the URL', () => {
   }))
     expect(parseSmtpUrl(`smtp://u:p@host?${query}`)).toContain(reason)
 })
+
+it('tells a bad address from an account that accepts only its own', async () => {
+  const mailer = connect()
+  const content = layOutMail({ language: 'en', organisation: undefined, subject: 'Hello', blocks: ['Hello'] })
+  const send = (to: string) => mailer.send({ ...content, to }).catch(() => undefined)
+  server.reply = (to) => (to === mailer.from ? 250 : 550)
+  await send('ann@example.org')
+  expect(mailer.refusals).toMatchObject({ refused: 1, isEveryone: false })
+  for (const to of ['bob@example.org', mailer.from, 'cy@example.org']) await send(to)
+  expect(mailer.refusals).toMatchObject({ refused: 3, total: 3, isEveryone: true })
+  pass(86_400_000)
+  expect(mailer.refusals).toBeUndefined()
+})

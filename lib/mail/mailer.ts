@@ -11,6 +11,7 @@ import type { Drill } from '../runtime/drill.ts'
 import type { Logger } from '../runtime/logger.ts'
 import { layOutMail, logoContentId, type MailContent, type MailLook, toOneLine } from './layout.ts'
 import { explainFailure, MailError } from './mail-error.ts'
+import { type MailRefusals, RefusalRecord } from './refusal-record.ts'
 import { type MailPriority, SendQueue } from './send-queue.ts'
 import { SentCount } from './sent-count.ts'
 import { type MailConfig, parseSender } from './settings.ts'
@@ -43,6 +44,8 @@ export interface Mailer {
   readonly queue: Omit<SendQueue, 'take' | 'changeLimits'>
   /** Why no mail leaves: the account is refused, or the last attempt did not reach the server. */
   readonly problem: string | undefined
+  /** Absent if none of the latest messages was refused. */
+  readonly refusals: MailRefusals | undefined
   /** Sends the waiting and all later messages through another server. Returns false if `config` names none. */
   changeServer(config: MailConfig): boolean
   /** Sends a message that someone is waiting for. Resolves when the mail server has accepted it. Rejects with a `MailError`. */
@@ -73,8 +76,19 @@ interface MailerParts {
 
 const interrupted = (): MailError => new MailError('Sending was interrupted.', true)
 
+const timedOut = (ms: number): MailError =>
+  new MailError(
+    `The mail server did not respond within ${ms / 1000} s. Some hosting companies block outgoing SMTP.`,
+    true,
+  )
+
+function checkRecipient(to: string): void {
+  if (!/^[^\s@<>,;\p{Cc}]+@[^\s@<>,;\p{Cc}]+$/u.test(to))
+    throw new MailError('The recipient is not a valid e-mail address.', false)
+}
+
 /** Connects with the first message. */
-function openAccount(config: MailConfig) {
+function openAccount(config: MailConfig, clock: Clock) {
   const sender = parseSender(config.mailFrom ?? '')
   const parsed = parseSmtpUrl(config.smtpUrl ?? '')
   if (typeof parsed === 'string' || sender === undefined) return undefined
@@ -89,12 +103,12 @@ function openAccount(config: MailConfig) {
     disableFileAccess: true,
     disableUrlAccess: true,
   })
-  return { sender, server, intervalMs, transport }
+  return { sender, server, intervalMs, transport, record: new RefusalRecord(sender.address, clock) }
 }
 
 /** Returns undefined if no mail server is configured. */
 export function createMailer(config: MailConfig, parts: MailerParts): Mailer | undefined {
-  const first = openAccount(config)
+  const first = openAccount(config, parts.clock)
   if (first === undefined) return undefined
   const { dataFolder, timeoutMs = sendTimeoutMs } = parts
   let account = first
@@ -111,22 +125,22 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
   setMaxListeners(0, closing.signal)
 
   async function transmit(mail: Mail, attempt: AbortController): Promise<void> {
-    if (!/^[^\s@<>,;\p{Cc}]+@[^\s@<>,;\p{Cc}]+$/u.test(mail.to))
-      throw new MailError('The recipient is not a valid e-mail address.', false)
+    checkRecipient(mail.to)
     const { signal } = attempt
-    const { sender, server, transport } = account
+    const { record, sender, server, transport } = account
     const look = await parts.readLook?.().catch(() => undefined)
-    const late = `The mail server did not respond within ${timeoutMs / 1000} s. Some hosting companies block outgoing SMTP.`
-    const timer = setTimeout(() => attempt.abort(new MailError(late, true)), timeoutMs)
+    const timer = setTimeout(() => attempt.abort(timedOut(timeoutMs)), timeoutMs)
     try {
       await transport.sendMail({ ...compose(mail, sender, look), signal })
       unreachable = undefined
+      record.note(mail.to, undefined)
     } catch (error) {
       const failure: MailError = signal.aborted
         ? signal.reason
         : explainFailure(error, mail.to, server.auth?.pass)
       if (transport === account.transport)
         unreachable = failure.status === undefined ? failure.message : undefined
+      if (!failure.retryable) record.note(mail.to, failure.message)
       throw failure
     } finally {
       clearTimeout(timer)
@@ -161,8 +175,11 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     get problem() {
       return queue.pause?.reason ?? unreachable
     },
+    get refusals() {
+      return account.record.summarise()
+    },
     changeServer(changed) {
-      const next = openAccount(changed)
+      const next = openAccount(changed, parts.clock)
       if (next === undefined) return false
       account.transport.close()
       account = next

@@ -3,6 +3,7 @@ import { testCards, testDebit } from '../../tests/support/stripe/account.ts'
 import { FakeStripe } from '../../tests/support/stripe/fake-stripe.ts'
 import { hasStripeMock, noStripeMock, startStripeMock } from '../../tests/support/stripe/stripe-mock.ts'
 import { StripeAdapter } from './adapter.ts'
+import { tryKey, tryPages } from './trial.ts'
 
 let mock: Awaited<ReturnType<typeof startStripeMock>> | undefined
 let fake: FakeStripe
@@ -185,4 +186,39 @@ it('accepts only webhooks with a right and recent signature', () => {
   expect(read(body, '')).toBe('forged')
   const other = JSON.stringify({ ...event, type: 'customer.created' })
   expect(read(other, fake.sign(other))).toBe('ignored')
+})
+
+it('opens both kinds of page on an account with Managed Payments, and a trial leaves nothing open', async () => {
+  fake.hasManagedPayments = true
+  await tryPages(stripe, {
+    currency: await tryKey(stripe, true),
+    backUrl: urls.cancelUrl,
+    methods: undefined,
+  })
+  const pages = fake.all('checkout.session').map(({ mode, status }) => `${mode} ${status}`)
+  expect(pages.sort()).toEqual(['payment expired', 'setup expired'])
+  expect(
+    ['customer', 'payment_intent', 'refund', 'webhook_endpoint'].flatMap((kind) => fake.all(kind)),
+  ).toEqual([])
+})
+
+it.each([
+  [
+    /^POST/,
+    'Checkout Sessions (write), Customers (write), Payment Intents (write), Charges and Refunds (write).',
+  ],
+  [/^POST \/v1\/refunds|\/account/, ': Charges and Refunds (write).'],
+  [/disputes/, ': Disputes (read).'],
+])('a trial names what a key lacks that may not %s', async (forbidden, missing) => {
+  fake.forbidden = forbidden
+  await expect(tryKey(stripe, false)).rejects.toThrow(missing)
+})
+
+it('a trial refuses a live key of an account that is not activated, but not a test key', async () => {
+  fake.isActivated = false
+  expect(await tryKey(stripe, false)).toBe('USD')
+  fake.goLive()
+  const live = new StripeAdapter(fake)
+  await expect(tryKey(live, false)).rejects.toThrow('Activate it')
+  live.close()
 })

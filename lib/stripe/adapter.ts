@@ -8,6 +8,7 @@ import { Agent as HttpAgent } from 'node:http'
 import { Agent as HttpsAgent } from 'node:https'
 import Stripe from 'stripe'
 import type { Amount } from '../../protocol/money.ts'
+import type { StripePermission } from '../../protocol/stripe-permissions.ts'
 import { type AmountRefusal, amountMessages, toStripeCharge, toStripeRefund } from './amounts.ts'
 import { StripeCallError } from './errors.ts'
 import {
@@ -31,6 +32,7 @@ import {
   type StripeNotice,
 } from './objects.ts'
 import { type RateLimit, shareRateLimit } from './rate-limit.ts'
+import { RecentRefusals } from './refusals.ts'
 import { immediateMethods, isLiveKey } from './settings.ts'
 
 export interface StripeOptions {
@@ -68,6 +70,7 @@ const since = (ms: number): { created: { gte: number } } => ({
 export class StripeAdapter {
   /** False with a test key. */
   readonly isLive: boolean
+  readonly refusals = new RecentRefusals()
   readonly #closing = new AbortController()
   readonly #stripe: Stripe
   readonly #agent: HttpAgent
@@ -131,8 +134,10 @@ export class StripeAdapter {
 
   async #openPage(page: PageOptions, params: Stripe.Checkout.SessionCreateParams): Promise<CheckoutPage> {
     const { cancelUrl: cancel_url, key: idempotencyKey, metadata, successUrl: success_url } = page
-    const all = { ...params, metadata, success_url, cancel_url }
-    return readCheckoutPage(await call(this.#stripe.checkout.sessions.create(all, { idempotencyKey })))
+    // Some new accounts have Managed Payments on, which refuses both kinds of page.
+    const all = { ...params, metadata, success_url, cancel_url, managed_payments: { enabled: false } }
+    const opening = call(this.#stripe.checkout.sessions.create(all, { idempotencyKey }))
+    return readCheckoutPage(await this.refusals.watch(`${params.mode} page`, opening))
   }
 
   async readPage(id: string): Promise<CheckoutPage> {
@@ -161,7 +166,58 @@ export class StripeAdapter {
 
   /** Returns the new customer's id. */
   async createCustomer({ key: idempotencyKey, metadata }: Creation): Promise<string> {
-    return (await call(this.#stripe.customers.create({ metadata }, { idempotencyKey }))).id
+    const creating = call(this.#stripe.customers.create({ metadata }, { idempotencyKey }))
+    return (await this.refusals.watch('customer', creating)).id
+  }
+
+  async removeCustomer(id: string): Promise<void> {
+    await call(this.#stripe.customers.del(id))
+  }
+
+  /** Returns `undefined` if the key may not read the account, which Martillo does not need. */
+  async readAccount(): Promise<{ readonly isActivated: boolean; readonly currency: string } | undefined> {
+    try {
+      const account = await call(this.#stripe.accounts.retrieveCurrent())
+      return {
+        isActivated: account.charges_enabled !== false,
+        currency: (account.default_currency ?? 'usd').toUpperCase(),
+      }
+    } catch (error) {
+      if ([403, 404].includes((error as StripeCallError).status ?? 0)) return undefined
+      throw error
+    }
+  }
+
+  /**
+   * Changes nothing. Stripe has no call that lists a key's permissions, so each write is tried with a request that cannot
+   * succeed: a key that has the permission gets 400 or 404 for it, and any other key 403.
+   */
+  async findMissingPermissions(needsWebhook: boolean): Promise<StripePermission[]> {
+    const stripe = this.#stripe
+    const one = { limit: 1 }
+    const probes: Readonly<Record<StripePermission, () => Promise<unknown>>> = {
+      Events: () => stripe.events.list(one),
+      Disputes: () => stripe.disputes.list(one),
+      'Payment Methods': () => stripe.paymentMethods.list({ ...one, type: 'card' }),
+      'Checkout Sessions': () => stripe.checkout.sessions.create({}),
+      Customers: () => stripe.customers.update('cus_martillo_none', {}),
+      'Payment Intents': () => stripe.paymentIntents.create({} as Stripe.PaymentIntentCreateParams),
+      'Charges and Refunds': () => stripe.refunds.create({}),
+      'Webhook Endpoints': () => stripe.webhookEndpoints.update('we_martillo_none', {}),
+    }
+    const isMissing = (name: StripePermission): Promise<boolean> =>
+      call(probes[name]()).then(
+        () => false,
+        (error: StripeCallError) => {
+          if (![400, 403, 404].includes(error.status ?? 0)) throw error
+          return error.status === 403
+        },
+      )
+    const names = (Object.keys(probes) as StripePermission[]).filter(
+      (name) => needsWebhook || name !== 'Webhook Endpoints',
+    )
+    const missing = await Promise.all(names.map(isMissing))
+    return names.filter((_, at) => missing[at])
   }
 
   /** Finds customers by `metadata[buyer_id]`, with their default card. A new customer can take a minute to appear. */
@@ -188,13 +244,15 @@ export class StripeAdapter {
       description,
       metadata,
     }
-    try {
-      return readPayment(await this.#stripe.paymentIntents.create(params, { idempotencyKey }))
-    } catch (error) {
-      const intent = error instanceof Stripe.errors.StripeCardError ? error.payment_intent : undefined
-      if (intent?.currency === undefined) throw toCallError(error)
-      return readPayment(intent)
-    }
+    const charging = this.#stripe.paymentIntents
+      .create(params, { idempotencyKey })
+      .then(readPayment)
+      .catch((error: unknown) => {
+        const intent = error instanceof Stripe.errors.StripeCardError ? error.payment_intent : undefined
+        if (intent?.currency === undefined) throw toCallError(error)
+        return readPayment(intent)
+      })
+    return await this.refusals.watch('charge', charging)
   }
 
   async readPayment(id: string): Promise<CardPayment> {
@@ -223,7 +281,9 @@ export class StripeAdapter {
     const { key: idempotencyKey, metadata, part, paymentId: payment_intent } = refund
     const amount = part && { amount: accept(toStripeRefund(part.amount, part.currency)) }
     const params = { payment_intent, metadata, ...amount }
-    return readRefund(await call(this.#stripe.refunds.create(params, { idempotencyKey })))
+    return readRefund(
+      await this.refusals.watch('refund', call(this.#stripe.refunds.create(params, { idempotencyKey }))),
+    )
   }
 
   /** Lists the refunds of a payment, including those made in Stripe's dashboard. */
@@ -358,6 +418,7 @@ function toCallError(cause: unknown): StripeCallError {
     )
   // A clash of idempotency keys means that an earlier request may have succeeded.
   const isRefusal = [400, 402, 404].includes(status ?? 0) && cause.rawType !== 'idempotency_error'
-  const reason = readReason({ ...cause, type: cause.rawType ?? 'unreachable', message: cause.message })
+  const message = cause.message.replace(/\b[sr]k_[\w*.]+/g, '[key]')
+  const reason = readReason({ ...cause, type: cause.rawType ?? 'unreachable', message })
   return new StripeCallError(reason, { retryable: !isRefusal || cause.code === 'rate_limit', status })
 }

@@ -156,20 +156,32 @@ export function readRefund(refund: Stripe.Refund): CardRefund {
   return { ...readTransfer(refund, reason), status, paymentId: readId(refund.payment_intent) }
 }
 
-const closedDisputes: Readonly<Record<string, CardDispute['status']>> = {
+/** `prevented` is not here, because Stripe may have prevented the dispute by refunding the buyer. */
+const knownDisputes: Readonly<Record<string, CardDispute['status']>> = {
+  needs_response: 'open',
+  under_review: 'open',
+  warning_needs_response: 'open',
+  warning_under_review: 'open',
+  appeal_needs_response: 'open',
+  appeal_under_review: 'open',
   lost: 'lost',
   won: 'won',
-  prevented: 'won',
   warning_closed: 'won',
 }
 
+/** A dispute with any other status stays open, so that staff decide. */
 export function readDispute(dispute: Stripe.Dispute): CardDispute {
   const dueBy = dispute.evidence_details?.due_by
+  const status = knownDisputes[dispute.status]
+  const unknown = {
+    code: 'outcome_unknown',
+    message: `Stripe reports this dispute as “${dispute.status}”. Check in its dashboard whether the buyer got the money back.`,
+  }
   return {
-    ...readTransfer(dispute, describeCode(dispute.reason)),
-    status: closedDisputes[dispute.status] ?? 'open',
+    ...readTransfer(dispute, status === undefined ? unknown : describeCode(dispute.reason)),
+    status: status ?? 'open',
     paymentId: readId(dispute.payment_intent),
-    dueAtMs: dueBy ? dueBy * 1_000 : undefined,
+    dueAtMs: dueBy && status !== undefined ? dueBy * 1_000 : undefined,
   }
 }
 

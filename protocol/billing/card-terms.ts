@@ -19,6 +19,7 @@ export const paymentProblemKinds = [
   'refund_failed',
   'dispute',
   'parked',
+  'page_failed',
 ] as const
 export type PaymentProblemKind = (typeof paymentProblemKinds)[number]
 

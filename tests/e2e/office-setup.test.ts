@@ -91,6 +91,9 @@ test('a Stripe key gets one webhook, and a wrong key changes nothing', async () 
   expect(await setUp('cards', {})).toMatchObject({ cards: { mode: 'live', webhook: true } })
   expect(await setUp('cards', { key: 'sk_live_wrong' })).toMatchObject(refusal('refused the secret key'))
   expect(await setUp('cards', { key: 'pk_live_public' })).toMatchObject(refusal('begins with sk_'))
+  stripe.forbidden = /^POST/
+  expect(await setUp('cards', {})).toMatchObject(refusal('lacks these permissions'))
+  stripe.forbidden = undefined
   expect(stripe.all('webhook_endpoint')).toMatchObject([{ url: 'https://bids.gala.test/stripe/webhook' }])
   const event = { id: 'evt_1', object: 'event', type: 'customer.created' }
   expect(await stripe.deliver(event, `${house.url}/stripe/webhook`)).toBe(200)

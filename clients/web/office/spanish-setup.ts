@@ -19,12 +19,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'After-sale orders use this change from the next restart.':
     'Los pedidos de posventa usarán este cambio tras el próximo reinicio.',
   'Card payments': 'Pagos con tarjeta',
-  'Stripe accepted the key.': 'Stripe aceptó la clave.',
   'Replace the live key? Saved cards and refunds work only with a live key of the same Stripe account.':
     '¿Sustituir la clave real? Las tarjetas guardadas y los reembolsos solo funcionan con una clave real de la misma cuenta de Stripe.',
   'Secret key': 'Clave secreta',
-  'Copy it from API keys in Stripe’s dashboard. It begins with sk_.':
-    'Cópiala de las claves de API del panel de Stripe. Empieza por sk_.',
   'Fixed by the server’s own settings.': 'Lo fijan los ajustes del propio servidor.',
   'Leave it empty to keep the saved one.': 'Déjala vacía para conservar la guardada.',
   'The test failed, and nothing was changed. {0}': 'La prueba falló y no se cambió nada. {0}',
@@ -111,4 +108,23 @@ export const spanish: Readonly<Record<string, string>> = {
   'Only {0} GiB are free. Free some space, because bidding stops when the disk is full.':
     'Solo quedan {0} GiB libres. Libera espacio, porque las pujas se detienen cuando el disco se llena.',
   'Failing checks': 'Comprobaciones que fallan',
+  'Stripe accepted the key, and opened pages for paying and for saving a card.':
+    'Stripe aceptó la clave y abrió páginas para pagar y para guardar una tarjeta.',
+  'Copy it from API keys in Stripe’s dashboard. It begins with sk_ or rk_.':
+    'Cópiala de «Claves de API» en el panel de Stripe. Empieza por sk_ o rk_.',
+  'A restricted key needs these permissions: {0}.': 'Una clave restringida necesita estos permisos: {0}.',
+  'Some recent messages were refused: {0}': 'Se rechazaron algunos mensajes recientes: {0}',
+  'The latest messages were all refused. Check that your provider lets this account write to anyone. {0}':
+    'Se rechazaron todos los últimos mensajes. Comprueba que tu proveedor permite a esta cuenta escribir a cualquier persona. {0}',
+  'Stripe refuses payments or refunds: {0}': 'Stripe rechaza pagos o reembolsos: {0}',
+  'A new account cannot write to guests until Amazon grants it production access.':
+    'Una cuenta nueva no puede escribir a los invitados hasta que Amazon le conceda acceso de producción.',
+  'Also test an address at another domain, because some accounts refuse those.':
+    'Prueba también una dirección de otro dominio, porque algunas cuentas las rechazan.',
+  'The provider’s smallest plan allows {0}. Enter the limit of your own plan.':
+    'El plan más pequeño del proveedor permite {0}. Escribe el límite de tu plan.',
+  'Enter the limit of your plan, if it has one.': 'Escribe el límite de tu plan, si lo tiene.',
+  'The payment page did not open': 'La página de pago no se abrió',
+  'This buyer tried to pay, but Stripe opened no page. Correct the cause and ask them to try again, or record another payment.':
+    'Este comprador intentó pagar, pero Stripe no abrió la página. Corrige la causa y pídele que lo intente de nuevo, o registra otro pago.',
 }

@@ -38,3 +38,14 @@ it.each([
   })
   expect(checks).toContainEqual(expect.objectContaining(expected))
 })
+
+it.each([
+  [true, { code: 'mail_refused', state: 'fault' }],
+  [false, { code: 'mail_refusals', state: 'warning', detail: '3/20. 554 Not verified' }],
+])('shows refused mail, and fails if everyone is refused: %s', async (isEveryone, expected) => {
+  const checks = await readChecks({
+    mailer: { refusals: { refused: 3, total: 20, isEveryone, reason: '554 Not verified' } },
+    emailSignIn: { listFailures: () => [] },
+  })
+  expect(checks).toContainEqual(expect.objectContaining(expected))
+})

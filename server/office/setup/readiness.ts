@@ -22,7 +22,12 @@ export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' 
   readonly notifications: Notifications | undefined
   readonly setup?: OfficeSetup | undefined
   readonly mailLinks: { readonly baseUrl: string }
-  readonly cards: { readonly reconciliation: { readonly problem: string | undefined } } | undefined
+  readonly cards:
+    | {
+        readonly reconciliation: { readonly problem: string | undefined }
+        readonly link: { findRefusal(): Promise<string | undefined> }
+      }
+    | undefined
   readonly readAuctionTime: () => number
   /** Says why the last attempt to renew the certificate failed, if it did. */
   readonly readRenewalProblem?: (() => string | undefined) | undefined
@@ -64,10 +69,17 @@ const results = {
     'not set up, so guests get no invitations or notices: open Setup in the office',
   ],
   mail_delayed: ['mail', 'warning', 'some messages are delayed and will be tried again: {}'],
+  mail_refusals: ['mail', 'warning', 'some recent messages were refused: {}'],
+  mail_refused: [
+    'mail',
+    'fault',
+    'the latest messages were all refused, so check that your provider lets this account write to anyone: {}',
+  ],
   mail_failing: ['mail', 'fault', 'not being sent: {}'],
   cards_live: ['Stripe', 'well', 'live mode: cards are charged'],
   cards_test: ['Stripe', 'warning', 'it is a test key, so no money moves'],
   cards_off: ['Stripe', 'warning', 'not set up, so guests cannot pay by card: open Setup in the office'],
+  cards_refused: ['Stripe', 'fault', 'Stripe refuses payments or refunds: {}'],
   cards_failing: ['Stripe', 'fault', 'payments cannot be read: {}'],
   backup_good: ['backup', 'well', 'whole; last good check: {}'],
   backup_same_disk: [
@@ -115,7 +127,7 @@ export function readinessHandlers(context: ReadinessContext) {
         report(`address_${judgeReach(baseUrl)}`, baseUrl),
         checkCertificate(context),
         checkMail(context),
-        checkCards(context),
+        await checkCards(context),
         backup,
         checkClock(auctionTime - context.clock.nowMs()),
         checkDiskSpace(context.config.dataDir),
@@ -146,15 +158,22 @@ function checkCertificate({ clock, config, readRenewalProblem }: ReadinessContex
 function checkMail({ emailSignIn, mailer, notifications }: ReadinessContext): ReadinessCheck {
   if (mailer === undefined) return report('mail_off')
   if (mailer.problem !== undefined) return report('mail_failing', mailer.problem)
+  const { refusals } = mailer
+  if (refusals?.isEveryone) return report('mail_refused', refusals.reason)
   const delayed =
     notifications?.listRetriedMail?.().at(-1) ?? emailSignIn.listFailures().find(({ retrying }) => retrying)
-  return delayed === undefined ? report('mail_on', mailer.from) : report('mail_delayed', delayed.reason)
+  if (delayed !== undefined) return report('mail_delayed', delayed.reason)
+  return refusals === undefined
+    ? report('mail_on', mailer.from)
+    : report('mail_refusals', `${refusals.refused}/${refusals.total}. ${refusals.reason}`)
 }
 
-function checkCards({ cards, config: { stripeKey } }: ReadinessContext): ReadinessCheck {
+async function checkCards({ cards, config: { stripeKey } }: ReadinessContext): Promise<ReadinessCheck> {
   if (stripeKey === undefined) return report('cards_off')
   const problem = cards?.reconciliation.problem
   if (problem !== undefined) return report('cards_failing', problem)
+  const refusal = await cards?.link.findRefusal()
+  if (refusal !== undefined) return report('cards_refused', refusal)
   return report(isLiveKey(stripeKey) ? 'cards_live' : 'cards_test')
 }
 

@@ -30,6 +30,10 @@ export class StripeAccount {
   readonly #objects = new Map<string, Json>()
   #added = 0
   livemode = false
+  /** As on some new accounts. A Checkout page must then opt out. */
+  hasManagedPayments = false
+  /** An account that is not activated takes no live payments. */
+  isActivated = true
   onEvent: (event: Json) => void = () => {}
 
   /** All objects of a type, such as `payment_intent`, oldest first. */
@@ -91,6 +95,10 @@ export class StripeAccount {
   }
 
   openSession(form: Json, origin: string): Json {
+    if (this.livemode && !this.isActivated)
+      throw new Refusal(400, { message: 'Your account cannot currently make live charges.' })
+    if (this.hasManagedPayments && form['managed_payments']?.enabled !== 'false')
+      throw new Refusal(400, { message: 'This page is not supported with Managed Payments.' })
     if (form['customer'] !== undefined) this.get(form['customer'])
     const price = form['line_items']?.[0].price_data
     if (price !== undefined) checkAmount(Number(price.unit_amount), price.currency)
@@ -230,7 +238,7 @@ export class StripeAccount {
     return dispute
   }
 
-  closeDispute(id: string, status: 'won' | 'lost'): void {
+  closeDispute(id: string, status: 'won' | 'lost' | 'prevented'): void {
     this.#emit('charge.dispute.closed', Object.assign(this.get(id), { status }))
   }
 }

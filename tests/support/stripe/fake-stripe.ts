@@ -42,6 +42,8 @@ export class FakeStripe extends StripeAccount {
   /** Where events are sent as they happen. Leave it unset to lose them, or to `deliver` them yourself. */
   webhookUrl: string | undefined
   mockUrl: string | undefined
+  /** What a restricted key may not do, matched against `POST /v1/refunds` and the like. */
+  forbidden: RegExp | undefined
   /** The requests that stripe-mock refused, with its reason. */
   readonly invalid: string[] = []
   readonly requests: StripeRequest[] = []
@@ -113,6 +115,10 @@ export class FakeStripe extends StripeAccount {
     const request = { method, path, form, key: headers['idempotency-key'] as string | undefined }
     this.requests.push(request)
     if (!this.#admit()) return fail(429, 'Too many requests.')
+    if (this.forbidden?.test(`${method} ${path}`))
+      return fail(403, `The key ${this.key} does not have the required permissions.`)
+    if (method === 'POST' && body === '' && /^\/v1\/(checkout\/)?(?!customers)\w+$/.test(path))
+      return fail(400, 'A required parameter is missing.')
     await this.#validate(method, path + search, body)
     const fault = await this.before(request)
     if (typeof fault === 'number') return fail(fault, 'Try again later.')
@@ -171,12 +177,15 @@ export class FakeStripe extends StripeAccount {
 
   #run(method: string, path: string, form: Json): Json {
     const [kind = '', id, action] = path.replace('checkout/', '').split('/')
+    if (kind === 'account')
+      return { id: 'acct_1', charges_enabled: this.isActivated, default_currency: 'usd' }
     if (id === 'search') {
       const buyerId = /:'(.*)'$/.exec(form['query'])?.[1]?.replace(/\\(.)/g, '$1')
       const data = this.all('customer').filter(({ metadata }) => metadata.buyer_id === buyerId)
       return { object: 'search_result', data, has_more: false }
     }
     if (id !== undefined && action === 'expire') return this.expireSession(id)
+    if (method === 'POST' && id !== undefined) return Object.assign(this.get(id), form)
     if (method === 'GET') return id === undefined ? this.#list(lists[kind], form) : this.get(id)
     if (method === 'DELETE') return Object.assign(this.get(id ?? ''), { object: 'deleted', deleted: true })
     if (kind === 'webhook_endpoints')

@@ -2357,7 +2357,7 @@ WebhookReceivedBody = TypedDict("WebhookReceivedBody", {
 
 _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "id": "str",
-    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked']",
+    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed']",
     "bookId": "str",
     "title": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
@@ -2480,35 +2480,60 @@ _ImportResultsRequest_results_buyer = TypedDict("_ImportResultsRequest_results_b
 
 _ImportResultsRequest_results = TypedDict("_ImportResultsRequest_results", {
     "lot": "str",
+    "title": "NotRequired[str]",
+    "quantity": "NotRequired[int]",
     "hammerPrice": "int",
     "buyer": "_ImportResultsRequest_results_buyer",
+    "buyerNumber": "NotRequired[str]",
     "overrides": "NotRequired[str]",
+})
+
+_ImportResultsRequest_unsold = TypedDict("_ImportResultsRequest_unsold", {
+    "lot": "str",
+    "title": "NotRequired[str]",
 })
 
 ImportResultsRequest = TypedDict("ImportResultsRequest", {
     "results": "list[_ImportResultsRequest_results]",
+    "unsold": "NotRequired[list[_ImportResultsRequest_unsold]]",
+    "holdsMail": "NotRequired[bool]",
     "premiumBasisPoints": "NotRequired[int]",
     "platformPaddle": "NotRequired[int]",
     "dryRun": "NotRequired[bool]",
 })
 
 _ImportResultsResponse_results_conflict = TypedDict("_ImportResultsResponse_results_conflict", {
-    "kind": "Literal['sold', 'bidding', 'cancelled', 'reserve']",
+    "kind": "Literal['sold', 'bidding', 'cancelled', 'reserve', 'differs']",
     "version": "str",
     "price": "NotRequired[int]",
     "paddle": "NotRequired[int]",
 })
 
 _ImportResultsResponse_results = TypedDict("_ImportResultsResponse_results", {
+    "lotTitle": "NotRequired[str]",
+    "differs": "NotRequired[list[Literal['title', 'quantity']]]",
+    "isMailHeld": "NotRequired[Literal[True]]",
     "outcome": "Literal['sold', 'repriced', 'unchanged', 'conflict', 'refused']",
     "paddle": "NotRequired[int]",
     "detail": "NotRequired[str]",
     "conflict": "NotRequired[_ImportResultsResponse_results_conflict]",
 })
 
+_ImportResultsResponse_unsold_soldHere = TypedDict("_ImportResultsResponse_unsold_soldHere", {
+    "price": "int",
+    "paddle": "NotRequired[int]",
+})
+
+_ImportResultsResponse_unsold = TypedDict("_ImportResultsResponse_unsold", {
+    "lotTitle": "NotRequired[str]",
+    "differs": "NotRequired[list[Literal['title', 'quantity']]]",
+    "soldHere": "NotRequired[_ImportResultsResponse_unsold_soldHere]",
+})
+
 ImportResultsResponse = TypedDict("ImportResultsResponse", {
     "dryRun": "bool",
     "results": "list[_ImportResultsResponse_results]",
+    "unsold": "NotRequired[list[_ImportResultsResponse_unsold]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 

@@ -15,6 +15,7 @@ export const problemWords: Readonly<Record<PaymentProblemKind, string>> = {
   refund_failed: t`Refund failed`,
   dispute: t`Disputed payment`,
   parked: t`Sold again after a payment`,
+  page_failed: t`The payment page did not open`,
 }
 
 const stillOwed = t`The amount is still owed. The buyer can pay with the link on the invoice, or you can record another payment there.`
@@ -31,6 +32,7 @@ export const problemAdvice: Readonly<Record<PaymentProblemKind, string>> = {
   refund_failed: t`The money did not reach the buyer. Try again, or return it in another way.`,
   dispute: t`The buyer has disputed this payment with their bank. Respond in Stripe’s dashboard. If you lose, the buyer owes the amount again.`,
   parked: t`This lot was paid for before a backup was restored, and has been sold again. Nothing is charged until you decide.`,
+  page_failed: t`This buyer tried to pay, but Stripe opened no page. Correct the cause and ask them to try again, or record another payment.`,
 }
 
 export const actionWords: Readonly<Record<ResolutionAction, string>> = {

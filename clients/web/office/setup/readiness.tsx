@@ -39,10 +39,14 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   mail_on: (from) => t`Messages are sent from ${from}.`,
   mail_off: () => t`Guests get no invitations or notices by e-mail.`,
   mail_delayed: (why) => t`Some messages are delayed and will be tried again: ${why}`,
+  mail_refusals: (why) => t`Some recent messages were refused: ${why}`,
+  mail_refused: (why) =>
+    t`The latest messages were all refused. Check that your provider lets this account write to anyone. ${why}`,
   mail_failing: (why) => t`E-mail is not being sent: ${why}`,
   cards_live: () => t`Stripe is in live mode: cards are charged.`,
   cards_test: () => t`Stripe is in test mode: no money moves.`,
   cards_off: () => t`Guests cannot pay by card.`,
+  cards_refused: (why) => t`Stripe refuses payments or refunds: ${why}`,
   cards_failing: (why) => t`Card payments cannot be read: ${why}`,
   backup_good: (at) => t`Last good check: ${momentInWords(Date.parse(at))}`,
   backup_same_disk: (folder) =>

@@ -1,5 +1,6 @@
 /** The operator's page for mail, card payments and the continuous backup. */
 import type { JSX } from 'preact'
+import { listStripePermissions } from '../../../../protocol/stripe-permissions.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -51,7 +52,7 @@ function CardsSetup(props: PartProps<'cards'>): JSX.Element {
       part="cards"
       title={t`Card payments`}
       summary={summary.filter(Boolean).join(' ')}
-      passed={t`Stripe accepted the key.`}
+      passed={t`Stripe accepted the key, and opened pages for paying and for saving a card.`}
       question={
         mode === 'live' &&
         t`Replace the live key? Saved cards and refunds work only with a live key of the same Stripe account.`
@@ -61,8 +62,9 @@ function CardsSetup(props: PartProps<'cards'>): JSX.Element {
       {fields.secret(
         'key',
         t`Secret key`,
-        t`Copy it from API keys in Stripe’s dashboard. It begins with sk_.`,
+        t`Copy it from API keys in Stripe’s dashboard. It begins with sk_ or rk_.`,
       )}
+      <p class="hint">{t`A restricted key needs these permissions: ${listStripePermissions()}.`}</p>
     </SetupPanel>
   )
 }

@@ -14,6 +14,7 @@ import type { ChargeOutcome } from '../../../../protocol/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { reads, type SavedCardView } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import {
   beginCharge,
@@ -96,7 +97,12 @@ export class Collector {
     } catch (error) {
       // Stripe would repeat its error for this key, so the next try needs a new attempt.
       if (!(error instanceof StripeCallError)) throw error
-      await recordAttempt(link.cluster, { attemptId, status: 'cancelled' })
+      const isShown = await isFeatureOn(link.cluster, 'outside_checks')
+      await recordAttempt(link.cluster, {
+        attemptId,
+        status: 'cancelled',
+        reason: isShown ? error.message : undefined,
+      })
       throw error.reason.code.startsWith('amount_too_') ? new CardRefusal('amount', error.message) : error
     }
   }

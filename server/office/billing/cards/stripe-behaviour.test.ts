@@ -193,3 +193,40 @@ test('MARTILLO_STRIPE_METHODS allows a bank debit for an invoice, but not as a s
   fake.submitPage(await sale.checkOut(invoice), testDebit)
   await sale.untilInvoice(invoice, ({ card }) => card?.status === 'pending')
 })
+
+test('a page that Stripe refuses reaches staff and the readiness check with its cause, until one opens', async () => {
+  const { fake, sale } = await open()
+  const invoice = await sale.sell()
+  const readCheck = async () =>
+    (await sale.must('/house/readiness'))['checks'].find(({ name }: { name: string }) => name === 'Stripe')
+  const readProblems = async () => (await sale.must(`${sale.path}/payment-problems`))['problems']
+  for (const [forbidden, cause] of [
+    [undefined, 'cannot currently make live charges'],
+    [/^POST/, 'The key [key] does not have the required permissions'],
+  ] as const) {
+    Object.assign(fake, { forbidden, isActivated: false })
+    await expect(sale.checkOut(invoice)).rejects.toThrow()
+    expect(await readCheck()).toMatchObject({ state: 'fault', detail: expect.stringContaining(cause) })
+    expect(await readProblems()).toMatchObject([
+      { kind: 'page_failed', invoiceId: invoice.id, reason: expect.stringContaining(cause) },
+    ])
+  }
+  Object.assign(fake, { forbidden: undefined, isActivated: true })
+  await sale.checkOut(invoice)
+  expect(await readCheck()).toMatchObject({ state: 'well' })
+  expect(await readProblems()).toEqual([])
+})
+
+test('a dispute that ends in an unknown way goes to staff, even if they dismissed it while it was open', async () => {
+  const { fake, sale } = await open()
+  const invoice = await sale.sell()
+  const { id } = fake.dispute(fake.submitPage(await sale.checkOut(invoice))['payment_intent'])
+  const readProblems = async () => (await sale.must(`${sale.path}/payment-problems`))['problems']
+  await until('the dispute', async () => (await readProblems()).length === 1)
+  await sale.must(`/payment-problems/${(await readProblems())[0].id}/resolution`, { action: 'dismiss' })
+  fake.closeDispute(id, 'prevented')
+  await until('its end', async () => (await readProblems()).length === 1)
+  expect(await readProblems()).toMatchObject([
+    { kind: 'dispute', reason: expect.stringContaining('prevented') },
+  ])
+})

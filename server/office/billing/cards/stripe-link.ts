@@ -93,6 +93,11 @@ export class StripeLink {
     return await this.#adapter
   }
 
+  /** Why Stripe refuses this server's pages, charges or refunds, if it does. */
+  async findRefusal(): Promise<string | undefined> {
+    return (await this.#adapter)?.refusals.latest
+  }
+
   /** Abandons the work in flight. Reconciliation finds its outcome later. */
   close(): void {
     this.#closing.abort()

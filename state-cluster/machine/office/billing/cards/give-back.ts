@@ -69,7 +69,15 @@ export function recordReturn(context: ApplyContext, command: RecordReturn): Repl
       ofKind.find(({ last }) => reference !== undefined && last.reference === reference) ??
       ofKind.find(isRequest)
     if (known === undefined && reference === undefined) return decided('not_found')
-    if (known !== undefined && order[status] <= order[known.last.status]) return decided('repeated', known)
+    // A dispute that has ended in an unknown way stays open, with a reason that says so.
+    const hasNewReason =
+      context.state.group.has('outside_checks') &&
+      status === 'open' &&
+      known?.last.status === 'open' &&
+      reason !== undefined &&
+      reason !== known.last.reason
+    if (known !== undefined && order[status] <= order[known.last.status] && !hasNewReason)
+      return decided('repeated', known)
     const change = compact({ amount: known?.last.amount ?? amount, status, reference, reason, dueAtMs })
     return decided('recorded', writeReturn(context, book, payment, known, change))
   })

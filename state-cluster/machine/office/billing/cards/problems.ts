@@ -58,6 +58,19 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
       actions: ['dismiss'],
     }
   }
+  const pages = attempts.filter(({ last }) => last.kind === 'checkout' && last.status !== 'begun')
+  for (const { begunAtMs, last } of new Map(pages.map((one) => [one.last.invoiceId, one])).values()) {
+    const { pageId, reason, reference, status } = last
+    // Servers give a reason for a page that never opened only with the feature `outside_checks`.
+    const hasFailed = status === 'cancelled' && reason !== undefined && (pageId ?? reference) === undefined
+    if (hasFailed && isStillOwed(book, last))
+      yield {
+        ...viewAbout(last, begunAtMs),
+        ...compact({ invoiceId: invoiceFor(book, last)?.id, reason }),
+        kind: 'page_failed',
+        actions: ['dismiss'],
+      }
+  }
   for (const payment of payments) {
     const { isUnmatched, recorded, returns } = payment
     const amount = heldOf(payment) > 0 ? spareOf(book, payment) : 0

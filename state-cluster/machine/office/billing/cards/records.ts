@@ -74,8 +74,12 @@ export class CardRecords {
   fold(event: BookEvent): void {
     if (event.type === 'attempt_recorded') this.addAttempt(event)
     else if (event.type === 'provider_payment_recorded') this.addPayment(event)
-    else if (event.type === 'return_recorded') this.addReturn(event)
-    else if (event.type === 'payment_recorded' && event.source !== undefined) this.place(event, event.source)
+    else if (event.type === 'return_recorded') {
+      // News of an open dispute needs another look.
+      if (event.status === 'open') this.dismissals.delete(event.id)
+      this.addReturn(event)
+    } else if (event.type === 'payment_recorded' && event.source !== undefined)
+      this.place(event, event.source)
     else if (event.type === 'problem_resolved') {
       if (event.action === 'dismiss') this.dismissals.set(event.id, event)
       const payment = this.payments.get(event.id)

@@ -91,6 +91,7 @@ export const problemView = message('payment problem', {
     refund_failed: 9,
     dispute: 10,
     parked: 11,
+    page_failed: 12,
   }),
   invoiceNumber: optional(text()),
   lots: optional(list(text())),
