@@ -51,6 +51,7 @@ const slowUnit = [
   'server/office/people/identity/devices.test.ts',
   'cmd/wiring/order-books.test.ts',
   'server/engine/dispatch/access-table.test.ts',
+  'server/engine/dispatch/resent-writes.test.ts',
   'server/engine/limits/abuse.test.ts',
   'server/engine/transport/node.test.ts',
   'server/engine/transport/tls.test.ts',

@@ -70,12 +70,14 @@ function ofProblem({ problem }: ProblemError): CliFailure {
   return new CliFailure(exitCodes.refused, withAdvice(`refused: ${text}`, code), facts)
 }
 
+const mayHaveCounted = '; if the request arrived, it may have taken effect'
+
 function ofClientError(error: ClientError): CliFailure {
   switch (error.code) {
     case 'unreachable':
       return new CliFailure(
         exitCodes.unreachable,
-        `${error.message} (start a server with martillo start, or choose another with --url)`,
+        `${error.message} (start a server with martillo start, or choose another with --url)${error.idempotencyKey === undefined ? '' : mayHaveCounted}`,
         { code: 'unreachable' },
       )
     case 'outcome_unknown':

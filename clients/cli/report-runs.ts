@@ -31,7 +31,6 @@ export interface OutputOptions extends TargetOptions {
 }
 
 const publishMs = 1_000
-const requestTimeoutMs = 30_000
 
 export const sizeText = ({ bytes, rows }: Pick<Manifest, 'bytes' | 'rows'>): string =>
   `${rows} rows, ${(bytes / 1e6).toFixed(1)} MB`
@@ -58,10 +57,9 @@ export function reportFailure(error: unknown): CliFailure {
   return failure
 }
 
-/** Creates an HTTP client that retries through a server restart, and times out if the server hangs. */
+/** Creates an HTTP client that retries through a server restart. */
 export async function patientHttp(target: Target, repeats = 5): Promise<HouseHttp> {
   return target.http(await target.requireManagingToken(), {
-    fetch: (url, request) => fetch(url, { ...request, signal: AbortSignal.timeout(requestTimeoutMs) }),
     repeatsMax: 4 * repeats,
     unreachableRepeatsMax: repeats,
   })

@@ -372,6 +372,47 @@ const bidding: readonly Scenario[] = [
     },
   },
   {
+    title: 'CLIENT4 a token that no request can carry is reported as invalid',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: '“a.b.c”' })
+      await driver.hear('state', { name: 'closed', reason: 'token' })
+      driver.tell({ do: 'bid_over_http', auctionId, amount: 500 })
+      await driver.hear('answer', { outcome: 'rejected', code: 'token_invalid' })
+    },
+  },
+  {
+    title: 'CLIENT14 over HTTP a write whose response is lost is sent again under its key',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })
+      driver.tell({ do: 'bid_over_http', auctionId, amount: 500 })
+      const next = () => house.requests.next(() => true, 'request')
+      const first = await next()
+      first.drop()
+      const second = await next()
+      second.answer(502, { message: 'Bad Gateway' })
+      const third = await next()
+      for (const { body, headers } of [second, third]) {
+        deepEqual([body, headers['idempotency-key']], [first.body, first.headers['idempotency-key']])
+        ok(Number(headers['idempotency-age']) >= 1)
+      }
+      third.answer(201, { type: 'bid_accepted' })
+      await driver.hear('answer', { outcome: 'accepted' })
+    },
+  },
+  {
+    title: 'CLIENT9 a bid that waits while the token is refused ends as closed, not as unreachable',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })
+      const line = await house.line()
+      driver.tell(bid)
+      // The driver takes orders in sequence, so the bid waits by the time that it reports the time.
+      driver.tell({ do: 'time' })
+      await driver.hear('time', {})
+      line.close(4401)
+      await driver.hear('answer', { requestId: 'r-1', outcome: 'failed', code: 'closed' })
+    },
+  },
+  {
     title: 'CLIENT14 over HTTP a request has one key and its age through all repeats',
     async play(house, driver) {
       driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })

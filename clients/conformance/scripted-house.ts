@@ -126,6 +126,8 @@ export interface Asked {
   readonly headers: IncomingHttpHeaders
   readonly body: string
   answer(status: number, body: object, headers?: Readonly<Record<string, string>>): void
+  /** Closes the connection without a response. */
+  drop(): void
 }
 
 export class ScriptedHouse {
@@ -145,7 +147,11 @@ export class ScriptedHouse {
       for await (const chunk of request) body += String(chunk)
       const { headers, method = '', url: path = '' } = request
       this.requests.push({
-        ...{ method, path, headers, body },
+        method,
+        path,
+        headers,
+        body,
+        drop: () => response.destroy(),
         answer(status, value, own = {}) {
           response
             .writeHead(status, { 'content-type': 'application/json', ...own })

@@ -8,7 +8,7 @@ import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
 import type { Problem } from '../../protocol/problems.ts'
 
 export type ClientErrorCode =
-  /** The connection could not be made, or was lost before a response arrived. */
+  /** The connection could not be made, or no response arrived in time. */
   | 'unreachable'
   /** The session was closed by `close()`, or permanently by the server. */
   | 'closed'
@@ -24,6 +24,10 @@ export type ClientErrorCode =
 export class ClientError extends Error {
   readonly code: ClientErrorCode
   readonly frameCode: FrameErrorCode | undefined
+  /** The key of a write over HTTP. The write may have taken effect, so pass the key when you send it again. */
+  declare idempotencyKey?: string
+  /** The id of a bid on a session, with the same use. */
+  declare requestId?: string
   constructor(
     code: ClientErrorCode,
     message: string,
@@ -39,9 +43,13 @@ export class ClientError extends Error {
 /** An HTTP error response with problem details (RFC 9457). */
 export class ProblemError extends Error {
   readonly problem: Problem
+  readonly code: Problem['code']
+  /** The key of the write. After a status of 500 or more, pass it when you send the write again. */
+  declare idempotencyKey?: string
   constructor(problem: Problem) {
     super(problem.detail === undefined ? problem.title : `${problem.title}: ${problem.detail}`)
     this.name = 'ProblemError'
     this.problem = problem
+    this.code = problem.code
   }
 }

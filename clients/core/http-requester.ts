@@ -1,15 +1,17 @@
 /**
  * Sends HTTP requests to a server, and retries them.
  *
- * A write keeps the same Idempotency-Key across retries, so it takes effect once. Responses with status 429
- * or 503 are retried a few times, honouring Retry-After. An error response throws `ProblemError`, and a
- * missing or unreadable response throws `ClientError`. Source: docs/reference/protocol.md, "HTTP".
+ * A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
+ * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
+ * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
+ * Source: docs/reference/spec.md CLIENT14.
  */
 import type { RequestId } from '../../protocol/ids.ts'
 import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/ignored-fields.ts'
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
 import type { Problem } from '../../protocol/problems.ts'
+import { unkeyedWrites } from '../../protocol/unkeyed-writes.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { ClientError, ProblemError } from './errors.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from './ports.ts'
@@ -24,18 +26,30 @@ export interface HouseHttpOptions {
   readonly newId: NewId
   /** The maximum number of retries after status 429 or 503. Default: 5. */
   readonly repeatsMax?: number
-  /** The maximum number of retries when no response arrives, for example during a restart. Default: 0. */
+  /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects, else 0. */
   readonly unreachableRepeatsMax?: number
+  /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a file. */
+  readonly timeoutMs?: number
   /** Called when the server did not know some fields of a write, with their dotted paths. */
   readonly onIgnoredFields?: (paths: readonly string[]) => void
 }
 
 const repeatsMaxDefault = 5
+const resendsMaxDefault = 3
+const timeoutMsDefault = 30_000
+const fileTimeoutMsDefault = 600_000
 const retryAfterMsDefault = 500
 const retryAfterMsMax = 10_000
 /** A request that accepts any media type gets its response as bytes. */
 const anyType = '*/*'
 const json = 'application/json'
+
+const malformedToken: Problem = {
+  type: '/problems/token_invalid',
+  title: 'The token is not valid',
+  status: 401,
+  code: 'token_invalid',
+}
 
 export function queryText(query: object): string {
   const parts = Object.entries(query)
@@ -69,6 +83,11 @@ interface Received {
   readonly response: HttpResponse
   readonly text: string
   readonly file?: ArrayBuffer | undefined
+}
+
+/** The standard `AbortController`, on the platforms that have it. */
+const { AbortController: Aborter } = globalThis as {
+  AbortController?: new () => { readonly signal: unknown; abort(): void }
 }
 
 export class HttpRequester {
@@ -114,75 +133,87 @@ export class HttpRequester {
   }
 
   /** Sends any request, and parses its response as JSON. */
-  async call<Answer>(method: string, path: string, content?: Content): Promise<Answer> {
-    const { response, text } = await this.exchange(method, path, content)
-    return answerOf<Answer>(response, text)
+  call<Answer>(method: string, path: string, content?: Content): Promise<Answer> {
+    return this.#request(method, path, content, json, answerOf<Answer>)
   }
 
   /** Sends any request, and returns its successful response unparsed. */
-  async exchange(method: string, path: string, content?: Content, accept = json): Promise<Received> {
-    const { repeatsMax = repeatsMaxDefault } = this.#options
+  exchange(method: string, path: string, content?: Content, accept = json): Promise<Received> {
+    return this.#request(method, path, content, accept, (received) => received)
+  }
+
+  async #request<Answer>(
+    method: string,
+    path: string,
+    content: Content | undefined,
+    accept: string,
+    read: (received: Received) => Answer,
+  ): Promise<Answer> {
     const token = content?.isAnonymous ? undefined : this.#options.token?.()
+    // `fetch` would refuse the header, which looks the same as a network failure.
+    if (/[^ -~]/.test(token?.trim() ?? '')) throw new ProblemError(malformedToken)
     const headers: Record<string, string> = { accept, ...content?.headers }
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
-    if (content !== undefined) {
-      headers['content-type'] = content.type ?? json
-      headers['idempotency-key'] = content.key ?? this.#options.newId()
-    }
-    const first = { method, headers, ...(content === undefined ? {} : { body: content.body }) }
-    const request = this.#aging(first, content !== undefined)
-    for (let repeats = 0; ; repeats += 1) {
-      const heard = await this.#reach(path, request)
-      const { response, text } = heard
-      const ignored = response.headers.get(ignoredFieldsHeader)
-      if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
-      if (response.status >= 200 && response.status < 300) return heard
-      const isRepeatable =
-        (response.status === 429 && content?.reportsLimit !== true) || response.status === 503
-      if (!isRepeatable || repeats >= repeatsMax) throw failureOf(response, text)
-      await this.#pause(response.headers.get('retry-after'))
-    }
-  }
-
-  /**
-   * Returns a function that builds each attempt's request. Retries carry `Idempotency-Age`, the ms since the
-   * first attempt.
-   */
-  #aging(first: HttpRequest, hasKey: boolean): () => HttpRequest {
-    const { clock } = this.#options
-    const sentMs = clock.monotonicMs()
-    let isFirst = true
-    return () => {
-      if (isFirst || !hasKey) {
-        isFirst = false
-        return first
-      }
-      const ageMs = Math.max(1, Math.ceil(clock.monotonicMs() - sentMs))
-      return { ...first, headers: { ...first.headers, 'idempotency-age': String(ageMs) } }
-    }
-  }
-
-  async #reach(path: string, request: () => HttpRequest): Promise<Received> {
-    const backoff = new Backoff(defaultBackoff, this.#options.random)
-    for (let left = this.#options.unreachableRepeatsMax ?? 0; left > 0; left -= 1) {
-      try {
-        return await this.#ask(path, request())
-      } catch {
-        await this.#wait(backoff.next())
-      }
-    }
-    return await this.#ask(path, request())
-  }
-
-  async #ask(path: string, request: HttpRequest): Promise<Received> {
+    if (content === undefined) return read(await this.#repeat(path, { method, headers }))
+    const idempotencyKey = content.key ?? this.#options.newId()
+    headers['content-type'] = content.type ?? json
+    headers['idempotency-key'] = idempotencyKey
     try {
-      const response = await this.#options.fetch(this.#base + path, request)
-      if (request.headers['accept'] === anyType && response.status === 200)
-        return { response, text: '', file: await response.arrayBuffer?.() }
-      return { response, text: await response.text() }
-    } catch (cause) {
-      throw new ClientError('unreachable', `no response from ${this.#base}`, { cause })
+      return read(await this.#repeat(path, { method, headers, body: content.body }, content))
+    } catch (error) {
+      throw Object.assign(error as Error, { idempotencyKey })
     }
+  }
+
+  /** Sends a request until it succeeds or has no retries left. A write's retries carry the ms since its first attempt. */
+  async #repeat(path: string, first: HttpRequest, write?: Content): Promise<Received> {
+    const { clock, onIgnoredFields, random } = this.#options
+    const resendsMax = write && !unkeyedWrites.test(path) ? resendsMaxDefault : 0
+    let { repeatsMax = repeatsMaxDefault, unreachableRepeatsMax = resendsMax } = this.#options
+    const backoff = new Backoff(defaultBackoff, random)
+    const sentMs = clock.monotonicMs()
+    for (let request = first; ; ) {
+      const received = await this.#ask(path, request).catch((cause: unknown) => {
+        if (unreachableRepeatsMax > 0) return undefined
+        throw new ClientError('unreachable', `no response from ${this.#base}`, { cause })
+      })
+      if (received === undefined || (unreachableRepeatsMax > 0 && isLostBehindProxy(received))) {
+        unreachableRepeatsMax -= 1
+        await this.#wait(backoff.next())
+      } else {
+        const { headers, status } = received.response
+        const ignored = headers.get(ignoredFieldsHeader)
+        if (ignored) onIgnoredFields?.(readIgnoredFields(ignored))
+        if (status >= 200 && status < 300) return received
+        const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
+        if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
+        repeatsMax -= 1
+        await this.#pause(headers.get('retry-after'))
+      }
+      const age = String(Math.max(1, Math.ceil(clock.monotonicMs() - sentMs)))
+      if (write) request = { ...first, headers: { ...first.headers, 'idempotency-age': age } }
+    }
+  }
+
+  /** Makes one attempt. Rejects if the whole response has not arrived within the time limit. */
+  #ask(path: string, request: HttpRequest): Promise<Received> {
+    const wantsFile = request.headers['accept'] === anyType
+    const hasFile = wantsFile || typeof request.body === 'object'
+    const { clock, fetch, timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault } = this.#options
+    const aborter = Aborter && new Aborter()
+    const receive = async (): Promise<Received> => {
+      const response = await fetch(this.#base + path, { ...request, signal: aborter?.signal } as HttpRequest)
+      return wantsFile && response.status === 200
+        ? { response, text: '', file: await response.arrayBuffer?.() }
+        : { response, text: await response.text() }
+    }
+    return new Promise((resolve, reject) => {
+      const cancel = clock.setTimer(timeoutMs, () => {
+        reject(new Error('timed out'))
+        aborter?.abort()
+      })
+      receive().finally(cancel).then(resolve, reject)
+    })
   }
 
   #pause(retryAfter: string | null): Promise<void> {
@@ -198,7 +229,7 @@ export class HttpRequester {
   }
 }
 
-function answerOf<Answer>(response: HttpResponse, text: string): Answer {
+function answerOf<Answer>({ response, text }: Received): Answer {
   // Callers of routes that return 204 read no fields, so an empty object is enough.
   if (response.status === 204) return {} as Answer
   const read = readJson(text, answerDepthMax)
@@ -210,7 +241,11 @@ function answerOf<Answer>(response: HttpResponse, text: string): Answer {
   return read.value as Answer
 }
 
-function failureOf(response: HttpResponse, text: string): ProblemError | ClientError {
+/** A proxy responds with 502 or 504 when the server dies. The server's own errors are problems. */
+const isLostBehindProxy = (received: Received): boolean =>
+  [502, 504].includes(received.response.status) && failureOf(received) instanceof ClientError
+
+function failureOf({ response, text }: Received): ProblemError | ClientError {
   const read = readJson(text, answerDepthMax)
   if (read.ok && isProblem(read.value)) return new ProblemError(read.value)
   return new ClientError(

@@ -12,17 +12,21 @@ interface Answer {
   readonly retryAfter?: string
 }
 
+/** Stands for a response that never arrives. */
+const silence: Answer = { status: 0, body: '' }
+
 function house(...answers: readonly (Answer | Error)[]) {
-  return patientHouse(0, ...answers)
+  return patientHouse(undefined, ...answers)
 }
 
-function patientHouse(unreachableRepeatsMax: number, ...answers: readonly (Answer | Error)[]) {
+function patientHouse(unreachableRepeatsMax: number | undefined, ...answers: readonly (Answer | Error)[]) {
   const calls: (HttpRequest & { readonly url: string })[] = []
   const clock = new ManualClock()
   const fetch: Fetch = async (url, request) => {
     const answer = answers[calls.length]
     calls.push({ url, ...request })
     if (answer === undefined || answer instanceof Error) throw answer ?? new Error('no answer is left')
+    if (answer === silence) return new Promise(() => {})
     const text = typeof answer.body === 'string' ? answer.body : JSON.stringify(answer.body)
     return {
       status: answer.status,
@@ -38,7 +42,7 @@ function patientHouse(unreachableRepeatsMax: number, ...answers: readonly (Answe
     clock,
     random: () => 0,
     newId: () => `key-${++ids}`,
-    unreachableRepeatsMax,
+    ...(unreachableRepeatsMax !== undefined && { unreachableRepeatsMax }),
   })
   return { http, calls, clock }
 }
@@ -148,6 +152,44 @@ describe('HouseHttp', () => {
     await settle()
     never.clock.advance(125)
     await failed
+  })
+
+  it('CLIENT14 gives each attempt 30 seconds, resends a write three times, and then reports its key', async () => {
+    const { http, calls, clock } = house(...Array(9).fill(silence))
+    const failed = expect(http.registerBuyer({ name: 'Ann' })).rejects.toMatchObject({
+      code: 'unreachable',
+      idempotencyKey: 'key-1',
+    })
+    for (const ms of [30_000, 125, 30_000, 250, 30_000, 500, 30_000]) {
+      await settle()
+      clock.advance(ms)
+    }
+    await failed
+    expect(calls.map(({ headers }) => headers['idempotency-key'])).toEqual(Array(4).fill('key-1'))
+    expect(calls.map(({ headers }) => headers['idempotency-age'])).toEqual([
+      undefined,
+      '30125',
+      '60375',
+      '90875',
+    ])
+
+    const read = expect(http.auctions()).rejects.toMatchObject({ code: 'unreachable' })
+    clock.advance(30_000)
+    await read
+  })
+
+  it('CLIENT14 does not resend a write that would send a second e-mail', async () => {
+    const { http, calls } = house(new Error('ECONNRESET'))
+    await expect(http.inviteBuyer('ann')).rejects.toMatchObject({ code: 'unreachable' })
+    expect(calls).toHaveLength(1)
+  })
+
+  it('CLIENT14 a problem carries its code and the key of the write', async () => {
+    const { http } = house({ status: 500, body: problem(500, 'internal') })
+    await expect(http.registerBuyer({ name: 'Ann' }, 'mine' as RequestId)).rejects.toMatchObject({
+      code: 'internal',
+      idempotencyKey: 'mine',
+    })
   })
 
   it('CLIENT14 distinguishes an unreachable house from one whose answer is not understood', async () => {

@@ -8,7 +8,7 @@
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { isRetried } from '../../protocol/frame-errors.ts'
 import type { ServerFrameOf } from '../../protocol/server-frames.ts'
-import { ClientError } from './errors.ts'
+import { ClientError, type ClientErrorCode } from './errors.ts'
 import type { Clock, Random } from './ports.ts'
 import type { BidOutcome, OrderOutcome } from './session-types.ts'
 
@@ -67,8 +67,8 @@ export class PendingRequests {
       )
     return new Promise((resolve, reject) => {
       const settle = (outcome: Outcome | ClientError): void => {
-        if (outcome instanceof ClientError) reject(outcome)
-        else resolve(outcome)
+        if (!(outcome instanceof ClientError)) resolve(outcome)
+        else reject(Object.assign(outcome, 'requestId' in frame && { requestId: frame.requestId }))
       }
       const bid: Pending = { frame, settle, retries: 0, sentMs: undefined, cancelTimers: [] }
       const { clock, patienceMs } = this.#options
@@ -101,7 +101,7 @@ export class PendingRequests {
     return bid
   }
 
-  #giveUp(id: number, why: string): void {
+  #giveUp(id: number, why: string, codeIfUnsent: ClientErrorCode = 'unreachable'): void {
     const bid = this.#take(id)
     if (bid === undefined) return
     const { frame } = bid
@@ -110,7 +110,7 @@ export class PendingRequests {
     bid.settle(
       bid.sentMs !== undefined
         ? new ClientError('outcome_unknown', `${why}; ${how}`)
-        : new ClientError('unreachable', why),
+        : new ClientError(codeIfUnsent, why),
     )
   }
 
@@ -147,7 +147,7 @@ export class PendingRequests {
   }
 
   /** Rejects all pending requests, because the session has closed permanently. */
-  close(why: string): void {
-    for (const id of [...this.#pending.keys()]) this.#giveUp(id, why)
+  close(why: string, codeIfUnsent: ClientErrorCode): void {
+    for (const id of [...this.#pending.keys()]) this.#giveUp(id, why, codeIfUnsent)
   }
 }

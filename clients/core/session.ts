@@ -388,6 +388,11 @@ export class Session {
     const generation = this.#generation
     const isCurrent = (): boolean => generation === this.#generation
     const token = this.#options.token?.()
+    // No handshake could carry such a token, and the failure would look like a lost connection.
+    if (/[^\w.~+-]/.test(token ?? '')) {
+      this.#later(0, () => this.#onClose(meaningOfClose(4401)))
+      return
+    }
     const offered = [this.#codec.subprotocol, ...(token === undefined ? [] : [bearerSubprotocol(token)])]
     const { helloTimeoutMs = helloTimeoutMsDefault } = this.#options
     this.#later(helloTimeoutMs, () => this.#lose('connection_lost'))
@@ -467,7 +472,7 @@ export class Session {
     const { attemptsMax = Number.POSITIVE_INFINITY, firstAttemptsMax = attemptsMax } = this.#options
     if (this.#state.name !== 'open') this.#failures += 1
     if (this.#failures >= (this.#wasOpen ? attemptsMax : firstAttemptsMax)) {
-      this.#end('unreachable')
+      this.#end(reason === 'token' ? reason : 'unreachable')
       return
     }
     this.#urlAt += 1
@@ -488,7 +493,7 @@ export class Session {
     this.#streams.clear()
     this.#books.clear()
     this.#enter({ name: 'closed', reason })
-    this.#bids.close(this.#closedError(reason).message)
+    this.#bids.close(this.#closedError(reason).message, reason === 'token' ? 'closed' : 'unreachable')
   }
 
   // Frames received.

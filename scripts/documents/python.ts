@@ -5,6 +5,7 @@ import { closeCodes } from '../../protocol/close-codes.ts'
 import { frameErrors } from '../../protocol/frame-errors.ts'
 import { minorDigits } from '../../protocol/money.ts'
 import { privateEvents, publicEvents } from '../../protocol/server-frames.ts'
+import { unkeyedWrites } from '../../protocol/unkeyed-writes.ts'
 
 const namesOf = (entries: readonly string[]): string =>
   entries
@@ -33,6 +34,9 @@ ${closes.join('')}}
 ${setOf('RETRIED_ERRORS', retried)}
 ${setOf('PUBLIC_EVENTS', Object.keys(publicEvents))}
 ${setOf('PRIVATE_EVENTS', Object.keys(privateEvents))}
+# The paths of the writes that their idempotency key does not protect.
+UNKEYED_WRITES = r"${unkeyedWrites.source}"
+
 # Decimal places of the currencies that do not have two.
 MINOR_DIGITS: dict[str, int] = {
 ${digits.join('')}}

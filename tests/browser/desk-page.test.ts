@@ -155,7 +155,7 @@ test.runIf(here)(
   async () => {
     const sale = await openSale('live')
     const { desk, complaints, typeAhead } = await openDesk(sale)
-    // The room bid counts, but its response is lost.
+    // The room bid counts, but its response is lost, and so is that of each resend.
     await desk.route(/floor-bid/, (route) => route.fetch().then(() => route.abort()))
     await desk.keyboard.type('nr')
     await waitForText(desk, 'it may have counted')

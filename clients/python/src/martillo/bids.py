@@ -25,12 +25,15 @@ class ClientError(Exception):
     """A request ended without a decision from the server.
 
     `code` is `unreachable`, `outcome_unknown`, `closed`, `too_many_pending`, `unexpected_answer`, or the server's
-    code for a refused frame. After `outcome_unknown`, retry with the same request id.
+    code for a refused frame. After `outcome_unknown`, retry with the same `request_id`. A write over HTTP may have
+    taken effect after any of these, so retry it with the same `key`.
     """
 
-    def __init__(self, code: str, message: str) -> None:
+    def __init__(self, code: str, message: str, *, request_id: str | None = None) -> None:
         super().__init__(message)
         self.code = code
+        self.request_id = request_id
+        self.key: str | None = None
 
 
 class _Bid:
@@ -90,12 +93,12 @@ class PendingBids:
     def _fail(self, frame_id: Any, code: str, message: str) -> None:
         bid = self._take(frame_id)
         if bid is not None and not bid.outcome.done():
-            bid.outcome.set_exception(ClientError(code, message))
+            bid.outcome.set_exception(ClientError(code, message, request_id=bid.frame.get("requestId")))
 
-    def _give_up(self, frame_id: Any, why: str) -> None:
+    def _give_up(self, frame_id: Any, why: str, code_if_unsent: str = "unreachable") -> None:
         bid = self._pending.get(frame_id)
         was_sent = bid is not None and bid.sent_ms is not None
-        self._fail(frame_id, "outcome_unknown" if was_sent else "unreachable", why)
+        self._fail(frame_id, "outcome_unknown" if was_sent else code_if_unsent, why)
 
     def answered(self, frame: Frame) -> None:
         bid = self._take(frame["replyTo"])
@@ -119,7 +122,7 @@ class PendingBids:
             self._fail(frame_id, code, error["message"])
         return True
 
-    def close(self, why: str) -> None:
+    def close(self, why: str, code_if_unsent: str) -> None:
         """Fails all pending bids, because the session has closed permanently."""
         for frame_id in list(self._pending):
-            self._give_up(frame_id, why)
+            self._give_up(frame_id, why, code_if_unsent)

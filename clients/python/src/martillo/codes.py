@@ -60,6 +60,9 @@ PRIVATE_EVENTS = frozenset(
     }
 )
 
+# The paths of the writes that their idempotency key does not protect.
+UNKEYED_WRITES = r"\/((buyers|invoices|statements)\/[^/]+\/(invitation|send)|mail\/test|email\/start|endpoints\/[^/]+\/rotate|house(\/clock|\/setup\/mail)?|tokens\/revoke|guest-links)(\?|$)"
+
 # Decimal places of the currencies that do not have two.
 MINOR_DIGITS: dict[str, int] = {
     "BHD": 3,

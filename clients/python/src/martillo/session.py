@@ -208,6 +208,9 @@ class Session:
 
     async def _socket(self, url: str) -> None:
         token = self._token() if callable(self._token) else self._token
+        if token is not None and not re.fullmatch(r"[\w.~+-]*", token, re.ASCII):
+            # No handshake could carry it.
+            raise _Lost("token", "never")
         offered = [SUBPROTOCOL, *([] if token is None else [f"bearer.{token}"])]
         patience_s = HELLO_S if len(self._urls) == 1 else OPEN_WITH_OTHERS_S
         self._received_ms = monotonic_ms()
@@ -308,7 +311,7 @@ class Session:
             watch.end()
         self._watches.clear()
         self._enter(State("closed", reason))
-        self._bids.close(f"the session is closed ({reason})")
+        self._bids.close(f"the session is closed ({reason})", "closed" if reason == "token" else "unreachable")
 
     def _enter(self, state: State) -> None:
         self.state = state

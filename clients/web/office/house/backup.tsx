@@ -58,12 +58,17 @@ function ContinuousHealth(): JSX.Element {
   )
 }
 
+const backupTimeoutMs = 3_600_000
+
 /** The file is offered only after all of it has arrived. */
 async function fetchBackup(token: string): Promise<{ readonly file: Blob; readonly name: string }> {
+  const limit = new AbortController()
+  const timer = window.setTimeout(() => limit.abort(), backupTimeoutMs)
   try {
     const response = await fetch(`${houseUrlOf(location.href)}/backups`, {
       method: 'POST',
       headers: { authorization: `Bearer ${token}` },
+      signal: limit.signal,
     })
     if (!response.ok) throw new ProblemError((await response.json()) as Problem)
     const [, name = 'martillo.tar.gz'] =
@@ -73,5 +78,7 @@ async function fetchBackup(token: string): Promise<{ readonly file: Blob; readon
     throw cause instanceof ProblemError
       ? cause
       : new ClientError('unreachable', 'the download failed', { cause })
+  } finally {
+    window.clearTimeout(timer)
   }
 }
