@@ -238,3 +238,8 @@ export function completeTerms(format: string, given: OwnTerms = {}): OwnTerms | 
   })
   return complete.length === 0 ? undefined : Object.fromEntries(complete)
 }
+
+/** Whether a bid was refused because it does not reach the asking bid. */
+export function isShortOfAskingBid(code: string): boolean {
+  return code === 'bid_too_low' || code === 'bid_too_high'
+}

@@ -4,6 +4,7 @@
  * meaning. The order of the checks that yield them is the machine's. Source: docs/reference/protocol.md, "Rejection codes" and
  * "HTTP".
  */
+import { isShortOfAskingBid } from './formats.ts'
 
 export interface RejectionMeaning {
   /** Status of the HTTP answer. */
@@ -108,11 +109,6 @@ export type RejectionCode = keyof typeof rejections
 /** Whether a string is a rejection code of this version. */
 export function isRejectionCode(code: string): code is RejectionCode {
   return Object.hasOwn(rejections, code)
-}
-
-/** Whether a bid was refused because it does not reach the asking bid. */
-export function isShortOfAskingBid(code: string): boolean {
-  return code === 'bid_too_low' || code === 'bid_too_high'
 }
 
 /**

@@ -7,10 +7,10 @@
 import { randomBytes } from 'node:crypto'
 import type { Command } from 'commander'
 import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
-import { factsOfFormat, showsRanks } from '../../protocol/formats.ts'
+import { factsOfFormat, isShortOfAskingBid, showsRanks } from '../../protocol/formats.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
-import { isShortOfAskingBid, rejections } from '../../protocol/rejection-codes.ts'
+import { rejections } from '../../protocol/rejection-codes.ts'
 import {
   amountText,
   type BidOutcome,

@@ -4,9 +4,8 @@
  * A valid amount meets the asking bid. If the reader leads, it must also go beyond their current limit.
  */
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import { showsRanks } from '../../../protocol/formats.ts'
+import { isShortOfAskingBid, showsRanks } from '../../../protocol/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { isShortOfAskingBid } from '../../../protocol/rejection-codes.ts'
 import { money, plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isAwaited, isFalling, isHidden, isSecret, sentenceOf, unitsOf, wayInWords } from '../base/words.ts'

@@ -15,6 +15,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { CopyLink } from '../base/ui/copy-link.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { usePushed } from '../base/ui/use-pushed.ts'
+import { changeWatchList, isOnWatchList } from '../browse/account-watch-list.ts'
 import { setWatched, watchedIds } from '../browse/watch-list.ts'
 
 export function LotActions({ auction }: { readonly auction: AuctionView }): JSX.Element {
@@ -27,8 +28,6 @@ export function LotActions({ auction }: { readonly auction: AuctionView }): JSX.
   )
 }
 
-const loadAccountList = () => import('../browse/account-watch-list.ts')
-
 function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
   const app = useApp()
   const isWatched = useSignal(watchedIds().includes(id))
@@ -36,9 +35,8 @@ function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
   const changing = useRef<Promise<void> | undefined>(undefined)
   useLayoutEffect(() => {
     if (app.identity === undefined) return
-    loadAccountList()
-      .then(async ({ isOnWatchList }) => {
-        const isListed = await isOnWatchList(app, id)
+    isOnWatchList(app, id)
+      .then((isListed) => {
         if (changing.current === undefined) isWatched.value = isListed
       })
       // The masthead shows a lost connection, and the button still works.
@@ -50,8 +48,8 @@ function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
     isWatched.value = next
     if (app.identity === undefined) setWatched(id, next)
     else
-      changing.current = Promise.all([loadAccountList(), changing.current])
-        .then(([{ changeWatchList }]) => changeWatchList(app, id, next))
+      changing.current = Promise.resolve(changing.current)
+        .then(() => changeWatchList(app, id, next))
         .catch((error: unknown) => {
           isWatched.value = !next
           app.say(sentenceFor(error), 'bad')

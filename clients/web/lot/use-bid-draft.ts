@@ -7,8 +7,8 @@
  */
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
+import { isShortOfAskingBid } from '../../../protocol/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { isShortOfAskingBid } from '../../../protocol/rejection-codes.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import { plainAmount } from '../base/money-text.ts'
 import { isFalling } from '../base/words.ts'

@@ -1,6 +1,6 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import { isShortOfAskingBid } from '../../../protocol/rejection-codes.ts'
+import { isShortOfAskingBid } from '../../../protocol/formats.ts'
 import type { Cluster } from '../../../state-cluster/index.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import type { Arrivals } from '../arrivals.ts'

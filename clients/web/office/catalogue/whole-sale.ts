@@ -1,3 +1,4 @@
+/** Sends a change to all lots of a sale as one request. */
 import type { SaleBody, SaleChangeBody } from '../../../../protocol/sale-answers.ts'
 import { apiOf, type Input } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
