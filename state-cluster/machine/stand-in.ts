@@ -6,13 +6,14 @@
 import type { AuctionId } from '../../protocol/ids.ts'
 import { encodeCommand } from './commands.ts'
 import { InvariantError } from './core/assert.ts'
-import type { Command, CommandDefinition } from './core/domain.ts'
+import type { Command, CommandDefinition, CommandOf } from './core/domain.ts'
 import { hashPlain, type Lanes } from './core/plain.ts'
-import type { SetAside } from './engine/incidents/commands.ts'
 import { describeCommand } from './engine/incidents/holds.ts'
 import { causeLengthMax } from './engine/incidents/incidents.ts'
 import { digestOf } from './request-memory.ts'
 import { definitionOf } from './tables.ts'
+
+type SetAside = CommandOf<'set_aside'>
 
 /** A group cannot work without these commands, so refusing one would hide an outage instead of ending it. */
 const essential: ReadonlySet<Command['type']> = new Set([

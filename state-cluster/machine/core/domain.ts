@@ -65,6 +65,7 @@ export interface OutboxKinds {}
 export interface StateParts {}
 
 export type Command = CommandTypes[keyof CommandTypes]
+export type CommandOf<Type extends keyof CommandTypes> = CommandTypes[Type]
 export type PublicEvent = PublicEventTypes[keyof PublicEventTypes]
 export type PrivateEvent = PrivateEventTypes[keyof PrivateEventTypes]
 export type BookEvent = BookEventTypes[keyof BookEventTypes]
@@ -236,7 +237,7 @@ export interface Domain {
   violations?(state: DomainState): string[]
 }
 
-export interface CommandDefinition<C extends Command = Command> extends Variant<C> {
+export interface CommandDefinition<C extends { readonly type: string } = Command> extends Variant<C> {
   /** Carries out one command. Its file's header lists replies and events. */
   run(context: ApplyContext, command: C): Reply
   /** Whether `apply` can compute it in this build; a leader refuses any other. Absent: always. */

@@ -8,16 +8,34 @@
  * Invariant: an accepted buy_now ends the auction, and its bidder is the winner at the fixed price.
  * Source: docs/reference/spec.md BID2, BUYNOW1–BUYNOW3.
  */
+
+import { id } from '../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse, refuseMissing } from '../../core/refuse.ts'
+import { requested, resent } from '../../core/requested.ts'
 import { refuseUnseen } from './binding.ts'
-import type { BuyNow } from './commands.ts'
+import { type BuyNow, seen } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
+import { buyNowRequest } from './requests.ts'
 import { refuseBeyondLimit } from './sales/admission.ts'
+import { notingOwnBid } from './sales/joining.ts'
 import { sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
 import { refuseBid } from './visibility.ts'
+
+export const buyNowCommand = declareCommand('buy_now', 66, {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  ...resent,
+  seen,
+}).as({
+  feature: ({ seen }) => seen && 'catalogue',
+  request: buyNowRequest,
+  run: notingOwnBid(buyNow),
+})
 
 export function buyNow(context: ApplyContext, sent: BuyNow): Reply {
   const command = sendAsParty(context.state, sent)

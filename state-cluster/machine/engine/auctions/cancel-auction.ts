@@ -7,16 +7,22 @@
  * Invariant: a cancelled auction has no winner, and nobody gets won or lost.
  * Source: docs/reference/spec.md CLOSE4, CLOSE5, CLOSE7.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { declareCommand } from '../../core/command.ts'
 import { refuseByTime } from '../../core/refuse.ts'
-import type { CancelAuction } from './commands.ts'
+import { conditions, managed } from './commands.ts'
 import { cancel, isPastClose } from './lifecycle.ts'
 import { manage } from './managed.ts'
+import { managingRequest } from './requests.ts'
 
-export function cancelAuction(context: ApplyContext, command: CancelAuction): Reply {
-  return manage(context, command, (auction) => {
-    if (auction.hasEnded || isPastClose(auction, context.atMs)) return refuseByTime('auction_closed', auction)
-    cancel(context, auction)
-    return undefined
-  })
-}
+export const cancelAuctionCommand = declareCommand('cancel_auction', 68, { ...managed, ...conditions }).as({
+  request: managingRequest,
+  run(context, command) {
+    return manage(context, command, (auction) => {
+      if (auction.hasEnded || isPastClose(auction, context.atMs))
+        return refuseByTime('auction_closed', auction)
+      cancel(context, auction)
+      return undefined
+    })
+  },
+})

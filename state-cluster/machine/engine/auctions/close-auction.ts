@@ -8,12 +8,21 @@
  * Invariant: the result is the one that the close at the deadline would give for the same bids.
  * Source: docs/reference/spec.md CLOSE2–CLOSE4.
  */
+
+import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse, refuseByTime } from '../../core/refuse.ts'
 import { isUnnamed } from './auction.ts'
-import type { CloseAuction } from './commands.ts'
+import { type CloseAuction, conditions, managed } from './commands.ts'
 import { close } from './lifecycle.ts'
 import { manage } from './managed.ts'
+import { managingRequest } from './requests.ts'
+
+/** Ends the auction now, by the rules of a close (sold or passed). */
+export const closeAuctionCommand = declareCommand('close_auction', 67, { ...managed, ...conditions }).as({
+  request: managingRequest,
+  run: closeAuction,
+})
 
 export function closeAuction(context: ApplyContext, command: CloseAuction): Reply {
   return manage(context, command, (auction) => {

@@ -1,5 +1,5 @@
 /**
- * The auction commands, with their fields and stable codes. index.ts maps each to its handler.
+ * The fields that the auction commands share, and the hand-written codec of `place_bid`.
  *
  * The server or the CLI validates shapes and ranges before it creates a command. A released code never
  * changes its meaning, and a new field is appended with `added`.
@@ -25,12 +25,11 @@ import {
   text,
   type ValueOf,
   type Variant,
-  type VariantOf,
-  variant,
   word,
 } from '../../../../lib/wire/codec.ts'
 import type { OwnTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import type { CommandOf } from '../../core/domain.ts'
 import type { FeatureName } from '../../core/features.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { reason } from '../house/acts.ts'
@@ -149,21 +148,7 @@ export function featureOfTerms({
 export const privateFields = list(pair(text(), text()))
 export type PrivateFields = ValueOf<typeof privateFields>
 
-export const createAuction = variant('create_auction', 64, {
-  ...requested,
-  /** The server that received the request. It becomes the owner unless another has a much lower load. */
-  serverId: id<ServerId>(),
-  /** The server derives it from subject and request id, so a retry names the same auction and group. */
-  auctionId: id<AuctionId>(),
-  terms: auctionTerms,
-  ...resent,
-  private: added(privateFields),
-  /** The close that a batch's default times give the lot. `durationMs` only approximates it, unless the lot is a draft. */
-  closesAtMs: added(count),
-  /** The sender's role, if they add a lot to a sale that someone else created. The lot belongs to that seller. */
-  staffRole: added(word({ operator: 1, seller: 2 })),
-})
-export type CreateAuction = VariantOf<typeof createAuction>
+export type CreateAuction = CommandOf<'create_auction'>
 
 /** Where and when a bid reached a server (epoch ms). Only the fairness report uses this; no rule does. */
 const arrival = record('arrival', {
@@ -194,7 +179,7 @@ export interface PlaceBid {
   readonly mustNotLower?: true
 }
 
-const placeBidFields = record('place_bid', {
+const placeBidRecord = record('place_bid', {
   ...requested,
   auctionId: id<AuctionId>(),
   amount: number,
@@ -209,7 +194,7 @@ const placeBidFields = record('place_bid', {
 const placeBidCode = 65
 
 /** Bids are the hot path, so the common case is encoded and decoded by hand. */
-export const placeBid: Variant<PlaceBid> = {
+export const placeBidFields: Variant<PlaceBid> = {
   type: 'place_bid',
   code: placeBidCode,
   fields: spelled<PlaceBid>('place_bid', {
@@ -217,7 +202,7 @@ export const placeBid: Variant<PlaceBid> = {
       const { ageMs, amount, auctionId, quantity, requestId, subject } = bid
       const kind = bid.kind === 'max' ? 0 : 1
       if (quantity !== undefined || bid.arrival !== undefined || bid.seen !== undefined || bid.mustNotLower)
-        return placeBidFields.encode(bid as ValueOf<typeof placeBidFields>, code)
+        return placeBidRecord.encode(bid as ValueOf<typeof placeBidRecord>, code)
       return ageMs === undefined
         ? [code, subject, requestId, auctionId, amount, kind]
         : [code, subject, requestId, auctionId, amount, kind, ageMs]
@@ -242,7 +227,7 @@ export const placeBid: Variant<PlaceBid> = {
         isIdText(auctionId) &&
         typeof amount === 'number' &&
         (kind === 0 || kind === 1)
-      if (!isCommon) return placeBidFields.take(tuple, from, begun) as PlaceBid
+      if (!isCommon) return placeBidRecord.take(tuple, from, begun) as PlaceBid
       const bid: PlaceBid & { arrival?: Arrival | undefined } = {
         type: 'place_bid',
         subject: subject as SubjectId,
@@ -257,56 +242,19 @@ export const placeBid: Variant<PlaceBid> = {
   }),
 }
 
-export const buyNow = variant('buy_now', 66, { ...requested, auctionId: id<AuctionId>(), ...resent, seen })
-export type BuyNow = VariantOf<typeof buyNow>
-
-export const withdrawBid = variant('withdraw_bid', 72, {
-  ...requested,
-  auctionId: id<AuctionId>(),
-  ...resent,
-  /** Withdraws only the bid at this price. If absent, all of the bidder's bids are withdrawn. */
-  amount: added(number),
-})
-export type WithdrawBid = VariantOf<typeof withdrawBid>
+export type BuyNow = CommandOf<'buy_now'>
 
 /** A precondition: a management command is rejected unless the auction has these values. */
 export const expected = record('expected', { seq: optional(count), closesAtMs: optional(count) })
 export type Expected = ValueOf<typeof expected>
 
 /** A command that manages an auction; its seller and operators may send it. */
-const managed = { ...requested, operator: flag, auctionId: id<AuctionId>() }
-const conditions = { ...resent, expected: added(expected), reason }
+export const managed = { ...requested, operator: flag, auctionId: id<AuctionId>() }
+export const conditions = { ...resent, expected: added(expected), reason }
 
-/** Ends the auction now, by the rules of a close (sold or passed). */
-export const closeAuction = variant('close_auction', 67, { ...managed, ...conditions })
-export const cancelAuction = variant('cancel_auction', 68, { ...managed, ...conditions })
-export const pauseAuction = variant('pause_auction', 69, { ...managed, ...conditions })
-/** Starts the clock again, with the time that was left at the pause. */
-export const resumeAuction = variant('resume_auction', 70, { ...managed, ...conditions })
-export const extendAuction = variant('extend_auction', 71, {
-  ...managed,
-  /** 1 ms to 366 days. */
-  byMs: number,
-  ...conditions,
-})
-
-export type CloseAuction = VariantOf<typeof closeAuction>
-export type CancelAuction = VariantOf<typeof cancelAuction>
-export type PauseAuction = VariantOf<typeof pauseAuction>
-export type ResumeAuction = VariantOf<typeof resumeAuction>
-export type ExtendAuction = VariantOf<typeof extendAuction>
+export type CloseAuction = CommandOf<'close_auction'>
+type CancelAuction = CommandOf<'cancel_auction'>
+export type PauseAuction = CommandOf<'pause_auction'>
+type ResumeAuction = CommandOf<'resume_auction'>
+type ExtendAuction = CommandOf<'extend_auction'>
 export type ManagingCommand = CloseAuction | CancelAuction | PauseAuction | ResumeAuction | ExtendAuction
-
-declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly create_auction: CreateAuction
-    readonly place_bid: PlaceBid
-    readonly buy_now: BuyNow
-    readonly withdraw_bid: WithdrawBid
-    readonly close_auction: CloseAuction
-    readonly cancel_auction: CancelAuction
-    readonly pause_auction: PauseAuction
-    readonly resume_auction: ResumeAuction
-    readonly extend_auction: ExtendAuction
-  }
-}

@@ -14,13 +14,20 @@
  * Source: docs/reference/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
  */
 
+import { added, count, id, word } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
+import { hasLotPrefix, lotOfId } from '../../../../protocol/lots.ts'
+import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
+import { requested, resent } from '../../core/requested.ts'
 import { publishCreation } from '../house/acts.ts'
 import type { Auction } from './auction.ts'
-import type { CreateAuction } from './commands.ts'
+import { auctionTerms, type CreateAuction, featureOfTerms, privateFields } from './commands.ts'
 import { isWithdrawnLot } from './edits/plan-edit.ts'
+import { formatOf } from './formats/registry.ts'
 import { addAuction, hasCapacity } from './new-auction.ts'
+import { createAuctionRequest } from './requests.ts'
 import { addDraftLot, findDraftSale } from './sales/drafts/draft-lots.ts'
 import { hasPrivate, refusePrivate } from './sales/drafts/private-fields.ts'
 import { tellSale } from './sales/follow-lot.ts'
@@ -28,6 +35,36 @@ import { refuseLot } from './sales/lots.ts'
 import { placeFault, saleOfLotId, withSaleDefaults } from './sales/schedule.ts'
 import { Terms } from './stored-terms.ts'
 import { termsFault } from './terms.ts'
+
+export const createAuctionCommand = declareCommand('create_auction', 64, {
+  ...requested,
+  /** The server that received the request. It becomes the owner unless another has a much lower load. */
+  serverId: id<ServerId>(),
+  /** The server derives it from subject and request id, so a retry names the same auction and group. */
+  auctionId: id<AuctionId>(),
+  terms: auctionTerms,
+  ...resent,
+  private: added(privateFields),
+  /** The close that a batch's default times give the lot. `durationMs` only approximates it, unless the lot is a draft. */
+  closesAtMs: added(count),
+  /** The sender's role, if they add a lot to a sale that someone else created. The lot belongs to that seller. */
+  staffRole: added(word({ operator: 1, seller: 2 })),
+}).as({
+  feature: (command) =>
+    command.terms.chargeClass !== undefined
+      ? 'customer_accounts'
+      : command.terms.section !== undefined
+        ? 'whole_gala'
+        : hasLotPrefix(lotOfId(command.auctionId)?.number)
+          ? 'working_lists'
+          : command.terms.isLive || (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
+            ? featureOfTerms(command.terms)
+            : 'catalogue',
+  // An unknown format may come from a newer release.
+  isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
+  request: createAuctionRequest,
+  run: createAuction,
+})
 
 export function createAuction(context: ApplyContext, command: CreateAuction): Reply {
   const { atMs, state } = context

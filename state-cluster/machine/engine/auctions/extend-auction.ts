@@ -9,25 +9,37 @@
  * Invariant: a deadline that has passed is not moved here.
  * Source: docs/reference/spec.md CLOSE4, CLOSE6, CLOSE7, LIMIT3.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { number } from '../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../core/command.ts'
 import { isWithin } from '../../core/limits.ts'
 import { refuse, refuseByTime } from '../../core/refuse.ts'
-import type { ExtendAuction } from './commands.ts'
+import { conditions, managed } from './commands.ts'
 import { extend, isPastClose } from './lifecycle.ts'
 import { manage } from './managed.ts'
+import { managingRequest } from './requests.ts'
 import { leaveSchedule } from './sales/schedule.ts'
 
-export function extendAuction(context: ApplyContext, command: ExtendAuction): Reply {
-  const { limits } = context.state
-  if (!isWithin(command.byMs, 1, limits.extendMsMax)) return refuse('terms_invalid')
-  return manage(context, command, (auction) => {
-    if (auction.hasEnded || isPastClose(auction, context.atMs)) return refuseByTime('auction_closed', auction)
-    if (auction.status === 'scheduled') return refuseByTime('auction_not_open', auction)
-    if (auction.terms.isLive) return { ok: false, code: 'terms_invalid', field: 'live' }
-    const closesAtMs = auction.closesAtMs + command.byMs
-    if (closesAtMs > limits.closesAtMsMax) return refuse('limit_exceeded')
-    extend(context, auction, closesAtMs, 'operator')
-    leaveSchedule(context, auction)
-    return undefined
-  })
-}
+export const extendAuctionCommand = declareCommand('extend_auction', 71, {
+  ...managed,
+  /** 1 ms to 366 days. */
+  byMs: number,
+  ...conditions,
+}).as({
+  request: managingRequest,
+  run(context, command) {
+    const { limits } = context.state
+    if (!isWithin(command.byMs, 1, limits.extendMsMax)) return refuse('terms_invalid')
+    return manage(context, command, (auction) => {
+      if (auction.hasEnded || isPastClose(auction, context.atMs))
+        return refuseByTime('auction_closed', auction)
+      if (auction.status === 'scheduled') return refuseByTime('auction_not_open', auction)
+      if (auction.terms.isLive) return { ok: false, code: 'terms_invalid', field: 'live' }
+      const closesAtMs = auction.closesAtMs + command.byMs
+      if (closesAtMs > limits.closesAtMsMax) return refuse('limit_exceeded')
+      extend(context, auction, closesAtMs, 'operator')
+      leaveSchedule(context, auction)
+      return undefined
+    })
+  },
+})

@@ -4,41 +4,35 @@
  * Source: docs/reference/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
  */
 
-import { hasLotPrefix, lotOfId } from '../../../../protocol/lots.ts'
-import type { ApplyContext, CommandDefinition, Domain } from '../../core/domain.ts'
+import { type ByType, defineCommand } from '../../core/command.ts'
+import type { ApplyContext, Domain } from '../../core/domain.ts'
 import { archiveDue } from './archive-due.ts'
 import { archiveEvents, catalogueEvents } from './archive-events.ts'
 import { auctionKind, bidderKind } from './auction.ts'
 import { Auctions } from './auctions.ts'
-import { buyNow } from './buy-now.ts'
-import { cancelAuction } from './cancel-auction.ts'
-import { closeAuction } from './close-auction.ts'
-import * as commands from './commands.ts'
-import { createAuction } from './create-auction.ts'
+import { buyNowCommand } from './buy-now.ts'
+import { cancelAuctionCommand } from './cancel-auction.ts'
+import { closeAuctionCommand } from './close-auction.ts'
+import { placeBidFields } from './commands.ts'
+import { createAuctionCommand } from './create-auction.ts'
 import { privateEvents, publicEvents, saleEvents } from './events.ts'
-import { extendAuction } from './extend-auction.ts'
-import { formatOf } from './formats/registry.ts'
+import { extendAuctionCommand } from './extend-auction.ts'
 import { Interned } from './interned.ts'
 import { shiftClose } from './lifecycle.ts'
 import { AuctionLoader } from './loader.ts'
 import { madeKind } from './made.ts'
-import { pauseAuction } from './pause-auction.ts'
+import { pauseAuctionCommand } from './pause-auction.ts'
 import { placeBid } from './place-bid.ts'
 import { auctionChanged, bidAccepted } from './replies.ts'
-import {
-  buyNowRequest,
-  createAuctionRequest,
-  managingRequest,
-  placeBidRequest,
-  withdrawBidRequest,
-} from './requests.ts'
-import { resumeAuction } from './resume-auction.ts'
+import { placeBidRequest } from './requests.ts'
+import { resumeAuctionCommand } from './resume-auction.ts'
 import { notingOwnBid } from './sales/joining.ts'
 import { termsKind } from './stored-terms.ts'
 import { violationsOfAuctions } from './violations.ts'
-import { withdrawBid } from './withdraw-bid.ts'
+import { withdrawBidCommand } from './withdraw-bid.ts'
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly auctions: Auctions
     /** Memory only: equal strings and tables are kept once. */
@@ -84,59 +78,35 @@ declare module '../../core/domain.ts' {
 const always = { isReplaceable: false, isDroppable: false }
 const withEachBid = { isReplaceable: true, isDroppable: true }
 
-const create: CommandDefinition<commands.CreateAuction> = {
-  ...commands.createAuction,
-  run: createAuction,
-  request: createAuctionRequest,
-  feature: (command) =>
-    command.terms.chargeClass !== undefined
-      ? 'customer_accounts'
-      : command.terms.section !== undefined
-        ? 'whole_gala'
-        : hasLotPrefix(lotOfId(command.auctionId)?.number)
-          ? 'working_lists'
-          : command.terms.isLive || (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
-            ? commands.featureOfTerms(command.terms)
-            : 'catalogue',
-  // An unknown format may come from a newer release.
-  isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
-}
+/** Its fields are in commands.ts, because they are encoded by hand for speed. */
+const placeBidCommand = defineCommand(placeBidFields, {
+  run: notingOwnBid(placeBid),
+  request: placeBidRequest,
+  feature({ arrival, mustNotLower, quantity, seen }) {
+    if (mustNotLower) return 'sale_day'
+    if (seen !== undefined) return 'catalogue'
+    // Every release that has the feature `ledger` also supports quantities.
+    if (arrival !== undefined) return 'ledger'
+    return quantity === undefined ? undefined : 'auction_formats'
+  },
+})
+
+const commands = [
+  placeBidCommand,
+  createAuctionCommand,
+  buyNowCommand,
+  closeAuctionCommand,
+  cancelAuctionCommand,
+  pauseAuctionCommand,
+  resumeAuctionCommand,
+  extendAuctionCommand,
+  withdrawBidCommand,
+] as const
 
 export const auctions: Domain = {
   name: 'auctions',
   firstCode: 64,
-  commands: [
-    {
-      ...commands.placeBid,
-      run: notingOwnBid(placeBid),
-      request: placeBidRequest,
-      feature({ arrival, mustNotLower, quantity, seen }: commands.PlaceBid) {
-        if (mustNotLower) return 'sale_day'
-        if (seen !== undefined) return 'catalogue'
-        // Every release that has the feature `ledger` also supports quantities.
-        if (arrival !== undefined) return 'ledger'
-        return quantity === undefined ? undefined : 'auction_formats'
-      },
-    },
-    create,
-    {
-      ...commands.buyNow,
-      run: notingOwnBid(buyNow),
-      request: buyNowRequest,
-      feature: ({ seen }: commands.BuyNow) => seen && 'catalogue',
-    },
-    { ...commands.closeAuction, run: closeAuction, request: managingRequest },
-    { ...commands.cancelAuction, run: cancelAuction, request: managingRequest },
-    { ...commands.pauseAuction, run: pauseAuction, request: managingRequest },
-    { ...commands.resumeAuction, run: resumeAuction, request: managingRequest },
-    { ...commands.extendAuction, run: extendAuction, request: managingRequest },
-    {
-      ...commands.withdrawBid,
-      run: withdrawBid,
-      request: withdrawBidRequest,
-      feature: () => 'auction_formats',
-    },
-  ],
+  commands,
   replies: [bidAccepted, auctionChanged],
   streams: {
     auction: {

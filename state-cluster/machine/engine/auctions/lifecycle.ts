@@ -25,7 +25,6 @@ import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { listExtendedTogether } from './sales/sections/extend-together.ts'
 import { openBids } from './sealed-bids.ts'
-import { recordWithdrawals } from './versions.ts'
 import { isBeyond } from './visibility.ts'
 
 /*
@@ -248,4 +247,19 @@ function end(context: ApplyContext, auction: Auction, status: AuctionStatus): vo
   auction.pausedAtMs = undefined
   context.state.auctions.end(auction, status, context.atMs)
   recordWithdrawals(context, auction)
+}
+
+/** Call when an auction ends. A lot that is reopened lists the earlier withdrawals again at its next end. */
+function recordWithdrawals(context: ApplyContext, { bidders, id: auctionId }: Auction): void {
+  if (!context.state.ledger.isOpen) return
+  for (const bidder of bidders)
+    if (bidder.withdrawals !== undefined)
+      for (const afterSeq of bidder.withdrawals)
+        context.publish({
+          type: 'maximum_withdrawn',
+          auctionId,
+          atMs: context.atMs,
+          bidder: aliasOf(bidder),
+          afterSeq,
+        })
 }

@@ -8,11 +8,19 @@
  * Invariant: an auction whose deadline has passed cannot be paused, so a pause never postpones a due close.
  * Source: docs/reference/spec.md PAUSE1, PAUSE3, CLOSE4, CLOSE7.
  */
+
+import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuseByTime } from '../../core/refuse.ts'
-import type { PauseAuction } from './commands.ts'
+import { conditions, managed, type PauseAuction } from './commands.ts'
 import { isPastClose, pause } from './lifecycle.ts'
 import { manage } from './managed.ts'
+import { managingRequest } from './requests.ts'
+
+export const pauseAuctionCommand = declareCommand('pause_auction', 69, { ...managed, ...conditions }).as({
+  request: managingRequest,
+  run: pauseAuction,
+})
 
 export function pauseAuction(context: ApplyContext, command: PauseAuction): Reply {
   return manage(context, command, (auction) => {

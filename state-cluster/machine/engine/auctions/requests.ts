@@ -8,7 +8,7 @@
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import type { DomainState, RequestRules } from '../../core/domain.ts'
+import type { CommandOf, DomainState, RequestRules } from '../../core/domain.ts'
 import type { Auction, Bidder } from './auction.ts'
 import {
   auctionTerms,
@@ -16,12 +16,13 @@ import {
   type CreateAuction,
   type ManagingCommand,
   type PlaceBid,
-  type WithdrawBid,
 } from './commands.ts'
 import { isWithdrawnLot } from './edits/plan-edit.ts'
 import { findDraftSale } from './sales/drafts/draft-lots.ts'
 import { findOwnRow } from './sales/party.ts'
 import { isBeyond } from './visibility.ts'
+
+type WithdrawBid = CommandOf<'withdraw_bid'>
 
 export interface OfBidder {
   readonly auctionId: AuctionId

@@ -8,22 +8,28 @@
  * Invariant: the auction has the time that was left at the pause, and any extension made meanwhile.
  * Source: docs/reference/spec.md PAUSE1–PAUSE3, CLOSE4, LIMIT3.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { declareCommand } from '../../core/command.ts'
 import { refuse, refuseByTime } from '../../core/refuse.ts'
-import type { ResumeAuction } from './commands.ts'
+import { conditions, managed } from './commands.ts'
 import { resume } from './lifecycle.ts'
 import { manage } from './managed.ts'
+import { managingRequest } from './requests.ts'
 import { placeAbsenteeBids } from './sales/opening-bids.ts'
 
-export function resumeAuction(context: ApplyContext, command: ResumeAuction): Reply {
-  return manage(context, command, (auction) => {
-    if (auction.hasEnded) return refuseByTime('auction_closed', auction)
-    const { pausedAtMs } = auction
-    if (pausedAtMs === undefined) return refuseByTime('not_paused', auction)
-    const closesAtMs = auction.closesAtMs + (context.atMs - pausedAtMs)
-    if (closesAtMs > context.state.limits.closesAtMsMax) return refuse('limit_exceeded')
-    resume(context, auction)
-    if (context.state.incidents.defersBidsOf(auction.id, pausedAtMs)) placeAbsenteeBids(context, auction)
-    return undefined
-  })
-}
+/** Starts the clock again, with the time that was left at the pause. */
+export const resumeAuctionCommand = declareCommand('resume_auction', 70, { ...managed, ...conditions }).as({
+  request: managingRequest,
+  run(context, command) {
+    return manage(context, command, (auction) => {
+      if (auction.hasEnded) return refuseByTime('auction_closed', auction)
+      const { pausedAtMs } = auction
+      if (pausedAtMs === undefined) return refuseByTime('not_paused', auction)
+      const closesAtMs = auction.closesAtMs + (context.atMs - pausedAtMs)
+      if (closesAtMs > context.state.limits.closesAtMsMax) return refuse('limit_exceeded')
+      resume(context, auction)
+      if (context.state.incidents.defersBidsOf(auction.id, pausedAtMs)) placeAbsenteeBids(context, auction)
+      return undefined
+    })
+  },
+})

@@ -7,7 +7,7 @@
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../core/domain.ts'
-import { type Auction, aliasOf } from './auction.ts'
+import type { Auction } from './auction.ts'
 import type { Correction } from './edits/revision.ts'
 import { notify } from './publish.ts'
 import type { Sale } from './sales/sales.ts'
@@ -86,19 +86,4 @@ export function recordConditions(context: ApplyContext, sale: Sale, reason?: str
     recipient: undefined,
     price: undefined,
   })
-}
-
-/** Call when an auction ends. A lot that is reopened lists the earlier withdrawals again at its next end. */
-export function recordWithdrawals(context: ApplyContext, { bidders, id: auctionId }: Auction): void {
-  if (!context.state.ledger.isOpen) return
-  for (const bidder of bidders)
-    if (bidder.withdrawals !== undefined)
-      for (const afterSeq of bidder.withdrawals)
-        context.publish({
-          type: 'maximum_withdrawn',
-          auctionId,
-          atMs: context.atMs,
-          bidder: aliasOf(bidder),
-          afterSeq,
-        })
 }

@@ -8,39 +8,54 @@
  * Invariant: a bid is binding once others have seen it, or once its bidder has learned a rank from it.
  * Source: docs/reference/spec.md SEALED3, RANK2, PROOF4.
  */
+
+import { added, id, number } from '../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
+import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse, refuseMissing } from '../../core/refuse.ts'
+import { requested, resent } from '../../core/requested.ts'
 import type { Bidder } from './auction.ts'
 import { findCorrected } from './binding.ts'
-import type { WithdrawBid } from './commands.ts'
 import { isPastClose } from './lifecycle.ts'
 import { acceptedReply, refuseUnlessBiddable } from './place-bid.ts'
+import { withdrawBidRequest } from './requests.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { noteClaims } from './sales/admission.ts'
 import { findOwnRow } from './sales/party.ts'
 import { takeBack } from './sealed-bids.ts'
 import { askingBidAt, isBeyond } from './visibility.ts'
 
-export function withdrawBid(context: ApplyContext, { amount, auctionId, subject }: WithdrawBid): Reply {
-  const auction = context.state.auctions.get(auctionId)
-  if (auction === undefined) return refuseMissing(context.state, auctionId)
-  const bidder = findOwnRow(context.state, auction, subject)
-  if (takesAbsenteeBids(auction)) return withdrawAbsenteeBid(context, auction, bidder)
-  // Neither a pause nor the loss of a paddle takes away the right that a correction gives.
-  const isReleased =
-    bidder !== undefined &&
-    findCorrected(context.state, bidder)?.mayWithdraw === true &&
-    !isPastClose(auction, context.atMs)
-  if (isReleased && !auction.format.isSealed)
-    return amount === undefined || amount === bidder.maxBid
-      ? withdrawMaximum(context, bidder)
-      : refuse('no_bid')
-  const refusal = isReleased ? undefined : refuseUnlessBiddable(context, auction, subject)
-  if (refusal !== undefined) return refusal
-  if (!auction.format.isSealed || auction.format.ranking !== undefined) return refuse('bid_binding')
-  return (bidder && takeBack(context, bidder, amount)) ?? refuse('no_bid')
-}
+export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  ...resent,
+  /** Withdraws only the bid at this price. If absent, all of the bidder's bids are withdrawn. */
+  amount: added(number),
+}).as({
+  feature: 'auction_formats',
+  request: withdrawBidRequest,
+  run(context, { amount, auctionId, subject }) {
+    const auction = context.state.auctions.get(auctionId)
+    if (auction === undefined) return refuseMissing(context.state, auctionId)
+    const bidder = findOwnRow(context.state, auction, subject)
+    if (takesAbsenteeBids(auction)) return withdrawAbsenteeBid(context, auction, bidder)
+    // Neither a pause nor the loss of a paddle takes away the right that a correction gives.
+    const isReleased =
+      bidder !== undefined &&
+      findCorrected(context.state, bidder)?.mayWithdraw === true &&
+      !isPastClose(auction, context.atMs)
+    if (isReleased && !auction.format.isSealed)
+      return amount === undefined || amount === bidder.maxBid
+        ? withdrawMaximum(context, bidder)
+        : refuse('no_bid')
+    const refusal = isReleased ? undefined : refuseUnlessBiddable(context, auction, subject)
+    if (refusal !== undefined) return refusal
+    if (!auction.format.isSealed || auction.format.ranking !== undefined) return refuse('bid_binding')
+    return (bidder && takeBack(context, bidder, amount)) ?? refuse('no_bid')
+  },
+})
 
 /** Cuts the leader's maximum to the price. Nothing that others can see changes. */
 function withdrawMaximum({ atMs, state }: ApplyContext, bidder: Bidder): Reply {

@@ -5,21 +5,23 @@
  * Source: docs/reference/spec.md BUYER1 to BUYER7.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { Buyers, buyerKind, buyerOf } from './buyers.ts'
-import { changeBuyer, keepBuyer, watchLot } from './change-buyer.ts'
-import * as commands from './commands.ts'
+import { changeBuyerCommands } from './change-buyer.ts'
+import { buyerRegistered, codeSet, codeTried } from './commands.ts'
 import { mailCommands, mailOutboxKinds } from './mail.ts'
 import { Mailboxes, mailboxKind } from './mailboxes.ts'
-import { noteBidder } from './note-bidder.ts'
-import { hasPeopleFields, registerBuyer, registerBuyerRequest } from './register-buyer.ts'
-import { finishErasure, removeBuyer } from './remove-buyer.ts'
-import { removeEndpoint, setEndpoint } from './set-endpoint.ts'
-import { setSignInCode, trySignInCode } from './sign-in-codes.ts'
+import { noteBidderCommand } from './note-bidder.ts'
+import { registerBuyerCommand } from './register-buyer.ts'
+import { removeBuyerCommands } from './remove-buyer.ts'
+import { setEndpointCommands } from './set-endpoint.ts'
+import { signInCodeCommands } from './sign-in-codes.ts'
 import { Tags } from './tags.ts'
 import { violationsOfBuyers } from './violations.ts'
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StreamKinds {
     /** The stream of one subject's private events. */
     readonly account: true
@@ -31,55 +33,21 @@ declare module '../../core/domain.ts' {
   }
 }
 
-const ofPeople = { mayRepeat: true as const, feature: () => 'people' as const }
+const commands = [
+  registerBuyerCommand,
+  ...removeBuyerCommands,
+  noteBidderCommand,
+  ...setEndpointCommands,
+  ...changeBuyerCommands,
+  ...signInCodeCommands,
+  ...mailCommands,
+] as const
 
 export const buyers: Domain = {
   name: 'buyers',
   firstCode: 32,
-  commands: [
-    {
-      ...commands.registerBuyer,
-      run: registerBuyer,
-      request: registerBuyerRequest,
-      feature: (command: commands.RegisterBuyer) =>
-        hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined,
-    },
-    {
-      ...commands.removeBuyer,
-      run: removeBuyer,
-      mayRepeat: true,
-      feature: ({ retainsDetails }: commands.RemoveBuyer) => (retainsDetails ? 'people' : undefined),
-    },
-    { ...commands.noteBidder, run: noteBidder, mayRepeat: true },
-    {
-      ...commands.setEndpoint,
-      mayRepeat: true,
-      run: setEndpoint,
-      feature: ({ tokenIssuedAtMs }: commands.SetEndpoint) =>
-        tokenIssuedAtMs === undefined ? 'webhook_endpoints' : 'people',
-    },
-    { ...commands.removeEndpoint, mayRepeat: true, run: removeEndpoint, feature: () => 'webhook_endpoints' },
-    {
-      ...commands.changeBuyer,
-      ...ofPeople,
-      run: changeBuyer,
-      feature: ({ keepsVerified, seat }: commands.ChangeBuyer) =>
-        seat || keepsVerified ? 'working_lists' : 'people',
-    },
-    { ...commands.keepBuyer, ...ofPeople, run: keepBuyer },
-    {
-      ...commands.setSignInCode,
-      mayRepeat: true,
-      run: setSignInCode,
-      feature: ({ forStaff }: commands.SetSignInCode) =>
-        forStaff === undefined ? 'people' : 'payment_modes',
-    },
-    { ...commands.trySignInCode, ...ofPeople, run: trySignInCode },
-    { ...commands.watchLot, ...ofPeople, run: watchLot },
-    { ...commands.finishErasure, ...ofPeople, run: finishErasure },
-    ...mailCommands,
-  ],
-  replies: [commands.buyerRegistered, commands.codeSet, commands.codeTried],
+  commands,
+  replies: [buyerRegistered, codeSet, codeTried],
   streams: { account: { code: 32, key: 'bidderId', audience: 'subject' } },
   outboxKinds: {
     MATCHING_AUCTIONS: { code: 32, isReplaceable: true, isDroppable: false },

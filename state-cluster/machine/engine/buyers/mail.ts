@@ -5,31 +5,14 @@
  * Replies: done; queue_mail also terms_invalid (unknown buyer). Events: none. Neither command holds an address.
  * Source: docs/reference/spec.md OUTBOX9, OUTBOX10.
  */
-import { id, optional, type VariantOf, variant, word } from '../../../../lib/wire/codec.ts'
+import { id, optional, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import type { ApplyContext, Domain, OutboxKind, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, OutboxKind } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { mailHistoryFields } from './mail-history.ts'
 
-const queueMailCommand = variant('queue_mail', 46, {
-  /** The server that publishes the outbox entry, if it is live. */
-  serverId: id<ServerId>(),
-  kind: word({ INVITATION: 1, CLOSING_SOON: 2, INVOICE: 3, OFFER: 4, STATEMENT: 5 }),
-  buyerId: id<SubjectId>(),
-  /** The sale of an invitation or a statement, the lot that closes, the invoice or the offer. It may be in another group. */
-  about: optional(id()),
-})
-type QueueMail = VariantOf<typeof queueMailCommand>
-
-/** Replaces the parts of the history that are present. */
-const noteMailCommand = variant('note_mail', 47, { buyerId: id<SubjectId>(), ...mailHistoryFields })
-type NoteMail = VariantOf<typeof noteMailCommand>
-
 declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly queue_mail: QueueMail
-    readonly note_mail: NoteMail
-  }
   interface OutboxKinds {
     readonly INVITATION: true
     readonly CLOSING_SOON: true
@@ -52,33 +35,43 @@ export function queueMailEntry(
   context.queue({ owner, kind, atMs: context.atMs, recipient, auctionId, seq: undefined, price: undefined })
 }
 
-function queueMail(context: ApplyContext, { about, buyerId, kind, serverId }: QueueMail): Reply {
-  const { buyers, group } = context.state
-  const buyer = buyers.getPresent(buyerId)
-  if (buyer === undefined) return refuse('terms_invalid')
-  if (kind === 'INVITATION' && group.has('one_account'))
-    buyers.noteInvitation(buyer, { atMs: context.atMs, ...(about && { saleId: about as SaleId }) })
-  queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId })
-  return { ok: true, type: 'done' }
-}
+const queueMailCommand = declareCommand('queue_mail', 46, {
+  /** The server that publishes the outbox entry, if it is live. */
+  serverId: id<ServerId>(),
+  kind: word({ INVITATION: 1, CLOSING_SOON: 2, INVOICE: 3, OFFER: 4, STATEMENT: 5 }),
+  buyerId: id<SubjectId>(),
+  /** The sale of an invitation or a statement, the lot that closes, the invoice or the offer. It may be in another group. */
+  about: optional(id()),
+}).as({
+  feature: ({ kind }) => (kind === 'INVITATION' || kind === 'CLOSING_SOON' ? 'people' : 'invoices'),
+  mayRepeat: true,
+  run(context, { about, buyerId, kind, serverId }) {
+    const { buyers, group } = context.state
+    const buyer = buyers.getPresent(buyerId)
+    if (buyer === undefined) return refuse('terms_invalid')
+    if (kind === 'INVITATION' && group.has('one_account'))
+      buyers.noteInvitation(buyer, { atMs: context.atMs, ...(about && { saleId: about as SaleId }) })
+    queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId })
+    return { ok: true, type: 'done' }
+  },
+})
 
-function noteMail({ state }: ApplyContext, { buyerId, closing, outbid }: NoteMail): Reply {
-  const buyer = state.buyers.getPresent(buyerId)
-  if (buyer !== undefined) {
-    buyer.mailHistory = { ...buyer.mailHistory, ...(outbid && { outbid }), ...(closing && { closing }) }
-    state.changes.touch(buyer)
-  }
-  return { ok: true, type: 'done' }
-}
-
-const feature = () => 'people' as const
-const featureToQueue = ({ kind }: QueueMail) =>
-  kind === 'INVITATION' || kind === 'CLOSING_SOON' ? 'people' : 'invoices'
-
-export const mailCommands: NonNullable<Domain['commands']> = [
-  { ...queueMailCommand, run: queueMail, mayRepeat: true, feature: featureToQueue },
-  { ...noteMailCommand, run: noteMail, mayRepeat: true, feature },
-]
+/** Replaces the parts of the history that are present. */
+const noteMailCommand = declareCommand('note_mail', 47, {
+  buyerId: id<SubjectId>(),
+  ...mailHistoryFields,
+}).as({
+  feature: 'people',
+  mayRepeat: true,
+  run({ state }, { buyerId, closing, outbid }) {
+    const buyer = state.buyers.getPresent(buyerId)
+    if (buyer !== undefined) {
+      buyer.mailHistory = { ...buyer.mailHistory, ...(outbid && { outbid }), ...(closing && { closing }) }
+      state.changes.touch(buyer)
+    }
+    return { ok: true, type: 'done' }
+  },
+})
 
 export const mailOutboxKinds = {
   INVITATION: { code: 33, isReplaceable: true, isDroppable: false },
@@ -88,3 +81,5 @@ export const mailOutboxKinds = {
   OFFER: { code: 37, isReplaceable: true, isDroppable: false },
   STATEMENT: { code: 38, isReplaceable: true, isDroppable: false },
 }
+
+export const mailCommands = [queueMailCommand, noteMailCommand] as const

@@ -7,10 +7,15 @@
  * in any group is never evicted and never expires.
  * Source: docs/reference/spec.md BUYER5, BUYER6.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
-import type { NoteBidder } from './commands.ts'
+import { id } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
 
-export function noteBidder({ state }: ApplyContext, { buyerId }: NoteBidder): Reply {
-  state.buyers.noteBid(buyerId)
-  return { ok: true, type: 'done' }
-}
+/** Tells the first group that another group accepted a bid from this buyer. Idempotent. */
+export const noteBidderCommand = declareCommand('note_bidder', 34, { buyerId: id<SubjectId>() }).as({
+  mayRepeat: true,
+  run({ state }, { buyerId }) {
+    state.buyers.noteBid(buyerId)
+    return { ok: true, type: 'done' }
+  },
+})

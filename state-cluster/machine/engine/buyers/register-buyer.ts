@@ -9,50 +9,105 @@
  * bid is never evicted to make space.
  * Source: docs/reference/spec.md BUYER1–BUYER6, LIMIT1, LIMIT4.
  */
+
+import { added, id, list, mark, optional, text } from '../../../../lib/wire/codec.ts'
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import type { ApplyContext, Reply, RequestRules } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
+import { requested, resent } from '../../core/requested.ts'
 import type { Buyer } from './buyers.ts'
-import type { RegisterBuyer } from './commands.ts'
-import { hasContactChange, isValidContact } from './contact.ts'
+import { ownToken, type RegisterBuyer } from './commands.ts'
+import { contactChange, hasContactChange, isValidContact } from './contact.ts'
 import { areTags } from './tags.ts'
 import { isWanted } from './wanted.ts'
 
 /** A registration removes at most this many expired buyers. */
 const expiredPerCommand = 2
 
-export function registerBuyer(context: ApplyContext, command: RegisterBuyer): Reply {
-  const { atMs } = context
-  const { buyers, limits, servers } = context.state
-  const { buyerId, name, interests, endpoint } = command
-  if (name.length === 0 || name.length > limits.nameLengthMax) return refuse('terms_invalid')
-  if (!areTags(interests, limits.interestsMax, limits)) return refuse('terms_invalid')
-  if (endpoint !== undefined && endpoint.length > limits.endpointLengthMax) return refuse('terms_invalid')
-  if (!isValidContact(command)) return refuse('terms_invalid')
+export const registerBuyerCommand = declareCommand('register_buyer', 32, {
+  ...requested,
+  /** The server that will publish the buyer's MATCHING_AUCTIONS notification. */
+  serverId: id<ServerId>(),
+  buyerId: id<SubjectId>(),
+  name: text(),
+  /** Sorted, unique tags. */
+  interests: list(text()),
+  /** The webhook's URL, if the buyer has one. */
+  endpoint: optional(text()),
+  ...resent,
+  /**
+   * Set for an operator's registration, which may use the capacity that is reserved from anonymous clients.
+   */
+  mayUseReserve: added(mark),
+  ...contactChange,
+  /** `subject` is a staff member who adds this person: the address is vouched for, and the record is kept. */
+  byStaff: added(mark),
+  ...ownToken,
+}).as({
+  feature: (command) =>
+    hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined,
+  /** Deduplication rules for registrations. The buyer's row remembers the latest request that registered it. */
+  request: {
+    content(command) {
+      const { buyerId, byStaff, email, endpoint, interests, language, name, phone, postalAddress } = command
+      const people = hasPeopleFields(command) ? [email, phone, postalAddress, language, byStaff] : []
+      return [buyerId, name, interests, endpoint ?? null, ...people.map((value) => value ?? null)]
+    },
+    isOwnRow: false,
+    lastReply({ atMs, state }, { buyerId, subject }, key) {
+      const buyer = state.buyers.get(buyerId)
+      if (buyer === undefined || buyer.requestA !== key.a || buyer.requestB !== key.b) return undefined
+      // Anyone who knows the request gets the buyer's token by retrying it, so retries are accepted only for a
+      // limited time.
+      if (subject !== buyerId && buyer.madeMs < atMs - state.limits.requestWindowMs) return undefined
+      return { ok: true, type: 'buyer', buyerId }
+    },
+    noteLast(state, { buyerId }, key) {
+      const buyer = state.buyers.get(buyerId)
+      if (buyer === undefined) return
+      buyer.requestA = key.a
+      buyer.requestB = key.b
+      state.changes.touch(buyer)
+    },
+    // If another subject registered the buyer, the buyer's own row shows whether the request was accepted.
+    wasNeverAccepted: (state, { buyerId, subject }) =>
+      subject !== buyerId || state.buyers.get(buyerId) === undefined,
+    isMade: (state, { buyerId, subject }) => subject !== buyerId && state.buyers.get(buyerId) !== undefined,
+  },
+  run(context, command) {
+    const { atMs } = context
+    const { buyers, limits, servers } = context.state
+    const { buyerId, name, interests, endpoint } = command
+    if (name.length === 0 || name.length > limits.nameLengthMax) return refuse('terms_invalid')
+    if (!areTags(interests, limits.interestsMax, limits)) return refuse('terms_invalid')
+    if (endpoint !== undefined && endpoint.length > limits.endpointLengthMax) return refuse('terms_invalid')
+    if (!isValidContact(command)) return refuse('terms_invalid')
 
-  const known = buyers.get(buyerId)
-  const isItself = command.subject === buyerId
-  if (known !== undefined && !isItself) return refuse('duplicate_request_differs')
-  if (known?.merged !== undefined || known?.hasEndedToken(command.tokenIssuedAtMs) === true)
-    return refuse('state_changed')
-  const displaced = displacedBy(context, command, known)
-  if (displaced === undefined) return refuse('limit_exceeded')
-  const server = servers.getOrAdd(command.serverId, atMs)
-  if (server === undefined) return refuse('limit_exceeded')
+    const known = buyers.get(buyerId)
+    const isItself = command.subject === buyerId
+    if (known !== undefined && !isItself) return refuse('duplicate_request_differs')
+    if (known?.merged !== undefined || known?.hasEndedToken(command.tokenIssuedAtMs) === true)
+      return refuse('state_changed')
+    const displaced = displacedBy(context, command, known)
+    if (displaced === undefined) return refuse('limit_exceeded')
+    const server = servers.getOrAdd(command.serverId, atMs)
+    if (server === undefined) return refuse('limit_exceeded')
 
-  for (const buyer of displaced) buyers.remove(buyer)
-  const buyer = known ?? buyers.add(buyerId, { name, interests, endpoint }, atMs)
-  if (known !== undefined) buyers.replace(known, { name, interests, endpoint }, atMs)
-  else if (!isItself) buyer.madeMs = atMs
-  if (hasContactChange(command)) buyers.changeContact(buyer, command)
-  if (command.byStaff === true && !isItself) {
-    buyer.addedBy = command.subject
-    buyers.vouch(buyer)
-  }
-  expire(context)
-  if (interests.length > 0) notifyBuyer(context, server.id, buyerId)
-  return { ok: true, type: 'buyer', buyerId }
-}
+    for (const buyer of displaced) buyers.remove(buyer)
+    const buyer = known ?? buyers.add(buyerId, { name, interests, endpoint }, atMs)
+    if (known !== undefined) buyers.replace(known, { name, interests, endpoint }, atMs)
+    else if (!isItself) buyer.madeMs = atMs
+    if (hasContactChange(command)) buyers.changeContact(buyer, command)
+    if (command.byStaff === true && !isItself) {
+      buyer.addedBy = command.subject
+      buyers.vouch(buyer)
+    }
+    expire(context)
+    if (interests.length > 0) notifyBuyer(context, server.id, buyerId)
+    return { ok: true, type: 'buyer', buyerId }
+  },
+})
 
 export function hasPeopleFields(command: RegisterBuyer): boolean {
   return hasContactChange(command) || command.byStaff === true
@@ -113,33 +168,4 @@ function notifyBuyer(context: ApplyContext, through: ServerId, recipient: Subjec
   if (owner !== undefined && !isWanted(context.state, kind, owner, recipient)) return
   const none = { auctionId: undefined, seq: undefined, price: undefined }
   context.queue({ owner: owner?.id ?? through, kind, atMs: context.atMs, recipient, ...none })
-}
-
-/** Deduplication rules for registrations. The buyer's row remembers the latest request that registered it. */
-export const registerBuyerRequest: RequestRules<RegisterBuyer> = {
-  content(command) {
-    const { buyerId, byStaff, email, endpoint, interests, language, name, phone, postalAddress } = command
-    const people = hasPeopleFields(command) ? [email, phone, postalAddress, language, byStaff] : []
-    return [buyerId, name, interests, endpoint ?? null, ...people.map((value) => value ?? null)]
-  },
-  isOwnRow: false,
-  lastReply({ atMs, state }, { buyerId, subject }, key) {
-    const buyer = state.buyers.get(buyerId)
-    if (buyer === undefined || buyer.requestA !== key.a || buyer.requestB !== key.b) return undefined
-    // Anyone who knows the request gets the buyer's token by retrying it, so retries are accepted only for a
-    // limited time.
-    if (subject !== buyerId && buyer.madeMs < atMs - state.limits.requestWindowMs) return undefined
-    return { ok: true, type: 'buyer', buyerId }
-  },
-  noteLast(state, { buyerId }, key) {
-    const buyer = state.buyers.get(buyerId)
-    if (buyer === undefined) return
-    buyer.requestA = key.a
-    buyer.requestB = key.b
-    state.changes.touch(buyer)
-  },
-  // If another subject registered the buyer, the buyer's own row shows whether the request was accepted.
-  wasNeverAccepted: (state, { buyerId, subject }) =>
-    subject !== buyerId || state.buyers.get(buyerId) === undefined,
-  isMade: (state, { buyerId, subject }) => subject !== buyerId && state.buyers.get(buyerId) !== undefined,
 }

@@ -7,37 +7,54 @@
  * Source: docs/reference/spec.md BUYER7, BUYER14.
  */
 
-import type { ApplyContext, Reply } from '../../core/domain.ts'
-import type { FinishErasure, RemoveBuyer } from './commands.ts'
+import { added, id, mark } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
 import { dropEmpty, nameKey, type RetainedDetails } from './contact.ts'
 
 /** Limits the work of one command. */
 const duplicatesPerRemoval = 100
 
-export function removeBuyer({ state: { buyers, group } }: ApplyContext, command: RemoveBuyer): Reply {
-  const buyer = buyers.get(buyers.resolve(command.buyerId))
-  if (buyer === undefined) return { ok: true, type: 'done' }
-  if (command.retainsDetails === undefined) buyers.retain(buyer, undefined)
-  else if (!buyer.isRemoved && buyer.retained === undefined) {
-    // Details retained earlier stay, so a debtor cannot replace them by registering again.
-    const { email, phone, postalAddress } = buyer.contact ?? {}
-    buyers.retain(buyer, dropEmpty<RetainedDetails>({ name: buyer.name, email, phone, postalAddress }))
-  }
-  if (buyer.contact?.emailStatus === 'verified') {
-    // The proven owner of the address is leaving, so it also goes from registrations that were never used.
-    const claimants = buyers.addresses.claimants(buyer.contact.email ?? '').slice(0, duplicatesPerRemoval)
-    // A record under another name is somebody else who shares the address.
-    const isOwn = (name: string): boolean =>
-      !group.has('one_account') || nameKey(name) === nameKey(buyer.name)
-    for (const other of claimants)
-      if (other.isIdle && isOwn(other.name)) buyers.changeContact(other, { email: '' })
-  }
-  if (!buyer.isRemoved) buyers.remove(buyer)
-  return { ok: true, type: 'done' }
-}
+/** Erases a buyer. Idempotent. */
+const removeBuyerCommand = declareCommand('remove_buyer', 33, {
+  buyerId: id<SubjectId>(),
+  /** Retains the name and contact details, for collecting an unpaid purchase only, until `finish_erasure`. */
+  retainsDetails: added(mark),
+}).as({
+  feature: ({ retainsDetails }) => (retainsDetails ? 'people' : undefined),
+  mayRepeat: true,
+  run({ state: { buyers, group } }, command) {
+    const buyer = buyers.get(buyers.resolve(command.buyerId))
+    if (buyer === undefined) return { ok: true, type: 'done' }
+    if (command.retainsDetails === undefined) buyers.retain(buyer, undefined)
+    else if (!buyer.isRemoved && buyer.retained === undefined) {
+      // Details retained earlier stay, so a debtor cannot replace them by registering again.
+      const { email, phone, postalAddress } = buyer.contact ?? {}
+      buyers.retain(buyer, dropEmpty<RetainedDetails>({ name: buyer.name, email, phone, postalAddress }))
+    }
+    if (buyer.contact?.emailStatus === 'verified') {
+      // The proven owner of the address is leaving, so it also goes from registrations that were never used.
+      const claimants = buyers.addresses.claimants(buyer.contact.email ?? '').slice(0, duplicatesPerRemoval)
+      // A record under another name is somebody else who shares the address.
+      const isOwn = (name: string): boolean =>
+        !group.has('one_account') || nameKey(name) === nameKey(buyer.name)
+      for (const other of claimants)
+        if (other.isIdle && isOwn(other.name)) buyers.changeContact(other, { email: '' })
+    }
+    if (!buyer.isRemoved) buyers.remove(buyer)
+    return { ok: true, type: 'done' }
+  },
+})
 
-export function finishErasure({ state: { buyers } }: ApplyContext, { buyerId }: FinishErasure): Reply {
-  const buyer = buyers.get(buyerId)
-  if (buyer !== undefined) buyers.retain(buyer, undefined)
-  return { ok: true, type: 'done' }
-}
+/** Forgets the details that `remove_buyer` retained. A buyer who has registered again stays. Idempotent. */
+const finishErasureCommand = declareCommand('finish_erasure', 42, { buyerId: id<SubjectId>() }).as({
+  feature: 'people',
+  mayRepeat: true,
+  run({ state: { buyers } }, { buyerId }) {
+    const buyer = buyers.get(buyerId)
+    if (buyer !== undefined) buyers.retain(buyer, undefined)
+    return { ok: true, type: 'done' }
+  },
+})
+
+export const removeBuyerCommands = [removeBuyerCommand, finishErasureCommand] as const

@@ -5,64 +5,75 @@
  * requested. try_sign_in_code replies: code_tried, with a buyer or a member of staff only if the code was right. Events and outbox entries: none.
  * Source: docs/reference/spec.md BUYER9 to BUYER11.
  */
+
+import { added, count, flag, id, optional } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from './buyers.ts'
-import type { SetSignInCode, TrySignInCode } from './commands.ts'
+import { signInCode } from './commands.ts'
 import { dropEmpty, isValidContact } from './contact.ts'
 import { claimOf } from './directory.ts'
 import type { Mailbox } from './mailboxes.ts'
+
+type TrySignInCode = CommandOf<'try_sign_in_code'>
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
 /** A request drops this many rows that no limit needs any more. */
 const sweptPerCommand = 2
 
-export function setSignInCode(
-  { atMs, state }: ApplyContext,
-  { codeHash, email, forStaff }: SetSignInCode,
-): Reply {
-  const { buyers, limits, mailboxes } = state
-  if (email === '' || !isValidContact({ email })) return refuse('terms_invalid')
-  const mailbox = mailboxes.get(email)
-  const staffId = forStaff ? state.office.findStaffId(state, email) : undefined
-  if (mailbox?.codeHash !== codeHash) {
-    const earlier = (mailbox?.requestedMs ?? []).filter((ms) => ms > atMs - dayMs)
-    const freeAtMs = Math.max(
-      (earlier.at(-limits.codesPerHourMax) ?? -hourMs) + hourMs,
-      (earlier.at(-limits.codesPerDayMax) ?? -dayMs) + dayMs,
-    )
-    if (freeAtMs > atMs) return { ...refuse('limit_exceeded'), closesAt: freeAtMs }
-    const lastClaim = buyers.addresses.lastClaim(email)
-    const requestedMs = [...earlier, atMs]
-    // A used code ends the others. With no claim, the previous codes were never mailed, or a restore made them void.
-    const isPending =
-      mailbox !== undefined &&
-      mailbox.usedBy === undefined &&
-      (mailbox.lastClaim > 0 || mailbox.staffId !== undefined)
-    const stillValid =
-      isPending && mailbox.attempts < limits.codeAttemptsMax
-        ? listCodes(mailbox, atMs - limits.codeLifeMs)
-        : []
-    mailboxes.setCode(email, {
-      codeHash,
-      setAtMs: atMs,
-      lastClaim,
-      requestedMs,
-      earlier: stillValid,
-      staffId,
-    })
-    sweep(state, atMs)
-  }
-  const buyer = chooseAccount(buyers.addresses.claimants(email), undefined)
-  return {
-    ok: true,
-    type: 'code_set',
-    ...(buyer !== undefined && { buyerId: buyer.id }),
-    ...(staffId && { staffId }),
-  }
-}
+/** Adds a code for an address; previous ones work until they expire. A retry with the same hash counts once. */
+const setSignInCodeCommand = declareCommand('set_sign_in_code', 39, {
+  ...signInCode,
+  /** The code also reaches the member of staff who was invited with this address. */
+  forStaff: added(flag),
+}).as({
+  feature: ({ forStaff }) => (forStaff === undefined ? 'people' : 'payment_modes'),
+  mayRepeat: true,
+  run({ atMs, state }, { codeHash, email, forStaff }) {
+    const { buyers, limits, mailboxes } = state
+    if (email === '' || !isValidContact({ email })) return refuse('terms_invalid')
+    const mailbox = mailboxes.get(email)
+    const staffId = forStaff ? state.office.findStaffId(state, email) : undefined
+    if (mailbox?.codeHash !== codeHash) {
+      const earlier = (mailbox?.requestedMs ?? []).filter((ms) => ms > atMs - dayMs)
+      const freeAtMs = Math.max(
+        (earlier.at(-limits.codesPerHourMax) ?? -hourMs) + hourMs,
+        (earlier.at(-limits.codesPerDayMax) ?? -dayMs) + dayMs,
+      )
+      if (freeAtMs > atMs) return { ...refuse('limit_exceeded'), closesAt: freeAtMs }
+      const lastClaim = buyers.addresses.lastClaim(email)
+      const requestedMs = [...earlier, atMs]
+      // A used code ends the others. With no claim, the previous codes were never mailed, or a restore made them void.
+      const isPending =
+        mailbox !== undefined &&
+        mailbox.usedBy === undefined &&
+        (mailbox.lastClaim > 0 || mailbox.staffId !== undefined)
+      const stillValid =
+        isPending && mailbox.attempts < limits.codeAttemptsMax
+          ? listCodes(mailbox, atMs - limits.codeLifeMs)
+          : []
+      mailboxes.setCode(email, {
+        codeHash,
+        setAtMs: atMs,
+        lastClaim,
+        requestedMs,
+        earlier: stillValid,
+        staffId,
+      })
+      sweep(state, atMs)
+    }
+    const buyer = chooseAccount(buyers.addresses.claimants(email), undefined)
+    return {
+      ok: true,
+      type: 'code_set',
+      ...(buyer !== undefined && { buyerId: buyer.id }),
+      ...(staffId && { staffId }),
+    }
+  },
+})
 
 /** The hashes and times of the codes that were set after `sinceMs`. */
 function listCodes({ codeHash, earlier, setAtMs }: Mailbox, sinceMs: number): Mailbox['earlier'] {
@@ -108,28 +119,40 @@ export function checkCode(
 }
 
 /** Servers send `prove_address` instead once the feature `one_account` is on. */
-export function trySignInCode(context: ApplyContext, command: TrySignInCode): Reply {
-  const { state } = context
-  const { callerId } = command
-  const right = checkCode(context, command)
-  if (right === undefined) return reportAttempt(undefined)
-  const { isRetry, mailbox, staffId } = right
-  const claimants = right.claimants.filter(({ isRemoved }) => !isRemoved)
-  if (isRetry)
-    return reportAttempt(
-      claimants.find(({ id }) => id === mailbox.usedBy),
-      staffId,
-    )
-  const caller = claimants.find(({ id }) => id === callerId)
-  const buyer = chooseAccount(claimants, caller)
-  if (buyer === undefined && staffId === undefined) return reportAttempt(undefined)
-  mailbox.usedBy = buyer?.id ?? staffId
-  mailbox.requestedMs = []
-  if (buyer === undefined) return reportAttempt(undefined, staffId)
-  if (caller !== undefined && caller !== buyer) absorbDuplicate(state, buyer, caller)
-  if (buyer.contact?.emailStatus !== 'verified') verify(context, buyer, command)
-  return reportAttempt(buyer, staffId)
-}
+const trySignInCodeCommand = declareCommand('try_sign_in_code', 40, {
+  ...signInCode,
+  /** Picked at random by the server, never by the client: a retry of this command counts once and gets the same reply. */
+  attemptId: id(),
+  /** The server's time, for `tokensValidAfterMs`. */
+  nowMs: count,
+  /** The subject of a valid token that came with the code. */
+  callerId: optional(id<SubjectId>()),
+}).as({
+  feature: 'people',
+  mayRepeat: true,
+  run(context, command) {
+    const { state } = context
+    const { callerId } = command
+    const right = checkCode(context, command)
+    if (right === undefined) return reportAttempt(undefined)
+    const { isRetry, mailbox, staffId } = right
+    const claimants = right.claimants.filter(({ isRemoved }) => !isRemoved)
+    if (isRetry)
+      return reportAttempt(
+        claimants.find(({ id }) => id === mailbox.usedBy),
+        staffId,
+      )
+    const caller = claimants.find(({ id }) => id === callerId)
+    const buyer = chooseAccount(claimants, caller)
+    if (buyer === undefined && staffId === undefined) return reportAttempt(undefined)
+    mailbox.usedBy = buyer?.id ?? staffId
+    mailbox.requestedMs = []
+    if (buyer === undefined) return reportAttempt(undefined, staffId)
+    if (caller !== undefined && caller !== buyer) absorbDuplicate(state, buyer, caller)
+    if (buyer.contact?.emailStatus !== 'verified') verify(context, buyer, command)
+    return reportAttempt(buyer, staffId)
+  },
+})
 
 function reportAttempt(buyer: Buyer | undefined, staffId?: SubjectId): Reply {
   return {
@@ -187,3 +210,5 @@ function absorbDuplicate({ buyers, limits }: DomainState, buyer: Buyer, duplicat
   for (const auctionId of watching)
     if ((buyer.watching?.length ?? 0) < limits.watchedLotsMax) buyers.watch(buyer, auctionId)
 }
+
+export const signInCodeCommands = [setSignInCodeCommand, trySignInCodeCommand] as const

@@ -12,28 +12,41 @@
  *
  * Source: docs/reference/spec.md TIMELINE1, TIMELINE2.
  */
+
+import { added, id, mark } from '../../../../lib/wire/codec.ts'
 import { epochsPerTimeline, timelineOf } from '../../../../protocol/ids.ts'
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext } from '../../core/domain.ts'
 import { hashPlain } from '../../core/plain.ts'
 import { publishAct } from './acts.ts'
-import type { BeginTimeline } from './commands.ts'
 
 /** Keeps all epochs within the safe integers. */
 const timelinesMax = 2 ** 29
 /** A new timeline's number is picked from 1/256 of the remaining range, so thousands of restores fit. */
 const partOfRest = 256
 
-export function beginTimeline(context: ApplyContext, { isAct, timeline, type: act }: BeginTimeline): Reply {
-  const { changes, house } = context.state
-  if (house.timeline === timeline) return { ok: true, type: 'done' }
-  const first = firstEpochOf(context, timeline)
-  house.timeline = timeline
-  house.timelineEpoch = first
-  changes.touch(house)
-  context.beginTimeline(first)
-  if (isAct) publishAct(context, { act, object: timeline, role: 'house' })
-  return { ok: true, type: 'done' }
-}
+/**
+ * Starts a new timeline after a restore or recovery. The leader proposes this command before any other.
+ * Repeating it has no effect.
+ */
+export const beginTimelineCommand = declareCommand('begin_timeline', 19, {
+  /** A random id, picked when the data folder was created. */
+  timeline: id(),
+  /** Set only for the first group, so that exactly one audit event is published. */
+  isAct: added(mark),
+}).as({
+  run(context, { isAct, timeline, type: act }) {
+    const { changes, house } = context.state
+    if (house.timeline === timeline) return { ok: true, type: 'done' }
+    const first = firstEpochOf(context, timeline)
+    house.timeline = timeline
+    house.timelineEpoch = first
+    changes.touch(house)
+    context.beginTimeline(first)
+    if (isAct) publishAct(context, { act, object: timeline, role: 'house' })
+    return { ok: true, type: 'done' }
+  },
+})
 
 /** Picks an epoch above every existing epoch and token, by an offset derived from the timeline id. */
 function firstEpochOf(context: ApplyContext, timeline: string): number {

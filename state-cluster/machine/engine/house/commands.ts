@@ -1,5 +1,5 @@
 /**
- * The deployment-wide commands, with their fields and stable codes.
+ * The deployment-wide settings, as commands carry them.
  *
  * A released code never changes its meaning, and a new field is appended with `added`.
  *
@@ -11,24 +11,18 @@ import {
   type Codec,
   corrupt,
   count,
-  id,
   list,
   mapped,
-  mark,
   number,
   optional,
   record,
   text,
   type ValueOf,
-  type VariantOf,
-  variant,
   word,
 } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
 import { endpointLengthMax } from '../../../../protocol/limits.ts'
 import type { IncrementsByCurrency, IncrementTable } from '../../../../protocol/money.ts'
-import { refusedRequest } from '../../core/requested.ts'
-import { actFields, sender } from './acts.ts'
+import type { CommandOf } from '../../core/domain.ts'
 import { increments } from './increments.ts'
 
 /** Tables by currency, each once and in order, so that equal tables are equal rows. */
@@ -86,68 +80,5 @@ export const houseSettings = record('settings', {
 })
 export type HouseSettings = ValueOf<typeof houseSettings>
 
-export const configureHouse = variant('configure_house', 16, {
-  settings: houseSettings,
-  /** Numbers of features to switch on; those already on stay on. */
-  features: list(count),
-  /** A precondition: the command is rejected unless the current `settingsVersion` is this one. */
-  expected: optional(text(64)),
-  by: optional(sender),
-})
-
-/**
- * Sets cluster time, so that an operator can correct timestamps that are far from the true time. This is the
- * only command that can move timestamps backwards.
- */
-export const shiftClock = variant('shift_clock', 17, {
-  /** The new cluster time (epoch ms). It is absolute, so that repeating the command does not shift twice. */
-  toMs: number,
-  by: optional(sender),
-})
-
-/** Safe to repeat, except that a repeat may also revoke tokens issued in between. */
-export const revokeTokens = variant('revoke_tokens', 18, {
-  /** If absent, the tokens of all subjects are revoked. */
-  subject: optional(id<SubjectId>()),
-  /** Revokes tokens issued up to this time (epoch ms). Default and maximum: the entry's timestamp. */
-  untilMs: optional(count),
-  by: optional(sender),
-})
-
-/**
- * Starts a new timeline after a restore or recovery. The leader proposes this command before any other.
- * Repeating it has no effect.
- */
-export const beginTimeline = variant('begin_timeline', 19, {
-  /** A random id, picked when the data folder was created. */
-  timeline: id(),
-  /** Set only for the first group, so that exactly one audit event is published. */
-  isAct: added(mark),
-})
-
-/** Records an audit event for something that was done outside the log. */
-export const noteAct = variant('note_act', 20, actFields)
-
-/** The leader logs this in place of a command that not every replica can apply. It is safe to repeat. */
-export const refuseCommand = variant('refuse_command', 21, {
-  /** Absent: the command had no request id. */
-  request: optional(refusedRequest),
-})
-
-export type ConfigureHouse = VariantOf<typeof configureHouse>
-export type ShiftClock = VariantOf<typeof shiftClock>
-export type RevokeTokens = VariantOf<typeof revokeTokens>
-export type BeginTimeline = VariantOf<typeof beginTimeline>
-export type NoteAct = VariantOf<typeof noteAct>
-export type RefuseCommand = VariantOf<typeof refuseCommand>
-
-declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly configure_house: ConfigureHouse
-    readonly shift_clock: ShiftClock
-    readonly revoke_tokens: RevokeTokens
-    readonly begin_timeline: BeginTimeline
-    readonly note_act: NoteAct
-    readonly refuse_command: RefuseCommand
-  }
-}
+export type ConfigureHouse = CommandOf<'configure_house'>
+export type ShiftClock = CommandOf<'shift_clock'>

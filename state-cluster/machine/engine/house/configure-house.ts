@@ -10,14 +10,16 @@
  * Invariant: a feature that is on stays on.
  * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE9.
  */
+
+import { count, list, optional, text } from '../../../../lib/wire/codec.ts'
 import { houseIncrementsFault } from '../../../../protocol/money.ts'
-import type { ApplyContext, Reply } from '../../core/domain.ts'
-import { requireKnown } from '../../core/features.ts'
+import { declareCommand } from '../../core/command.ts'
+import { knownFeatures, requireKnown } from '../../core/features.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
 import { hashPlain, hexOf } from '../../core/plain.ts'
 import { refuse } from '../../core/refuse.ts'
-import { publishOperatorAct } from './acts.ts'
-import { type ConfigureHouse, type HouseSettings, houseSettings } from './commands.ts'
+import { publishOperatorAct, sender } from './acts.ts'
+import { type HouseSettings, houseSettings } from './commands.ts'
 import { archiveAfterMsDefault } from './house.ts'
 
 /** Which setting is out of range, and what it must be; `undefined` when all are within. */
@@ -50,16 +52,36 @@ export function settingsVersion(settings: HouseSettings): string {
   return hexOf(hashPlain(0, houseSettings.encode(settings)))
 }
 
-export function configureHouse(context: ApplyContext, command: ConfigureHouse): Reply {
-  const { changes, group, house, limits: within } = context.state
-  const { by, settings, features, expected } = command
-  requireKnown(features)
-  if (settingsFault(settings, within) !== undefined) return refuse('terms_invalid')
-  if (expected !== undefined && expected !== settingsVersion(house.settings)) return refuse('state_changed')
-  house.settings = settings
-  changes.touch(house)
-  group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
-  context.state.office.followNewFeatures(context)
-  publishOperatorAct(context, { act: command.type }, by)
-  return { ok: true, type: 'done' }
-}
+export const configureHouseCommand = declareCommand('configure_house', 16, {
+  settings: houseSettings,
+  /** Numbers of features to switch on; those already on stay on. */
+  features: list(count),
+  /** A precondition: the command is rejected unless the current `settingsVersion` is this one. */
+  expected: optional(text(64)),
+  by: optional(sender),
+}).as({
+  feature: ({ settings }) => {
+    if (settings.paymentDays !== undefined) return 'customer_accounts'
+    if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)
+      return 'whole_gala'
+    if ((settings.logo ?? settings.colour ?? settings.currency) !== undefined) return 'sale_day'
+    const { address, taxId, contactEmail, paymentInstructions } = settings
+    if ((address ?? taxId ?? contactEmail ?? paymentInstructions) !== undefined) return 'invoices'
+    const { organisationName, timeZone, requiredContact } = settings
+    return (organisationName ?? timeZone ?? requiredContact) === undefined ? undefined : 'people'
+  },
+  isComputable: ({ features }) => features.every((feature) => knownFeatures.includes(feature)),
+  run(context, command) {
+    const { changes, group, house, limits: within } = context.state
+    const { by, settings, features, expected } = command
+    requireKnown(features)
+    if (settingsFault(settings, within) !== undefined) return refuse('terms_invalid')
+    if (expected !== undefined && expected !== settingsVersion(house.settings)) return refuse('state_changed')
+    house.settings = settings
+    changes.touch(house)
+    group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
+    context.state.office.followNewFeatures(context)
+    publishOperatorAct(context, { act: command.type }, by)
+    return { ok: true, type: 'done' }
+  },
+})

@@ -4,19 +4,20 @@
  *
  * Source: docs/reference/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
  */
-import type { ApplyContext, CommandDefinition, Domain } from '../../core/domain.ts'
-import { knownFeatures } from '../../core/features.ts'
+
+import type { ByType } from '../../core/command.ts'
+import type { ApplyContext, Domain } from '../../core/domain.ts'
 import { actDone } from './acts.ts'
-import { beginTimeline } from './begin-timeline.ts'
-import * as commands from './commands.ts'
-import { configureHouse } from './configure-house.ts'
+import { beginTimelineCommand } from './begin-timeline.ts'
+import { configureHouseCommand } from './configure-house.ts'
 import { House, houseKind } from './house.ts'
-import { featureOfAct, noteAct } from './note-act.ts'
-import { refuseCommand } from './refuse-command.ts'
-import { revokeTokens } from './revoke-tokens.ts'
-import { shiftClock as runShiftClock } from './shift-clock.ts'
+import { noteActCommand } from './note-act.ts'
+import { refuseCommandCommand } from './refuse-command.ts'
+import { revokeTokensCommand } from './revoke-tokens.ts'
+import { shiftClockCommand } from './shift-clock.ts'
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StreamKinds {
     /** Audit events. */
     readonly house: true
@@ -26,33 +27,19 @@ declare module '../../core/domain.ts' {
   }
 }
 
-const configure: CommandDefinition<commands.ConfigureHouse> = {
-  ...commands.configureHouse,
-  run: configureHouse,
-  feature: ({ settings }) => {
-    if (settings.paymentDays !== undefined) return 'customer_accounts'
-    if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)
-      return 'whole_gala'
-    if ((settings.logo ?? settings.colour ?? settings.currency) !== undefined) return 'sale_day'
-    const { address, taxId, contactEmail, paymentInstructions } = settings
-    if ((address ?? taxId ?? contactEmail ?? paymentInstructions) !== undefined) return 'invoices'
-    const { organisationName, timeZone, requiredContact } = settings
-    return (organisationName ?? timeZone ?? requiredContact) === undefined ? undefined : 'people'
-  },
-  isComputable: ({ features }) => features.every((feature) => knownFeatures.includes(feature)),
-}
+const commands = [
+  configureHouseCommand,
+  shiftClockCommand,
+  revokeTokensCommand,
+  beginTimelineCommand,
+  noteActCommand,
+  refuseCommandCommand,
+] as const
 
 export const house: Domain = {
   name: 'house',
   firstCode: 16,
-  commands: [
-    configure,
-    { ...commands.shiftClock, run: runShiftClock },
-    { ...commands.revokeTokens, run: revokeTokens, mayRepeat: true },
-    { ...commands.beginTimeline, run: beginTimeline },
-    { ...commands.noteAct, run: noteAct, feature: featureOfAct },
-    { ...commands.refuseCommand, run: refuseCommand, mayRepeat: true },
-  ],
+  commands,
   streams: { house: { code: 16, audience: 'operators' } },
   events: { house: [actDone] },
   parts: () => ({ house: new House() }),

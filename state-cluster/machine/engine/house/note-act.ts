@@ -5,14 +5,21 @@
  *
  * Source: docs/reference/spec.md STREAM3.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
-import { publishAct } from './acts.ts'
-import type { NoteAct } from './commands.ts'
 
-export function noteAct(context: ApplyContext, { type: _, ...act }: NoteAct): Reply {
-  publishAct(context, act)
-  return { ok: true, type: 'done' }
-}
+import { declareCommand } from '../../core/command.ts'
+import type { CommandOf } from '../../core/domain.ts'
+import { actFields, publishAct } from './acts.ts'
+
+type NoteAct = CommandOf<'note_act'>
+
+/** Records an audit event for something that was done outside the log. */
+export const noteActCommand = declareCommand('note_act', 20, actFields).as({
+  feature: featureOfAct,
+  run(context, { type: _, ...act }) {
+    publishAct(context, act)
+    return { ok: true, type: 'done' }
+  },
+})
 
 export function featureOfAct({ amounts, fields, home, person, role }: NoteAct): 'staff_jobs' | undefined {
   const hasDetails = (amounts ?? fields ?? home ?? person) !== undefined

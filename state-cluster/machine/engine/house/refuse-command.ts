@@ -9,10 +9,19 @@
  *
  * Source: docs/reference/spec.md REQUEST7, COMPAT8.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
-import { refuse } from '../../core/refuse.ts'
-import type { RefuseCommand } from './commands.ts'
 
-export function refuseCommand(context: ApplyContext, { request }: RefuseCommand): Reply {
-  return request === undefined ? refuse('terms_invalid') : context.refuseRequest(request)
-}
+import { optional } from '../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../core/command.ts'
+import { refuse } from '../../core/refuse.ts'
+import { refusedRequest } from '../../core/requested.ts'
+
+/** The leader logs this in place of a command that not every replica can apply. It is safe to repeat. */
+export const refuseCommandCommand = declareCommand('refuse_command', 21, {
+  /** Absent: the command had no request id. */
+  request: optional(refusedRequest),
+}).as({
+  mayRepeat: true,
+  run(context, { request }) {
+    return request === undefined ? refuse('terms_invalid') : context.refuseRequest(request)
+  },
+})

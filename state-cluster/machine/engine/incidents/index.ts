@@ -3,13 +3,15 @@
  *
  * Source: docs/reference/spec.md INCIDENT1 to INCIDENT4.
  */
+
+import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
-import * as commands from './commands.ts'
 import { Incidents, incidentsKind } from './incidents.ts'
-import { resolveIncident } from './resolve-incident.ts'
-import { setAside } from './set-aside.ts'
+import { resolveIncidentCommand } from './resolve-incident.ts'
+import { setAsideCommand } from './set-aside.ts'
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly incidents: Incidents
   }
@@ -18,15 +20,12 @@ declare module '../../core/domain.ts' {
   }
 }
 
-const feature = () => 'incidents' as const
+const commands = [setAsideCommand, resolveIncidentCommand] as const
 
 export const incidents: Domain = {
   name: 'incidents',
   firstCode: 352,
-  commands: [
-    { ...commands.setAside, run: setAside, feature },
-    { ...commands.resolveIncident, run: resolveIncident, feature, mayRepeat: true },
-  ],
+  commands,
   // Closing the incident lets a late copy of the request run.
   rejections: { set_aside: { code: 352, mayTurn: true } },
   parts: () => ({ incidents: new Incidents() }),

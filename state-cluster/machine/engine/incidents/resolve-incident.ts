@@ -6,33 +6,46 @@
  *
  * Source: docs/reference/spec.md INCIDENT4.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { flag, id, word } from '../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { Reply } from '../../core/domain.ts'
 import { resume } from '../auctions/lifecycle.ts'
 import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
-import { publishAct } from '../house/acts.ts'
-import type { ResolveIncident } from './commands.ts'
+import { publishAct, sender } from '../house/acts.ts'
 import { isHeld } from './holds.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 
-export function resolveIncident(context: ApplyContext, { by, closes, id, role }: ResolveIncident): Reply {
-  const { state } = context
-  const { auctions, changes, incidents } = state
-  const incident = incidents.open.find((one) => one.id === id)
-  if (incident === undefined) return done
-  const wasHeld = isHeld(state, incident)
-  if (!wasHeld && !closes) return done
-  const { auctionId, defersBids, pausedAtMs } = incident
-  const auction = wasHeld && pausedAtMs !== undefined && auctionId ? auctions.get(auctionId) : undefined
-  if (auction !== undefined) resume(context, auction)
-  if (auction !== undefined && defersBids) placeAbsenteeBids(context, auction)
-  incidents.open = incidents.open.flatMap((one) => {
-    if (one !== incident) return [one]
-    return closes ? [] : [{ ...one, isHeld: false }]
-  })
-  changes.touch(incidents)
-  const { subject: actor, ...rest } = by
-  const act = closes ? 'close_incident' : 'resume_incident'
-  publishAct(context, { act, object: id, actor, role, ...rest })
-  return done
-}
+/** Lets a lot or sale continue after an incident. It is safe to repeat. */
+export const resolveIncidentCommand = declareCommand('resolve_incident', 353, {
+  id: id(),
+  /** Also forgets the incident, so that the failed command can be tried again. */
+  closes: flag,
+  by: sender,
+  role: word({ operator: 1, seller: 2 }),
+}).as({
+  feature: 'incidents',
+  mayRepeat: true,
+  run(context, { by, closes, id, role }) {
+    const { state } = context
+    const { auctions, changes, incidents } = state
+    const incident = incidents.open.find((one) => one.id === id)
+    if (incident === undefined) return done
+    const wasHeld = isHeld(state, incident)
+    if (!wasHeld && !closes) return done
+    const { auctionId, defersBids, pausedAtMs } = incident
+    const auction = wasHeld && pausedAtMs !== undefined && auctionId ? auctions.get(auctionId) : undefined
+    if (auction !== undefined) resume(context, auction)
+    if (auction !== undefined && defersBids) placeAbsenteeBids(context, auction)
+    incidents.open = incidents.open.flatMap((one) => {
+      if (one !== incident) return [one]
+      return closes ? [] : [{ ...one, isHeld: false }]
+    })
+    changes.touch(incidents)
+    const { subject: actor, ...rest } = by
+    const act = closes ? 'close_incident' : 'resume_incident'
+    publishAct(context, { act, object: id, actor, role, ...rest })
+    return done
+  },
+})

@@ -8,34 +8,57 @@
  *
  * Source: docs/reference/spec.md INCIDENT2, INCIDENT3.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { any, flag, id, optional, text } from '../../../../lib/wire/codec.ts'
+import type { RequestId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext } from '../../core/domain.ts'
 import { featureNumberOf } from '../../core/features.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { isPastClose, open, pause } from '../auctions/lifecycle.ts'
 import { publishAct } from '../house/acts.ts'
-import type { SetAside } from './commands.ts'
 import { isHeld, refuseForIncident } from './holds.ts'
-import { type Incident, incidentsMax } from './incidents.ts'
+import { causeLengthMax, commandTraits, type Incident, incidentsMax } from './incidents.ts'
 
-export function setAside(context: ApplyContext, command: SetAside): Reply {
-  const { atMs, state } = context
-  const { type: _type, original: _original, pauses, request: requestId, ...facts } = command
-  const { auctionId, digestA, digestB, id, scopeId, sender: subject } = facts
-  const isHeartbeat = facts.command === 'conduct'
-  const auction = pauses && auctionId !== undefined ? state.auctions.get(auctionId) : undefined
-  const defersBids = isHeartbeat && auction?.status === 'scheduled'
-  if (auction !== undefined) pauseLot(context, auction, isHeartbeat)
-  const pausedAtMs = auction?.pausedAtMs
-  add(context, { ...facts, atMs, isHeld: true, defersBids, ...(pausedAtMs !== undefined && { pausedAtMs }) })
-  switchFeatureOn(context)
-  const object = auctionId ?? scopeId
-  const reason = `incident ${id}: ${facts.command}`
-  publishAct(context, { act: 'set_aside', role: 'house', reason, ...(object !== undefined && { object }) })
-  if (isHeartbeat) return { ok: true, type: 'conducted', more: true, atMs }
-  const reply = refuseForIncident(id)
-  if (subject === undefined || requestId === undefined) return reply
-  return context.refuseRequest({ subject, requestId, digestA, digestB }, reply)
-}
+/** Takes the place of a command that threw. Nobody proposes it: a replica writes it into the failed entry. */
+export const setAsideCommand = declareCommand('set_aside', 352, {
+  id: id(),
+  cause: text(causeLengthMax),
+  ...commandTraits,
+  /** The failed command's request id. */
+  request: optional(id<RequestId>()),
+  /** False if pausing the lot failed too. */
+  pauses: flag,
+  /** The failed command as the entry held it, for diagnosis. It is never decoded. */
+  original: any,
+}).as({
+  feature: 'incidents',
+  run(context, command) {
+    const { atMs, state } = context
+    const { type: _type, original: _original, pauses, request: requestId, ...facts } = command
+    const { auctionId, digestA, digestB, id, scopeId, sender: subject } = facts
+    const isHeartbeat = facts.command === 'conduct'
+    const auction = pauses && auctionId !== undefined ? state.auctions.get(auctionId) : undefined
+    const defersBids = isHeartbeat && auction?.status === 'scheduled'
+    if (auction !== undefined) pauseLot(context, auction, isHeartbeat)
+    const pausedAtMs = auction?.pausedAtMs
+    add(context, {
+      ...facts,
+      atMs,
+      isHeld: true,
+      defersBids,
+      ...(pausedAtMs !== undefined && { pausedAtMs }),
+    })
+    switchFeatureOn(context)
+    const object = auctionId ?? scopeId
+    const reason = `incident ${id}: ${facts.command}`
+    publishAct(context, { act: 'set_aside', role: 'house', reason, ...(object !== undefined && { object }) })
+    if (isHeartbeat) return { ok: true, type: 'conducted', more: true, atMs }
+    const reply = refuseForIncident(id)
+    if (subject === undefined || requestId === undefined) return reply
+    return context.refuseRequest({ subject, requestId, digestA, digestB }, reply)
+  },
+})
 
 /** A lot that is past its deadline is left to close, unless closing it is what failed. */
 function pauseLot(context: ApplyContext, auction: Auction, isHeartbeat: boolean): void {

@@ -4,15 +4,23 @@
  * No auction rule or reply depends on it.
  * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER4.
  */
+
+import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { conditionsEvents, dossierEvents, trailEvents } from './events.ts'
-import { LedgerOpening, openingKind, openLedger, openLedgerCommand } from './opening.ts'
+import { LedgerOpening, openingKind, openLedgerCommand } from './opening.ts'
 import { recordEntry } from './records.ts'
+
+const commands = [openLedgerCommand] as const
+
+declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const ledger: Domain = {
   name: 'ledger',
   firstCode: 176,
-  commands: [{ ...openLedgerCommand, run: openLedger, feature: () => 'ledger', mayRepeat: true }],
+  commands,
   streams: {
     dossier: { code: 176, key: 'auctionId', audience: 'house' },
     trail: { code: 177, key: 'trailId', audience: 'house' },

@@ -5,21 +5,16 @@
  * the state machine.
  * Invariant: a ledger is opened once and never closed. Source: docs/reference/spec.md LEDGER1.
  */
-import { count, type Plain, record, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
+import { count, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../core/changes.ts'
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
 
 export const openingKind = 176
 
 const seed = text(64)
 const row = record('ledger', { seed, base: count })
-export const openLedgerCommand = variant('open_ledger', 176, { seed })
-type OpenLedger = VariantOf<typeof openLedgerCommand>
 
 declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly open_ledger: OpenLedger
-  }
   interface StateParts {
     readonly ledger: LedgerOpening
   }
@@ -53,12 +48,16 @@ export class LedgerOpening extends Stored {
   }
 }
 
-export function openLedger({ state }: ApplyContext, command: OpenLedger): Reply {
-  const { changes, group, ledger } = state
-  if (!ledger.isOpen) {
-    ledger.seed = command.seed
-    ledger.base = group.eventsMade
-    changes.touch(ledger)
-  }
-  return { ok: true, type: 'done' }
-}
+export const openLedgerCommand = declareCommand('open_ledger', 176, { seed }).as({
+  feature: 'ledger',
+  mayRepeat: true,
+  run({ state }, command) {
+    const { changes, group, ledger } = state
+    if (!ledger.isOpen) {
+      ledger.seed = command.seed
+      ledger.base = group.eventsMade
+      changes.touch(ledger)
+    }
+    return { ok: true, type: 'done' }
+  },
+})

@@ -8,14 +8,24 @@
  *
  * Source: docs/reference/spec.md OWNER1, OUTBOX3, OUTBOX5.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
-import { refuse } from '../../core/refuse.ts'
-import type { AcknowledgePositions } from './commands.ts'
 
-export function acknowledgePositions(context: ApplyContext, command: AcknowledgePositions): Reply {
-  const { outbox, servers } = context.state
-  const server = servers.get(command.serverId)
-  if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
-  outbox.acknowledge(server.id, command.positions)
-  return { ok: true, type: 'done' }
-}
+import { count, list } from '../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../core/command.ts'
+import { refuse } from '../../core/refuse.ts'
+import { enlisted } from './commands.ts'
+
+/** The owner has published exactly these outbox entries of its own. */
+export const acknowledgePositionsCommand = declareCommand('acknowledge_positions', 51, {
+  ...enlisted,
+  /** Rising; at most 1,000. */
+  positions: list(count),
+}).as({
+  mayRepeat: true,
+  run(context, command) {
+    const { outbox, servers } = context.state
+    const server = servers.get(command.serverId)
+    if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
+    outbox.acknowledge(server.id, command.positions)
+    return { ok: true, type: 'done' }
+  },
+})

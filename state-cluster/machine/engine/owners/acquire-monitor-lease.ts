@@ -8,23 +8,36 @@
  * token and never shortens the lease.
  * Source: docs/reference/spec.md MONITOR1, MONITOR2.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { count, id } from '../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../core/command.ts'
 import { isWithin } from '../../core/limits.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { AcquireMonitorLease } from './commands.ts'
 
-export function acquireMonitorLease(context: ApplyContext, command: AcquireMonitorLease): Reply {
-  const { changes, house, lease, limits } = context.state
-  const { monitorId, ttlMs } = command
-  if (!isWithin(ttlMs, limits.leaseMsMin, limits.leaseMsMax)) return refuse('terms_invalid')
-  const isFree = lease.token === 0 || context.atMs >= lease.untilMs
-  if (isFree) {
-    lease.monitorId = monitorId
-    lease.token = Math.max(lease.token, house.timelineEpoch) + 1
-  }
-  if (lease.monitorId === monitorId) {
-    lease.untilMs = Math.max(isFree ? 0 : lease.untilMs, context.atMs + ttlMs)
-    changes.touch(lease)
-  }
-  return { ok: true, type: 'lease', monitorId: lease.monitorId, token: lease.token, untilMs: lease.untilMs }
-}
+/**
+ * Acquires or renews the lease that makes a monitor the group's only active one. A renewal keeps the lease
+ * token, and a takeover increments it.
+ */
+export const acquireMonitorLeaseCommand = declareCommand('acquire_monitor_lease', 52, {
+  /** Identifies one run of one monitor process. */
+  monitorId: id(),
+  /** 100 to 60,000. */
+  ttlMs: count,
+}).as({
+  mayRepeat: true,
+  run(context, command) {
+    const { changes, house, lease, limits } = context.state
+    const { monitorId, ttlMs } = command
+    if (!isWithin(ttlMs, limits.leaseMsMin, limits.leaseMsMax)) return refuse('terms_invalid')
+    const isFree = lease.token === 0 || context.atMs >= lease.untilMs
+    if (isFree) {
+      lease.monitorId = monitorId
+      lease.token = Math.max(lease.token, house.timelineEpoch) + 1
+    }
+    if (lease.monitorId === monitorId) {
+      lease.untilMs = Math.max(isFree ? 0 : lease.untilMs, context.atMs + ttlMs)
+      changes.touch(lease)
+    }
+    return { ok: true, type: 'lease', monitorId: lease.monitorId, token: lease.token, untilMs: lease.untilMs }
+  },
+})

@@ -1,74 +1,16 @@
 /**
- * The commands of auction owners (servers) and of the monitor, with their stable codes.
+ * The replies to the commands of auction owners (servers) and of the monitor.
  *
  * A released code never changes its meaning, and a new field is appended with `added`.
  *
  * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
 
-import {
-  added,
-  count,
-  flag,
-  id,
-  list,
-  mark,
-  optional,
-  type VariantOf,
-  variant,
-} from '../../../../lib/wire/codec.ts'
+import { count, flag, id, optional, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../core/domain.ts'
 
-const enlisted = { serverId: id<ServerId>(), epoch: count }
-
-/**
- * Registers a server at each start. It gets a new epoch, and commands with an older one are rejected.
- * Auctions are assigned to it until it is released or declared dead.
- */
-export const enlistServer = variant('enlist_server', 48, {
-  serverId: id<ServerId>(),
-  /**
-   * Set if the server delivers only to webhooks and all buyers are in this group. NEW_BID, OUTBID and
-   * MATCHING_AUCTIONS can then be skipped for buyers who cannot receive them (wanted.ts).
-   */
-  webhooksOnly: added(mark),
-})
-
-/**
- * The owner's heartbeat ("pulse"). It opens, closes or extends the auctions that are due at the entry's
- * `atMs`.
- * At most `conductBatchMax` auctions per command; the reply says whether more are due.
- */
-export const conduct = variant('conduct', 49, enlisted)
-
-/** A planned stop: the server's auctions and outbox entries go to live servers, a batch at a time. */
-export const releaseServer = variant('release_server', 50, enlisted)
-
-/** The owner has published exactly these outbox entries of its own. */
-export const acknowledgePositions = variant('acknowledge_positions', 51, {
-  ...enlisted,
-  /** Rising; at most 1,000. */
-  positions: list(count),
-})
-
-/**
- * Acquires or renews the lease that makes a monitor the group's only active one. A renewal keeps the lease
- * token, and a takeover increments it.
- */
-export const acquireMonitorLease = variant('acquire_monitor_lease', 52, {
-  /** Identifies one run of one monitor process. */
-  monitorId: id(),
-  /** 100 to 60,000. */
-  ttlMs: count,
-})
-
-/**
- * Sent by the active monitor for a dead server. Fences the server and moves a batch of its auctions and
- * outbox entries to live servers. `epoch` is the one the monitor saw, so a server that has registered again
- * is not affected.
- */
-export const reassign = variant('reassign', 53, { monitorId: id(), token: count, ...enlisted })
+export const enlisted = { serverId: id<ServerId>(), epoch: count }
 
 export const serverEnlisted = accepted('server', 48, { epoch: count })
 
@@ -97,24 +39,10 @@ export const reassigned = accepted('reassigned', 51, {
   more: flag,
 })
 
-export type EnlistServer = VariantOf<typeof enlistServer>
-export type Conduct = VariantOf<typeof conduct>
-export type ReleaseServer = VariantOf<typeof releaseServer>
-export type AcknowledgePositions = VariantOf<typeof acknowledgePositions>
-export type AcquireMonitorLease = VariantOf<typeof acquireMonitorLease>
-export type Reassign = VariantOf<typeof reassign>
 export type Conducted = VariantOf<typeof conducted>
 export type Reassigned = VariantOf<typeof reassigned>
 
 declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly enlist_server: EnlistServer
-    readonly conduct: Conduct
-    readonly release_server: ReleaseServer
-    readonly acknowledge_positions: AcknowledgePositions
-    readonly acquire_monitor_lease: AcquireMonitorLease
-    readonly reassign: Reassign
-  }
   interface ReplyTypes {
     readonly server: VariantOf<typeof serverEnlisted>
     readonly conducted: VariantOf<typeof conducted>

@@ -11,7 +11,8 @@
  * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3.
  */
 
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, CommandOf, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { close, open } from '../auctions/lifecycle.ts'
 import { lastPriceAtMs, moveClockOn } from '../auctions/price-clock.ts'
@@ -20,8 +21,20 @@ import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
 import type { Server } from '../auctions/servers.ts'
-import type { Conduct } from './commands.ts'
+import { enlisted } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
+
+type Conduct = CommandOf<'conduct'>
+
+/**
+ * The owner's heartbeat ("pulse"). It opens, closes or extends the auctions that are due at the entry's
+ * `atMs`.
+ * At most `conductBatchMax` auctions per command; the reply says whether more are due.
+ */
+export const conductCommand = declareCommand('conduct', 49, enlisted).as({
+  mayRepeat: true,
+  run: conduct,
+})
 
 export function conduct(context: ApplyContext, command: Conduct): Reply {
   const { changes, office, servers } = context.state

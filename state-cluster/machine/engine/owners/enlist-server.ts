@@ -7,21 +7,36 @@
  *
  * Source: docs/reference/spec.md OWNER1, OWNER4, OUTAGE7.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { added, id, mark } from '../../../../lib/wire/codec.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { EnlistServer } from './commands.ts'
 import { Batch, beginOutage, extendForOutage, setPulseTimeout } from './outage.ts'
 
-export function enlistServer(context: ApplyContext, command: EnlistServer): Reply {
-  const { servers } = context.state
-  const server = servers.getOrAdd(command.serverId, context.atMs)
-  if (server === undefined) return refuse('limit_exceeded')
-  if (server.load > 0) beginOutage(context, server, context.atMs - server.lastConductedMs)
-  server.lastConductedMs = context.atMs
-  server.webhooksOnly = command.webhooksOnly === true
-  server.epoch++
-  servers.setStanding(server, 'live')
-  extendForOutage(context, server, new Batch(context))
-  setPulseTimeout(context, server, 0)
-  return { ok: true, type: 'server', epoch: server.epoch }
-}
+/**
+ * Registers a server at each start. It gets a new epoch, and commands with an older one are rejected.
+ * Auctions are assigned to it until it is released or declared dead.
+ */
+export const enlistServerCommand = declareCommand('enlist_server', 48, {
+  serverId: id<ServerId>(),
+  /**
+   * Set if the server delivers only to webhooks and all buyers are in this group. NEW_BID, OUTBID and
+   * MATCHING_AUCTIONS can then be skipped for buyers who cannot receive them (wanted.ts).
+   */
+  webhooksOnly: added(mark),
+}).as({
+  run(context, command) {
+    const { servers } = context.state
+    const server = servers.getOrAdd(command.serverId, context.atMs)
+    if (server === undefined) return refuse('limit_exceeded')
+    if (server.load > 0) beginOutage(context, server, context.atMs - server.lastConductedMs)
+    server.lastConductedMs = context.atMs
+    server.webhooksOnly = command.webhooksOnly === true
+    server.epoch++
+    servers.setStanding(server, 'live')
+    extendForOutage(context, server, new Batch(context))
+    setPulseTimeout(context, server, 0)
+    return { ok: true, type: 'server', epoch: server.epoch }
+  },
+})

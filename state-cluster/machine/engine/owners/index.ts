@@ -5,19 +5,21 @@
  * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
+import type { ByType } from '../../core/command.ts'
 import type { ApplyContext, Domain } from '../../core/domain.ts'
 import { Epochs, epochsKind } from '../auctions/epochs.ts'
 import { Servers, serverKind, serverOf } from '../auctions/servers.ts'
-import { acknowledgePositions } from './acknowledge-positions.ts'
-import { acquireMonitorLease } from './acquire-monitor-lease.ts'
-import * as commands from './commands.ts'
-import { conduct } from './conduct.ts'
-import { enlistServer } from './enlist-server.ts'
+import { acknowledgePositionsCommand } from './acknowledge-positions.ts'
+import { acquireMonitorLeaseCommand } from './acquire-monitor-lease.ts'
+import { conducted, lease, reassigned, serverEnlisted } from './commands.ts'
+import { conductCommand } from './conduct.ts'
+import { enlistServerCommand } from './enlist-server.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
-import { reassign } from './reassign.ts'
-import { releaseServer } from './release-server.ts'
+import { reassignCommand } from './reassign.ts'
+import { releaseServerCommand } from './release-server.ts'
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly servers: Servers
     readonly lease: MonitorLease
@@ -25,18 +27,20 @@ declare module '../../core/domain.ts' {
   }
 }
 
+const commands = [
+  conductCommand,
+  enlistServerCommand,
+  releaseServerCommand,
+  acknowledgePositionsCommand,
+  acquireMonitorLeaseCommand,
+  reassignCommand,
+] as const
+
 export const owners: Domain = {
   name: 'owners',
   firstCode: 48,
-  commands: [
-    { ...commands.conduct, run: conduct, mayRepeat: true },
-    { ...commands.enlistServer, run: enlistServer },
-    { ...commands.releaseServer, run: releaseServer, mayRepeat: true },
-    { ...commands.acknowledgePositions, run: acknowledgePositions, mayRepeat: true },
-    { ...commands.acquireMonitorLease, run: acquireMonitorLease, mayRepeat: true },
-    { ...commands.reassign, run: reassign, mayRepeat: true },
-  ],
-  replies: [commands.serverEnlisted, commands.conducted, commands.lease, commands.reassigned],
+  commands,
+  replies: [serverEnlisted, conducted, lease, reassigned],
   parts({ changes, limits }) {
     const epochs = new Epochs()
     return { epochs, servers: new Servers(changes, epochs, limits), lease: new MonitorLease() }

@@ -10,23 +10,37 @@
  *
  * Source: docs/reference/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { count, id } from '../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { Reassign } from './commands.ts'
+import { enlisted } from './commands.ts'
 import { handOver } from './hand-over.ts'
 
-export function reassign(context: ApplyContext, command: Reassign): Reply {
-  const { lease, servers } = context.state
-  if (!lease.isHeldBy(command.monitorId, command.token, context.atMs)) return refuse('stale_epoch')
-  const server = servers.get(command.serverId)
-  if (server === undefined) return refuse('stale_epoch')
-  // One reassignment takes several commands. The first one raises the epoch; the others still name the old one.
-  const isExpectedEpoch =
-    server.epoch === command.epoch || (server.standing === 'dead' && server.epoch === command.epoch + 1)
-  if (!isExpectedEpoch) return refuse('stale_epoch')
-  if (server.standing === 'live') {
-    server.epoch++
-    servers.setStanding(server, 'dead')
-  }
-  return handOver(context, server, context.atMs - server.lastConductedMs)
-}
+/**
+ * Sent by the active monitor for a dead server. Fences the server and moves a batch of its auctions and
+ * outbox entries to live servers. `epoch` is the one the monitor saw, so a server that has registered again
+ * is not affected.
+ */
+export const reassignCommand = declareCommand('reassign', 53, {
+  monitorId: id(),
+  token: count,
+  ...enlisted,
+}).as({
+  mayRepeat: true,
+  run(context, command) {
+    const { lease, servers } = context.state
+    if (!lease.isHeldBy(command.monitorId, command.token, context.atMs)) return refuse('stale_epoch')
+    const server = servers.get(command.serverId)
+    if (server === undefined) return refuse('stale_epoch')
+    // One reassignment takes several commands. The first one raises the epoch; the others still name the old one.
+    const isExpectedEpoch =
+      server.epoch === command.epoch || (server.standing === 'dead' && server.epoch === command.epoch + 1)
+    if (!isExpectedEpoch) return refuse('stale_epoch')
+    if (server.standing === 'live') {
+      server.epoch++
+      servers.setStanding(server, 'dead')
+    }
+    return handOver(context, server, context.atMs - server.lastConductedMs)
+  },
+})

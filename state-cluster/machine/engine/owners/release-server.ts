@@ -7,15 +7,20 @@
  * Invariant: a planned stop extends no auction that moves, unless its owner had an outage that was not settled yet.
  * Source: docs/reference/spec.md OWNER6, OWNER7.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { ReleaseServer } from './commands.ts'
+import { enlisted } from './commands.ts'
 import { handOver } from './hand-over.ts'
 
-export function releaseServer(context: ApplyContext, command: ReleaseServer): Reply {
-  const { servers } = context.state
-  const server = servers.get(command.serverId)
-  if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
-  if (server.standing === 'live') servers.setStanding(server, 'left')
-  return handOver(context, server, undefined)
-}
+/** A planned stop: the server's auctions and outbox entries go to live servers, a batch at a time. */
+export const releaseServerCommand = declareCommand('release_server', 50, enlisted).as({
+  mayRepeat: true,
+  run(context, command) {
+    const { servers } = context.state
+    const server = servers.get(command.serverId)
+    if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
+    if (server.standing === 'live') servers.setStanding(server, 'left')
+    return handOver(context, server, undefined)
+  },
+})

@@ -7,28 +7,30 @@
  *
  * Source: docs/reference/spec.md TRACE3; W3C Trace Context, "traceparent".
  */
-import { text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
-import type { ApplyContext, Domain, Reply } from '../../core/domain.ts'
+import { text } from '../../../../lib/wire/codec.ts'
+import { type ByType, declareCommand } from '../../core/command.ts'
+import type { Domain } from '../../core/domain.ts'
 
 /** `00-` trace id `-` span id `-` flags */
 const contextLength = 55
 
-const markTrace = variant('mark_trace', 160, { trace: text(contextLength) })
-type MarkTrace = VariantOf<typeof markTrace>
+const markTraceCommand = declareCommand('mark_trace', 160, { trace: text(contextLength) }).as({
+  feature: 'traces',
+  mayRepeat: true,
+  run(context, { trace }) {
+    context.followNext(trace)
+    return { ok: true, type: 'done' }
+  },
+})
+
+const commands = [markTraceCommand] as const
 
 declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly mark_trace: MarkTrace
-  }
-}
-
-function run(context: ApplyContext, { trace }: MarkTrace): Reply {
-  context.followNext(trace)
-  return { ok: true, type: 'done' }
+  interface CommandTypes extends ByType<typeof commands> {}
 }
 
 export const traces: Domain = {
   name: 'traces',
   firstCode: 160,
-  commands: [{ ...markTrace, run, feature: () => 'traces', mayRepeat: true }],
+  commands,
 }

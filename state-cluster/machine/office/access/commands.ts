@@ -9,47 +9,22 @@
  * | use_sign_in_link | sign_in_link · state_changed (unknown, used or expired) | act_done |
  * | revoke_links | done | act_done, unless it is for one check-in |
  */
-import {
-  added,
-  count,
-  id,
-  record,
-  text,
-  type ValueOf,
-  type VariantOf,
-  variant,
-} from '../../../../lib/wire/codec.ts'
+import { added, count, id, record, text, type ValueOf, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
 import { type ApplyContext, accepted, type Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishAct, publishOperatorAct, sender } from '../../engine/house/acts.ts'
 import { linkFields, signInLink, staffFields } from './access.ts'
 
-export const addStaff = variant('add_staff', 208, { ...staffFields, by: sender })
-export const removeStaff = variant('remove_staff', 209, { id: id<SubjectId>(), by: sender })
-export const addSignInLink = variant('add_sign_in_link', 210, linkFields)
-export const useSignInLink = variant('use_sign_in_link', 211, { hash: text(64) })
 export const signInLinkUsed = accepted('sign_in_link', 208, {
   link: signInLink,
   /** When the session of a clerk's link begins. */
   sinceMs: added(count),
 })
 const checkIn = record('check-in', { guestId: id<SubjectId>(), saleId: id<SaleId>(), atMs: count })
-export const revokeLinks = variant('revoke_links', 213, {
-  issuer: id<SubjectId>(),
-  by: sender,
-  /** Revokes the links of this check-in instead, whoever issued them. */
-  ofCheckIn: added(checkIn),
-})
 
 declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly add_staff: VariantOf<typeof addStaff>
-    readonly remove_staff: VariantOf<typeof removeStaff>
-    readonly add_sign_in_link: VariantOf<typeof addSignInLink>
-    readonly revoke_links: VariantOf<typeof revokeLinks>
-    readonly use_sign_in_link: VariantOf<typeof useSignInLink>
-  }
   interface ReplyTypes {
     readonly sign_in_link: VariantOf<typeof signInLinkUsed>
   }
@@ -57,91 +32,100 @@ declare module '../../core/domain.ts' {
 
 const done = { ok: true, type: 'done' } as const
 
-export function runAddStaff(
-  context: ApplyContext,
-  { type: act, by, ...member }: VariantOf<typeof addStaff>,
-): Reply {
-  const { access, changes } = context.state
-  if (access.staff.some((other) => other.id === member.id)) return done
-  if (access.staff.length >= context.state.limits.staffMax) return refuse('limit_exceeded')
-  access.staff = [...access.staff, { ...member, invitedAtMs: context.atMs }]
-  changes.touch(access)
-  publishOperatorAct(context, { act, object: member.id }, by)
-  return done
-}
+const addStaffCommand = declareCommand('add_staff', 208, { ...staffFields, by: sender }).as({
+  feature: ({ role }) => (role === 'bookkeeper' ? 'staff_jobs' : 'people'),
+  mayRepeat: true,
+  run(context, { type: act, by, ...member }) {
+    const { access, changes } = context.state
+    if (access.staff.some((other) => other.id === member.id)) return done
+    if (access.staff.length >= context.state.limits.staffMax) return refuse('limit_exceeded')
+    access.staff = [...access.staff, { ...member, invitedAtMs: context.atMs }]
+    changes.touch(access)
+    publishOperatorAct(context, { act, object: member.id }, by)
+    return done
+  },
+})
 
-export function runRemoveStaff(
-  context: ApplyContext,
-  { type: act, by, id }: VariantOf<typeof removeStaff>,
-): Reply {
-  const { access, changes, group, limits } = context.state
-  const name = access.staff.find((member) => member.id === id)?.name
-  if (name === undefined) return done
-  if (group.has('staff_jobs'))
-    access.former = [...access.former, [id, name] as const].slice(-limits.formerStaffMax)
-  access.staff = access.staff.filter((member) => member.id !== id)
-  access.links = access.links.filter(({ holder }) => holder !== id)
-  changes.touch(access)
-  publishOperatorAct(context, { act, object: id }, by)
-  return done
-}
+const removeStaffCommand = declareCommand('remove_staff', 209, { id: id<SubjectId>(), by: sender }).as({
+  feature: 'people',
+  mayRepeat: true,
+  run(context, { type: act, by, id }) {
+    const { access, changes, group, limits } = context.state
+    const name = access.staff.find((member) => member.id === id)?.name
+    if (name === undefined) return done
+    if (group.has('staff_jobs'))
+      access.former = [...access.former, [id, name] as const].slice(-limits.formerStaffMax)
+    access.staff = access.staff.filter((member) => member.id !== id)
+    access.links = access.links.filter(({ holder }) => holder !== id)
+    changes.touch(access)
+    publishOperatorAct(context, { act, object: id }, by)
+    return done
+  },
+})
 
 /** A new link replaces the holder's previous one. */
-export function runAddSignInLink(
-  context: ApplyContext,
-  { type: act, ...link }: VariantOf<typeof addSignInLink>,
-): Reply {
-  const { access, changes } = context.state
-  const others = access.links.filter(
-    ({ holder, expiresAtMs }) => holder !== link.holder && expiresAtMs > context.atMs,
-  )
-  const ofIssuer = others.filter(({ issuer }) => issuer === link.issuer)
-  if (
-    (link.saleId !== undefined && listLiveCutoffs(context).length >= context.state.limits.linkSessionsMax) ||
-    others.length >= context.state.limits.signInLinksMax ||
-    ofIssuer.length >= context.state.limits.signInLinksPerIssuerMax
-  )
-    return refuse('limit_exceeded')
-  access.links = [...others, link]
-  changes.touch(access)
-  publishAct(context, {
-    act,
-    object: link.holder,
-    actor: link.issuer,
-    role: link.issuerRole,
-    ...(link.saleId && { home: link.saleId, person: link.holder }),
-  })
-  return done
-}
+const addSignInLinkCommand = declareCommand('add_sign_in_link', 210, linkFields).as({
+  feature: ({ roles, saleId }) =>
+    saleId !== undefined || roles.includes('bookkeeper') ? 'staff_jobs' : 'people',
+  run(context, { type: act, ...link }) {
+    const { access, changes } = context.state
+    const others = access.links.filter(
+      ({ holder, expiresAtMs }) => holder !== link.holder && expiresAtMs > context.atMs,
+    )
+    const ofIssuer = others.filter(({ issuer }) => issuer === link.issuer)
+    if (
+      (link.saleId !== undefined &&
+        listLiveCutoffs(context).length >= context.state.limits.linkSessionsMax) ||
+      others.length >= context.state.limits.signInLinksMax ||
+      ofIssuer.length >= context.state.limits.signInLinksPerIssuerMax
+    )
+      return refuse('limit_exceeded')
+    access.links = [...others, link]
+    changes.touch(access)
+    publishAct(context, {
+      act,
+      object: link.holder,
+      actor: link.issuer,
+      role: link.issuerRole,
+      ...(link.saleId && { home: link.saleId, person: link.holder }),
+    })
+    return done
+  },
+})
 
-export function runUseSignInLink(
-  context: ApplyContext,
-  { type: act, hash }: VariantOf<typeof useSignInLink>,
-): Reply {
-  const { access, changes } = context.state
-  const link = access.links.find((other) => other.hash === hash)
-  if (link === undefined || link.expiresAtMs <= context.atMs) return refuse('state_changed')
-  access.links = access.links.filter((other) => other !== link)
-  changes.touch(access)
-  publishAct(context, { act, object: link.holder, role: 'house' })
-  const { holder, roles, saleId } = link
-  const hasSession = roles.join() === 'bidder' && access.cutoffs.some(([subject]) => subject === holder)
-  const began = (saleId !== undefined || hasSession) && { sinceMs: endLinkSessions(context, holder) }
-  return { ok: true, type: 'sign_in_link', link, ...began }
-}
+const useSignInLinkCommand = declareCommand('use_sign_in_link', 211, { hash: text(64) }).as({
+  feature: 'people',
+  run(context, { type: act, hash }) {
+    const { access, changes } = context.state
+    const link = access.links.find((other) => other.hash === hash)
+    if (link === undefined || link.expiresAtMs <= context.atMs) return refuse('state_changed')
+    access.links = access.links.filter((other) => other !== link)
+    changes.touch(access)
+    publishAct(context, { act, object: link.holder, role: 'house' })
+    const { holder, roles, saleId } = link
+    const hasSession = roles.join() === 'bidder' && access.cutoffs.some(([subject]) => subject === holder)
+    const began = (saleId !== undefined || hasSession) && { sinceMs: endLinkSessions(context, holder) }
+    return { ok: true, type: 'sign_in_link', link, ...began }
+  },
+})
 
 /** Ends a clerk's unused links for guests, and the sessions that came from the used ones. */
-export function runRevokeLinks(
-  context: ApplyContext,
-  { type: act, by, issuer, ofCheckIn }: VariantOf<typeof revokeLinks>,
-): Reply {
-  if (ofCheckIn !== undefined) return revokeCheckInLinks(context, ofCheckIn)
-  const { access } = context.state
-  access.links = access.links.filter((link) => link.issuer !== issuer || link.roles.join() !== 'bidder')
-  endLinkSessions(context, issuer)
-  publishOperatorAct(context, { act, object: issuer }, by)
-  return done
-}
+const revokeLinksCommand = declareCommand('revoke_links', 213, {
+  issuer: id<SubjectId>(),
+  by: sender,
+  /** Revokes the links of this check-in instead, whoever issued them. */
+  ofCheckIn: added(checkIn),
+}).as({
+  feature: ({ ofCheckIn }) => (ofCheckIn ? 'one_account' : 'staff_jobs'),
+  run(context, { type: act, by, issuer, ofCheckIn }) {
+    if (ofCheckIn !== undefined) return revokeCheckInLinks(context, ofCheckIn)
+    const { access } = context.state
+    access.links = access.links.filter((link) => link.issuer !== issuer || link.roles.join() !== 'bidder')
+    endLinkSessions(context, issuer)
+    publishOperatorAct(context, { act, object: issuer }, by)
+    return done
+  },
+})
 
 /** A session that began before the check-in is the guest's own, and stays. */
 function revokeCheckInLinks(
@@ -168,3 +152,11 @@ function endLinkSessions(context: ApplyContext, subject: SubjectId): number {
   changes.touch(access)
   return cutoffMs
 }
+
+export const accessCommands = [
+  addStaffCommand,
+  removeStaffCommand,
+  addSignInLinkCommand,
+  useSignInLinkCommand,
+  revokeLinksCommand,
+] as const

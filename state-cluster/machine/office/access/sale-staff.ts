@@ -7,63 +7,57 @@
  * The state machine admits all of a sale's staff alike. The server's policy decides what each job may do.
  * Source: docs/reference/spec.md PERMIT5.
  */
-import { flag, id, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
+import { flag, id } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { saleJobs } from '../../../../protocol/permissions.ts'
-import type { ApplyContext, Reply, RequestRules } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { jobList } from '../../engine/auctions/sales/commands.ts'
 import { listManagers } from '../../engine/auctions/sales/sales.ts'
 import { publishAct } from '../../engine/house/acts.ts'
 
-export const setSaleStaff = variant('set_sale_staff', 212, {
+export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   ...requested,
   operator: flag,
   saleId: id<SaleId>(),
   staffId: id<SubjectId>(),
   jobs: jobList,
   ...resent,
+}).as({
+  feature: 'staff_jobs',
+  request: {
+    content: ({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    // An old retry must not give back a job that was taken away since.
+    wasNeverAccepted: () => false,
+  },
+  run(context, command) {
+    const { changes, limits, sales } = context.state
+    const { operator, requestId: request, saleId, staffId, subject: actor, type: act } = command
+    const sale = sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!operator && actor !== sale.sellerId && !listManagers(sale.terms).includes(actor))
+      return refuse('not_the_seller')
+    if (staffId === sale.sellerId) return refuse('terms_invalid')
+
+    const { staff: before = [], ...terms } = sale.terms
+    const jobs = saleJobs.filter((job) => command.jobs.includes(job))
+    const held = before.find((member) => member.id === staffId)?.jobs ?? []
+    const done: Reply = { ok: true, type: 'sale', saleId }
+    if (held.join() === jobs.join() && !terms.auctioneers.includes(staffId)) return done
+    const auctioneers = terms.auctioneers.filter((other) => other !== staffId)
+    const staff = before.filter((member) => member.id !== staffId)
+    if (jobs.length > 0) staff.push({ id: staffId, jobs })
+    if (auctioneers.length + staff.length > limits.auctioneersMax) return refuse('limit_exceeded')
+
+    sale.terms = { ...terms, auctioneers, ...(staff.length > 0 && { staff }) }
+    changes.touch(sale)
+    const role = operator ? 'operator' : 'seller'
+    publishAct(context, { act, object: saleId, actor, role, request, person: staffId, fields: jobs })
+    return done
+  },
 })
-type SetSaleStaff = VariantOf<typeof setSaleStaff>
-
-declare module '../../core/domain.ts' {
-  interface CommandTypes {
-    readonly set_sale_staff: SetSaleStaff
-  }
-}
-
-export function runSetSaleStaff(context: ApplyContext, command: SetSaleStaff): Reply {
-  const { changes, limits, sales } = context.state
-  const { operator, requestId: request, saleId, staffId, subject: actor, type: act } = command
-  const sale = sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!operator && actor !== sale.sellerId && !listManagers(sale.terms).includes(actor))
-    return refuse('not_the_seller')
-  if (staffId === sale.sellerId) return refuse('terms_invalid')
-
-  const { staff: before = [], ...terms } = sale.terms
-  const jobs = saleJobs.filter((job) => command.jobs.includes(job))
-  const held = before.find((member) => member.id === staffId)?.jobs ?? []
-  const done: Reply = { ok: true, type: 'sale', saleId }
-  if (held.join() === jobs.join() && !terms.auctioneers.includes(staffId)) return done
-  const auctioneers = terms.auctioneers.filter((other) => other !== staffId)
-  const staff = before.filter((member) => member.id !== staffId)
-  if (jobs.length > 0) staff.push({ id: staffId, jobs })
-  if (auctioneers.length + staff.length > limits.auctioneersMax) return refuse('limit_exceeded')
-
-  sale.terms = { ...terms, auctioneers, ...(staff.length > 0 && { staff }) }
-  changes.touch(sale)
-  const role = operator ? 'operator' : 'seller'
-  publishAct(context, { act, object: saleId, actor, role, request, person: staffId, fields: jobs })
-  return done
-}
-
-export const setSaleStaffRequest: RequestRules<SetSaleStaff> = {
-  content: ({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  // An old retry must not give back a job that was taken away since.
-  wasNeverAccepted: () => false,
-}

@@ -26,6 +26,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { PurchaseVia } from '../../../../protocol/billing/purchase-terms.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import type { ByType } from '../../core/command.ts'
 import type { BookEvent, StreamEvent } from '../../core/domain.ts'
 import { streamKindOf } from '../../core/streams.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
@@ -142,18 +143,15 @@ export const booksChanged = eventOf<object>()('books_changed', 245, { runs: list
 
 export type PurchaseFacts = RecordOf<typeof purchaseShape & typeof purchaseTaxShape>
 
+export const purchaseEvents = [bookDescribed, purchaseRecorded, purchaseVoided, commissionSet] as const
+
 declare module '../../core/domain.ts' {
   interface StreamKinds {
     readonly billing: true
     readonly booksOf: true
     readonly billingFeed: true
   }
-  interface BookEventTypes {
-    readonly book_described: VariantOf<typeof bookDescribed>
-    readonly purchase_recorded: VariantOf<typeof purchaseRecorded>
-    readonly purchase_voided: VariantOf<typeof purchaseVoided>
-    readonly commission_set: VariantOf<typeof commissionSet>
-  }
+  interface BookEventTypes extends ByType<typeof purchaseEvents> {}
   interface OperatorEventTypes {
     readonly book_joined: VariantOf<typeof bookJoined>
     readonly books_changed: VariantOf<typeof booksChanged>

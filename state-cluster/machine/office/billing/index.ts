@@ -10,6 +10,7 @@ import { watchPayers } from './cards/problems.ts'
 import { indexOpenAccounts } from './customers/follow.ts'
 import { deriveSome } from './derive.ts'
 import * as events from './events.ts'
+import { purchaseEvents } from './events.ts'
 import { announceSectionWins } from './letters/section-wins.ts'
 import { mailReceipts } from './letters/send.ts'
 import { resendCorrected } from './sent-documents.ts'
@@ -23,7 +24,7 @@ export const billing: Domain = {
     billingFeed: { code: 242, audience: 'house' },
   },
   events: {
-    billing: [events.bookDescribed, events.purchaseRecorded, events.purchaseVoided, events.commissionSet],
+    billing: purchaseEvents,
     booksOf: [events.bookJoined],
     billingFeed: [events.booksChanged],
   },

@@ -5,6 +5,7 @@
  */
 import { count, id, mark, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
+import type { ByType } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import type { Book, BookPart } from './book.ts'
@@ -92,11 +93,8 @@ export function followDraft(context: ApplyContext, oldId: AuctionId, newId?: Auc
     })
 }
 
+export const lotMoveEvents = [saleCopied, lotReleased, lotRestored, lotReceived] as const
+
 declare module '../../core/domain.ts' {
-  interface BookEventTypes {
-    readonly sale_copied: VariantOf<typeof saleCopied>
-    readonly lot_released: Release
-    readonly lot_restored: VariantOf<typeof lotRestored>
-    readonly lot_received: Receipt
-  }
+  interface BookEventTypes extends ByType<typeof lotMoveEvents> {}
 }

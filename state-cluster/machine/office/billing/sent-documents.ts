@@ -4,15 +4,21 @@
  * Replies: done · sale_not_found. Events: document_sent. Outbox entries, at the end of any log entry: INVOICE, STATEMENT.
  * Source: docs/reference/spec.md INVOICE17.
  */
+
+import { id, list, optional } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { ApplyContext, BookEvent, DomainState, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, BookEvent, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
 import type { Book, BookPart } from './book.ts'
 import { withBook } from './book-commands.ts'
 import { findAccount } from './consignors/accounts.ts'
-import type { NoteSent } from './invoices/commands.ts'
+import { bookId, recordId } from './ids.ts'
+import { payersPerIssue } from './invoices/commands.ts'
 import { documentSent } from './invoices/events.ts'
 import { type Invoice, invoicesOf } from './invoices/invoice.ts'
+
+type NoteSent = CommandOf<'note_sent'>
 
 interface Sent {
   readonly invoices: Set<string>
@@ -42,6 +48,16 @@ function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId
   book.write(context, documentSent, { invoiceIds: [], consignorId, due })
   return true
 }
+
+export const noteSentCommand = declareCommand('note_sent', 265, {
+  bookId,
+  invoiceIds: list(recordId, payersPerIssue),
+  consignorId: optional(id<SubjectId>()),
+}).as({
+  feature: 'corrections',
+  mayRepeat: true,
+  run: noteSent,
+})
 
 export function noteSent(context: ApplyContext, command: NoteSent): Reply {
   return withBook(context, command, (book) => {

@@ -10,12 +10,16 @@
  * Invariant: at most one of the two sales can sell a moved lot, however often and however late a step is repeated.
  * Source: docs/reference/spec.md MOVE1 to MOVE3.
  */
+
+import { count, id, optional } from '../../../../lib/wire/codec.ts'
 import { findClass } from '../../../../protocol/charges.ts'
-import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
-import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
+import { auctionTerms, privateFields } from '../../engine/auctions/commands.ts'
 import { createAuction } from '../../engine/auctions/create-auction.ts'
 import { lotFault } from '../../engine/auctions/sales/lots.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
@@ -35,37 +39,63 @@ import {
 import { countFreeUnits } from '../billing/resale/admission.ts'
 import { findLot } from '../billing/resale/offer-lot.ts'
 import { withdrawOvertaken } from '../billing/resale/resell.ts'
-import type { RecallLot, ReceiveLot, ReleaseLot, RestoreLot } from './commands.ts'
+import { lotId, moveId, saleId, sender } from './commands.ts'
+
+type ReceiveLot = CommandOf<'receive_lot'>
 
 const done: Reply = { ok: true, type: 'done' }
 
 /** Whether the lot has ended, and is still this sale's to dispose of. */
 export const isLeftOver = (book: Book, lot: Auction): boolean => lot.hasEnded && countFreeUnits(book, lot) > 0
 
-export function releaseLot(context: ApplyContext, command: ReleaseLot): Reply {
-  const { auctionId: lotId, moveId, sender, to } = command
-  return withBook(context, { bookId: bookIdOfAuction(lotId) }, (book) => {
-    if (readMoves(book).everReleased.has(keyOfMove(moveId, lotId))) return done
-    const lot = findLot(context.state, book, lotId)
-    if (lot === undefined) return refuse('auction_not_found')
-    if (!isLeftOver(book, lot)) return refuseState('not_unsold')
-    book.write(context, lotReleased, { lotId, lotSeq: lot.seq, moveId, ...(to && { to }) })
-    withdrawOvertaken(context, book, lot, sender.subject)
-    publishStaffAct(context, { ...sender, type: to ? 'move_lot' : 'return_lot' }, lotId)
-    return done
-  })
-}
+/** Without `to`, the lot has gone back to its owner. */
+const releaseLotCommand = declareCommand('release_lot', 674, {
+  auctionId: lotId,
+  sender,
+  moveId,
+  to: optional(saleId),
+}).as({
+  feature: 'customer_accounts',
+  mayRepeat: true,
+  run(context, command) {
+    const { auctionId: lotId, moveId, sender, to } = command
+    return withBook(context, { bookId: bookIdOfAuction(lotId) }, (book) => {
+      if (readMoves(book).everReleased.has(keyOfMove(moveId, lotId))) return done
+      const lot = findLot(context.state, book, lotId)
+      if (lot === undefined) return refuse('auction_not_found')
+      if (!isLeftOver(book, lot)) return refuseState('not_unsold')
+      book.write(context, lotReleased, { lotId, lotSeq: lot.seq, moveId, ...(to && { to }) })
+      withdrawOvertaken(context, book, lot, sender.subject)
+      publishStaffAct(context, { ...sender, type: to ? 'move_lot' : 'return_lot' }, lotId)
+      return done
+    })
+  },
+})
 
 /** A refusal is recorded too, because the old sale gets the lot back on the strength of it. */
-export function receiveLot(context: ApplyContext, command: ReceiveLot): Reply {
-  const { from, moveId, saleId } = command
-  return withAnyBook(context, { bookId: saleId }, (book) => {
-    const { lotId, refusal = 'recalled' } =
-      readMoves(book).receipts.get(keyOfMove(moveId, from)) ??
-      book.append(context, lotReceived, { moveId, from, ...addLot(context, book.sale, command) })
-    return lotId === undefined ? refuseState(refusal) : done
-  })
-}
+const receiveLotCommand = declareCommand('receive_lot', 675, {
+  saleId,
+  sender,
+  moveId,
+  from: lotId,
+  serverId: id<ServerId>(),
+  /** The lot gets the first free number from this one. Absent: it keeps its number if that is free. */
+  firstLot: optional(count),
+  terms: auctionTerms,
+  private: privateFields,
+}).as({
+  feature: 'whole_gala',
+  mayRepeat: true,
+  run(context, command) {
+    const { from, moveId, saleId } = command
+    return withAnyBook(context, { bookId: saleId }, (book) => {
+      const { lotId, refusal = 'recalled' } =
+        readMoves(book).receipts.get(keyOfMove(moveId, from)) ??
+        book.append(context, lotReceived, { moveId, from, ...addLot(context, book.sale, command) })
+      return lotId === undefined ? refuseState(refusal) : done
+    })
+  },
+})
 
 function addLot(
   context: ApplyContext,
@@ -108,36 +138,51 @@ export function isDeleted({ auctions, sales }: DomainState, lotId: AuctionId | u
 }
 
 /** Gives up a lot that is a draft, withdrawn or unsold. If the lot has not arrived yet, it never will. */
-export function recallLot(context: ApplyContext, { from, moveId, saleId, sender }: RecallLot): Reply {
-  const { state } = context
-  return withAnyBook(context, { bookId: saleId }, (book) => {
-    const receipt = readMoves(book).receipts.get(keyOfMove(moveId, from))
-    const lotId = receipt?.lotId
-    if (receipt !== undefined && lotId === undefined) return done
-    if (lotId !== undefined && !isDeleted(state, lotId)) {
-      const lot = state.auctions.get(lotId)
-      if (book.sale?.stage === 'draft') {
-        state.sales.deleteLot(book.sale, lotId)
-        state.privates.set(lotId, [])
-      } else if (lot !== undefined && isLeftOver(book, lot)) {
-        const to = bookIdOfAuction(from) as SaleId
-        book.append(context, lotReleased, { lotId, lotSeq: lot.seq, moveId, to, isRecalled: true })
-        withdrawOvertaken(context, book, lot, sender.subject)
-      } else return refuseState('in_use')
-      publishStaffAct(context, { ...sender, type: 'move_lot' }, saleId)
-    }
-    book.append(context, lotReceived, { moveId, from })
-    return done
-  })
-}
+const recallLotCommand = declareCommand('recall_lot', 676, { saleId, sender, moveId, from: lotId }).as({
+  feature: 'customer_accounts',
+  mayRepeat: true,
+  run(context, { from, moveId, saleId, sender }) {
+    const { state } = context
+    return withAnyBook(context, { bookId: saleId }, (book) => {
+      const receipt = readMoves(book).receipts.get(keyOfMove(moveId, from))
+      const lotId = receipt?.lotId
+      if (receipt !== undefined && lotId === undefined) return done
+      if (lotId !== undefined && !isDeleted(state, lotId)) {
+        const lot = state.auctions.get(lotId)
+        if (book.sale?.stage === 'draft') {
+          state.sales.deleteLot(book.sale, lotId)
+          state.privates.set(lotId, [])
+        } else if (lot !== undefined && isLeftOver(book, lot)) {
+          const to = bookIdOfAuction(from) as SaleId
+          book.append(context, lotReleased, { lotId, lotSeq: lot.seq, moveId, to, isRecalled: true })
+          withdrawOvertaken(context, book, lot, sender.subject)
+        } else return refuseState('in_use')
+        publishStaffAct(context, { ...sender, type: 'move_lot' }, saleId)
+      }
+      book.append(context, lotReceived, { moveId, from })
+      return done
+    })
+  },
+})
 
-export function restoreLot(context: ApplyContext, { lotId, moveId, sender }: RestoreLot): Reply {
-  return withBook(context, { bookId: bookIdOfAuction(lotId) }, (book) => {
-    const release = readMoves(book).releases.get(lotId)
-    if (release?.moveId !== moveId) return done
-    if (release.isRecalled) return refuseState('recalled')
-    book.write(context, lotRestored, { lotId })
-    publishStaffAct(context, { ...sender, type: 'restore_lot' }, lotId)
-    return done
-  })
-}
+const restoreLotCommand = declareCommand('restore_lot', 677, { lotId, sender, moveId }).as({
+  feature: 'customer_accounts',
+  mayRepeat: true,
+  run(context, { lotId, moveId, sender }) {
+    return withBook(context, { bookId: bookIdOfAuction(lotId) }, (book) => {
+      const release = readMoves(book).releases.get(lotId)
+      if (release?.moveId !== moveId) return done
+      if (release.isRecalled) return refuseState('recalled')
+      book.write(context, lotRestored, { lotId })
+      publishStaffAct(context, { ...sender, type: 'restore_lot' }, lotId)
+      return done
+    })
+  },
+})
+
+export const moveLotCommands = [
+  releaseLotCommand,
+  receiveLotCommand,
+  recallLotCommand,
+  restoreLotCommand,
+] as const

@@ -3,18 +3,21 @@
  *
  * Replies and events: those of offer_lot. Source: docs/reference/spec.md SECOND1.
  */
+
+import { count, mark, optional, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
-import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
+import type { DomainState } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'
 import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
 import { hasBid } from '../../engine/auctions/last-bid.ts'
 import { type Book, isLive } from '../billing/book.ts'
+import { declareBookCommand, withStaffBook } from '../billing/book-commands.ts'
 import { findBuyer, refuseBuyer } from '../billing/resale/admission.ts'
 import { findLot, offerLot } from '../billing/resale/offer-lot.ts'
 import { findWinningPurchase, listOffers } from '../billing/resale/offers.ts'
 import { findStatus } from '../billing/resale/resell.ts'
-import type { OfferSecond } from './commands.ts'
+import { lotId } from './commands.ts'
 
 /** A bid above the winning price was never public, so the result is capped at that price. */
 export function suggestPrice(lot: Auction, bidderId: SubjectId, winningPrice: Amount): Amount {
@@ -40,17 +43,29 @@ export function findUnderbidder(
     .find(({ id }) => refuseBuyer(state, book, lot, id) === undefined)?.id
 }
 
-export function offerSecond(context: ApplyContext, book: Book, command: OfferSecond): Reply {
-  const { atMs, state } = context
-  const lot = findLot(state, book, command.auctionId)
-  if (lot === undefined) return refuse('auction_not_found')
-  if (lot.lot === undefined) return refuse('not_a_lot')
-  const first = findWinningPurchase(book, lot.id)
-  if (first === undefined) return refuseState(lot.hasEnded ? 'not_sold' : 'not_ended')
-  context.searched(lot.bidders.length)
-  const bidderId =
-    findBuyer(book, command) ?? findUnderbidder(state, book, lot, atMs) ?? refuseState('no_underbidder')
-  if (typeof bidderId !== 'string') return bidderId
-  const { price = suggestPrice(lot, bidderId, first.price) } = command
-  return offerLot(context, book, { ...command, type: 'offer_lot', bidderId, price, isSecond: true })
-}
+export const offerSecondCommand = declareBookCommand('offer_second', 680, {
+  auctionId: lotId,
+  /** Default: the underbidder. */
+  paddle: optional(count),
+  /** Default: the buyer's highest bid, or else the winning bid. */
+  price: optional(count),
+  expiresInMs: count,
+  isAccepted: optional(mark),
+  reason: optional(text(512)),
+}).inBook(withStaffBook, {
+  feature: 'whole_gala',
+  run(context, book, command) {
+    const { atMs, state } = context
+    const lot = findLot(state, book, command.auctionId)
+    if (lot === undefined) return refuse('auction_not_found')
+    if (lot.lot === undefined) return refuse('not_a_lot')
+    const first = findWinningPurchase(book, lot.id)
+    if (first === undefined) return refuseState(lot.hasEnded ? 'not_sold' : 'not_ended')
+    context.searched(lot.bidders.length)
+    const bidderId =
+      findBuyer(book, command) ?? findUnderbidder(state, book, lot, atMs) ?? refuseState('no_underbidder')
+    if (typeof bidderId !== 'string') return bidderId
+    const { price = suggestPrice(lot, bidderId, first.price) } = command
+    return offerLot(context, book, { ...command, type: 'offer_lot', bidderId, price, isSecond: true })
+  },
+})

@@ -9,13 +9,15 @@
  * Source: docs/reference/spec.md LIVE9.
  */
 
+import { added, count, mark, number, optional } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../protocol/money.ts'
-import type { ApplyContext, Rejected, Reply } from '../../core/domain.ts'
+import type { ApplyContext, CommandOf, Rejected } from '../../core/domain.ts'
 import { refuse, refuseByTime, refuseState } from '../../core/refuse.ts'
+import { resent } from '../../core/requested.ts'
 import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
 import { manageLot } from '../../engine/auctions/sales/auctioneer.ts'
-import type { EnterPaperResult } from '../../engine/auctions/sales/live/commands.ts'
+import { managed } from '../../engine/auctions/sales/commands.ts'
 import {
   findHolder,
   isBelowReserve,
@@ -24,6 +26,8 @@ import {
   refusePrice,
   sellToNamed,
 } from '../../engine/auctions/sales/live/named-buyer.ts'
+import { declareStaffCommand } from '../../engine/auctions/sales/staff-command.ts'
+import { reason } from '../../engine/house/acts.ts'
 import { bookOf } from '../billing/follow-auctions.ts'
 import { chargesFor, factsOfLot } from '../billing/purchases.ts'
 import { hasPayerConsent, refuseOverLimit, refuseUnits } from '../billing/resale/admission.ts'
@@ -31,18 +35,34 @@ import { isWinHeld, sendWinNotice, setWinHeld } from '../billing/resale/notices.
 import { findWinningPurchase } from '../billing/resale/offers.ts'
 import { resell, withdrawOvertaken } from '../billing/resale/resell.ts'
 
-export function enterPaperResult(context: ApplyContext, command: EnterPaperResult): Reply {
-  const { amount, belowReserve, paddle } = command
-  return manageLot(context, command, (auction) => {
-    if (!isAmount(amount)) return refuse('amount_invalid')
-    if (auction.status === 'cancelled') return refuseByTime('auction_closed', auction)
-    if (auction.format.name !== 'english') return refuse('bid_binding')
-    const buyerId = findHolder(context.state, auction, paddle)
-    if (typeof buyerId !== 'string') return buyerId
-    if (isBelowReserve(auction, amount) && !belowReserve) return refuse('reserve_not_met')
-    return (auction.hasEnded ? replaceResult : endOnPaper)(context, auction, buyerId, command)
-  })
-}
+type EnterPaperResult = CommandOf<'enter_paper_result'>
+
+export const enterPaperResultCommand = declareStaffCommand('enter_paper_result', 324, {
+  ...managed,
+  paddle: count,
+  amount: number,
+  belowReserve: optional(mark),
+  overrides: optional(mark),
+  ...resent,
+  reason,
+  /** A new buyer is told only when the same result is entered without this. */
+  holdsWin: added(mark),
+}).as({
+  feature: ({ holdsWin }) => (holdsWin ? 'outside_checks' : 'sale_day'),
+  identity: ['auctionId', 'paddle', 'amount', 'belowReserve', 'overrides'],
+  run(context, command) {
+    const { amount, belowReserve, paddle } = command
+    return manageLot(context, command, (auction) => {
+      if (!isAmount(amount)) return refuse('amount_invalid')
+      if (auction.status === 'cancelled') return refuseByTime('auction_closed', auction)
+      if (auction.format.name !== 'english') return refuse('bid_binding')
+      const buyerId = findHolder(context.state, auction, paddle)
+      if (typeof buyerId !== 'string') return buyerId
+      if (isBelowReserve(auction, amount) && !belowReserve) return refuse('reserve_not_met')
+      return (auction.hasEnded ? replaceResult : endOnPaper)(context, auction, buyerId, command)
+    })
+  },
+})
 
 /** Rejects a result that does not beat what Martillo has recorded. `holderId` is absent if the room leads without a paddle. */
 function refuseLower(

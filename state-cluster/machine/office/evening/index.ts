@@ -5,47 +5,72 @@
  * Events: act_done; for announce_sale also announced, and those of its mail.
  * Source: docs/reference/spec.md EVENING1 to EVENING3.
  */
-import type { ApplyContext, Domain, Rejected, Reply, RequestRules } from '../../core/domain.ts'
+
+import { count, flag, id, text } from '../../../../lib/wire/codec.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { type ByType, declareCommand, runOnce } from '../../core/command.ts'
+import type { ApplyContext, CommandOf, Domain, Rejected, Reply } from '../../core/domain.ts'
 import { isWithin } from '../../core/limits.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { Evening } from '../../engine/auctions/sales/evening.ts'
+import { requested, resent } from '../../core/requested.ts'
+import { type Evening, screen } from '../../engine/auctions/sales/evening.ts'
 import { publishSaleAct } from '../../engine/auctions/sales/sale-acts.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
 import { headerOfSale } from '../billing/book.ts'
 import { mailAnnouncement } from '../billing/letters/send.ts'
-import * as commands from './commands.ts'
 
-type EveningCommand = commands.AnnounceSale | commands.EndAnnouncement | commands.SwitchProjector
+const byStaff = { ...requested, operator: flag, saleId: id<SaleId>() }
 
-/** Completes a command's definition. `change` returns the sale's new state. */
-function define<C extends EveningCommand>(
-  content: RequestRules<C>['content'],
-  change: (sale: Sale, command: C, context: ApplyContext) => Evening | Rejected,
-) {
-  function run(context: ApplyContext, command: C): Reply {
-    const sale = context.state.sales.getFor(command.saleId, command)
-    if (sale === undefined) return refuse('sale_not_found')
-    if (!sale.hasStaff(command)) return refuse('not_the_seller')
-    if (sale.stage === 'draft') return refuse('state_changed')
-    const changed = change(sale, command, context)
-    if ('ok' in changed) return changed
-    sale.evening = changed
-    context.state.changes.touch(sale)
-    publishSaleAct(context, command.type, command)
-    return { ok: true, type: 'sale', saleId: sale.id }
-  }
-  const request: RequestRules<C> = {
-    content,
-    isOwnRow: false,
-    lastReply: () => undefined,
-    noteLast: () => undefined,
-    // An old retry must not bring back what the room was told earlier.
-    wasNeverAccepted: () => false,
-  }
-  return { run, request, feature: () => 'whole_gala' as const }
+/** Checks the sender, and stores what `change` returns. */
+function changeEvening(
+  context: ApplyContext,
+  command: CommandOf<'announce_sale' | 'end_announcement' | 'switch_projector'>,
+  change: (sale: Sale) => Evening | Rejected,
+): Reply {
+  const sale = context.state.sales.getFor(command.saleId, command)
+  if (sale === undefined) return refuse('sale_not_found')
+  if (!sale.hasStaff(command)) return refuse('not_the_seller')
+  if (sale.stage === 'draft') return refuse('state_changed')
+  const changed = change(sale)
+  if ('ok' in changed) return changed
+  sale.evening = changed
+  context.state.changes.touch(sale)
+  publishSaleAct(context, command.type, command)
+  return { ok: true, type: 'sale', saleId: sale.id }
 }
 
-function announce(sale: Sale, command: commands.AnnounceSale, context: ApplyContext): Evening | Rejected {
+// An old retry of these commands is never run, because it would bring back what the room was told earlier.
+const announceSaleCommand = declareCommand('announce_sale', 608, {
+  ...byStaff,
+  text: text(),
+  forMs: count,
+  byMail: flag,
+  ...resent,
+}).as({
+  feature: 'whole_gala',
+  request: runOnce(({ byMail, forMs, saleId, text }) => [saleId, text, forMs, byMail]),
+  run: (context, command) => changeEvening(context, command, (sale) => announce(sale, command, context)),
+})
+
+const endAnnouncementCommand = declareCommand('end_announcement', 609, { ...byStaff, ...resent }).as({
+  feature: 'whole_gala',
+  request: runOnce(({ saleId }) => [saleId]),
+  run: (context, command) =>
+    changeEvening(context, command, ({ evening: { announcement: _, ...rest } = {} }) => rest),
+})
+
+const switchProjectorCommand = declareCommand('switch_projector', 610, { ...byStaff, screen, ...resent }).as({
+  feature: 'whole_gala',
+  request: runOnce(({ saleId, screen }) => [saleId, screen]),
+  run: (context, command) =>
+    changeEvening(context, command, ({ evening }) => ({ ...evening, projector: command.screen })),
+})
+
+function announce(
+  sale: Sale,
+  command: CommandOf<'announce_sale'>,
+  context: ApplyContext,
+): Evening | Rejected {
   const { atMs, state } = context
   const { byMail, forMs, saleId, subject: by, text } = command
   if (
@@ -77,30 +102,10 @@ function shorten(text: string): string {
   return characters.length > subjectLength ? `${characters.slice(0, subjectLength).join('')}…` : text
 }
 
-export const evenings: Domain = {
-  name: 'evenings',
-  firstCode: 608,
-  commands: [
-    {
-      ...commands.announceSale,
-      ...define<commands.AnnounceSale>(
-        ({ byMail, forMs, saleId, text }) => [saleId, text, forMs, byMail],
-        announce,
-      ),
-    },
-    {
-      ...commands.endAnnouncement,
-      ...define<commands.EndAnnouncement>(
-        ({ saleId }) => [saleId],
-        ({ evening: { announcement: _, ...rest } = {} }) => rest,
-      ),
-    },
-    {
-      ...commands.switchProjector,
-      ...define<commands.SwitchProjector>(
-        ({ saleId, screen }) => [saleId, screen],
-        ({ evening }, { screen }) => ({ ...evening, projector: screen }),
-      ),
-    },
-  ],
+const commands = [announceSaleCommand, endAnnouncementCommand, switchProjectorCommand] as const
+
+declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
 }
+
+export const evenings: Domain = { name: 'evenings', firstCode: 608, commands }

@@ -6,62 +6,94 @@
  * the invitation is used up). Events and outbox entries: none.
  * Source: docs/reference/spec.md PERSON1 to PERSON3.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+
+import { count, flag, id, mark, optional, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
 import { checkCode } from '../../engine/buyers/sign-in-codes.ts'
-import type { ClaimRecord, ProveAddress } from './commands.ts'
 
 /** Anybody can register an address, so the reply leaves out further unverified records, except the caller's. */
 const unverifiedListed = 30
 const recordsListed = 200
 
-export function proveAddress(context: ApplyContext, command: ProveAddress): Reply {
-  const { buyers } = context.state
-  const { claimants = [], isRetry, mailbox, staffId } = checkCode(context, command) ?? {}
-  const isUnverified = ({ contact }: Buyer): boolean => contact?.emailStatus === 'unverified'
-  const unverified = claimants.filter(isUnverified).sort((a, b) => Number(b.hasBid) - Number(a.hasBid))
-  const listed = new Set(
-    [...claimants.filter((one) => !isUnverified(one)), ...unverified.slice(0, unverifiedListed)].slice(
-      0,
-      recordsListed,
-    ),
-  )
-  const ids = claimants.flatMap((one) =>
-    listed.has(one) || one.id === command.callerId ? buyers.resolve(one.id) : [],
-  )
-  const usedBy = ids[0] ?? staffId
-  if (mailbox !== undefined && !isRetry && usedBy !== undefined) {
-    mailbox.usedBy = usedBy
-    mailbox.requestedMs = []
-  }
-  return { ok: true, type: 'address_proved', buyerIds: [...new Set(ids)], ...(staffId && { staffId }) }
-}
+/** Uses a mailed code up, like `try_sign_in_code`, but leaves the choice of a record to `claim_record`. */
+const proveAddressCommand = declareCommand('prove_address', 512, {
+  email: text(),
+  codeHash: text(128),
+  attemptId: id(),
+  callerId: optional(id<SubjectId>()),
+}).as({
+  feature: 'one_account',
+  mayRepeat: true,
+  run(context, command) {
+    const { buyers } = context.state
+    const { claimants = [], isRetry, mailbox, staffId } = checkCode(context, command) ?? {}
+    const isUnverified = ({ contact }: Buyer): boolean => contact?.emailStatus === 'unverified'
+    const unverified = claimants.filter(isUnverified).sort((a, b) => Number(b.hasBid) - Number(a.hasBid))
+    const listed = new Set(
+      [...claimants.filter((one) => !isUnverified(one)), ...unverified.slice(0, unverifiedListed)].slice(
+        0,
+        recordsListed,
+      ),
+    )
+    const ids = claimants.flatMap((one) =>
+      listed.has(one) || one.id === command.callerId ? buyers.resolve(one.id) : [],
+    )
+    const usedBy = ids[0] ?? staffId
+    if (mailbox !== undefined && !isRetry && usedBy !== undefined) {
+      mailbox.usedBy = usedBy
+      mailbox.requestedMs = []
+    }
+    return { ok: true, type: 'address_proved', buyerIds: [...new Set(ids)], ...(staffId && { staffId }) }
+  },
+})
 
-export function claimRecord({ atMs, state }: ApplyContext, command: ClaimRecord): Reply {
-  const { buyers, changes } = state
-  const { attemptId, email, endsTokens, hasToken, invitedAtMs, nowMs } = command
-  const buyer = buyers.getPresent(command.buyerId)
-  const holder = buyers.listFamily(command.buyerId).find(({ contact }) => contact?.email === email)
-  if (buyer === undefined || holder === undefined) return refuse('state_changed')
-  if (buyer.lastSignIn?.attemptId === attemptId) return { ok: true, type: 'done' }
-  if (invitedAtMs !== undefined && invitedAtMs <= (buyer.lastSignIn?.atMs ?? 0))
-    return refuse('state_changed')
+/** The proven owner of an address says that a record is theirs. */
+const claimRecordCommand = declareCommand('claim_record', 513, {
+  buyerId: id<SubjectId>(),
+  email: text(),
+  /** The server's time, for `tokensValidAfterMs`. */
+  nowMs: count,
+  /** Picked at random by the server, so that a retry of this command counts once. */
+  attemptId: id(),
+  /** The owner also holds a token of this record. */
+  hasToken: flag,
+  /** Ends earlier tokens even if the address was verified before. */
+  endsTokens: optional(mark),
+  /** The proof is the invitation that was queued at this time. */
+  invitedAtMs: optional(count),
+}).as({
+  feature: 'one_account',
+  mayRepeat: true,
+  run({ atMs, state }, command) {
+    const { buyers, changes } = state
+    const { attemptId, email, endsTokens, hasToken, invitedAtMs, nowMs } = command
+    const buyer = buyers.getPresent(command.buyerId)
+    const holder = buyers.listFamily(command.buyerId).find(({ contact }) => contact?.email === email)
+    if (buyer === undefined || holder === undefined) return refuse('state_changed')
+    if (buyer.lastSignIn?.attemptId === attemptId) return { ok: true, type: 'done' }
+    if (invitedAtMs !== undefined && invitedAtMs <= (buyer.lastSignIn?.atMs ?? 0))
+      return refuse('state_changed')
 
-  buyer.lastSignIn = { atMs: Math.max(atMs, invitedAtMs ?? 0), attemptId }
-  if (holder === buyer) buyer.bouncedAtMs = undefined
-  changes.touch(buyer)
-  // The record's previous user had not proved that they own it.
-  const isFirst = holder === buyer && buyer.contact?.emailStatus !== 'verified'
-  buyers.setEmailStatus(holder, 'verified')
-  if (isFirst || endsTokens) {
-    // An alias's tokens count as issued at its merge, which may be dated slightly ahead.
-    const merges = buyers.listFamily(buyer.id).map(({ merged }) => merged?.atMs ?? 0)
-    buyers.endTokens(buyer, Math.max(atMs, nowMs, ...merges))
-  }
-  if ((isFirst && !hasToken) || endsTokens) {
-    buyers.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
-    buyers.setEndpoints(buyer, [])
-  }
-  return { ok: true, type: 'done' }
-}
+    buyer.lastSignIn = { atMs: Math.max(atMs, invitedAtMs ?? 0), attemptId }
+    if (holder === buyer) buyer.bouncedAtMs = undefined
+    changes.touch(buyer)
+    // The record's previous user had not proved that they own it.
+    const isFirst = holder === buyer && buyer.contact?.emailStatus !== 'verified'
+    buyers.setEmailStatus(holder, 'verified')
+    if (isFirst || endsTokens) {
+      // An alias's tokens count as issued at its merge, which may be dated slightly ahead.
+      const merges = buyers.listFamily(buyer.id).map(({ merged }) => merged?.atMs ?? 0)
+      buyers.endTokens(buyer, Math.max(atMs, nowMs, ...merges))
+    }
+    if ((isFirst && !hasToken) || endsTokens) {
+      buyers.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
+      buyers.setEndpoints(buyer, [])
+    }
+    return { ok: true, type: 'done' }
+  },
+})
+
+export const claimRecordCommands = [proveAddressCommand, claimRecordCommand] as const

@@ -3,45 +3,59 @@
  *
  * Source: docs/reference/spec.md PERSON1 to PERSON7.
  */
-import type { ApplyContext, Domain, Reply } from '../../core/domain.ts'
-import { claimRecord, proveAddress } from './claim-record.ts'
-import * as commands from './commands.ts'
+
+import { flag, id } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type ByType, declareCommand } from '../../core/command.ts'
+import type { Domain } from '../../core/domain.ts'
+import { claimRecordCommands } from './claim-record.ts'
+import { addressProved } from './commands.ts'
 import { ErasedPeople, erasedKind } from './erased.ts'
-import { mergeRecords } from './merge-records.ts'
+import { mergeRecordsCommand } from './merge-records.ts'
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly erased: ErasedPeople
   }
 }
 
-function noteErased({ state }: ApplyContext, { buyerId, isErased }: commands.NoteErased): Reply {
-  state.erased.set(buyerId, isErased)
-  return { ok: true, type: 'done' }
-}
+/** Tells a group that a person has erased their details, or has registered again. Idempotent. */
+const noteErasedCommand = declareCommand('note_erased', 515, { buyerId: id<SubjectId>(), isErased: flag }).as(
+  {
+    feature: 'one_account',
+    mayRepeat: true,
+    run({ state }, { buyerId, isErased }) {
+      state.erased.set(buyerId, isErased)
+      return { ok: true, type: 'done' }
+    },
+  },
+)
 
-function noteBounce({ atMs, state }: ApplyContext, { buyerId, hasBounced }: commands.NoteBounce): Reply {
-  const buyer = state.buyers.getPresent(buyerId)
-  if (buyer?.contact?.email !== undefined) {
-    buyer.bouncedAtMs = hasBounced ? atMs : undefined
-    state.changes.touch(buyer)
-  }
-  return { ok: true, type: 'done' }
-}
+/** Records whether the mail server refused the latest message to a person for good. Idempotent. */
+const noteBounceCommand = declareCommand('note_bounce', 516, {
+  buyerId: id<SubjectId>(),
+  hasBounced: flag,
+}).as({
+  feature: 'one_account',
+  mayRepeat: true,
+  run({ atMs, state }, { buyerId, hasBounced }) {
+    const buyer = state.buyers.getPresent(buyerId)
+    if (buyer?.contact?.email !== undefined) {
+      buyer.bouncedAtMs = hasBounced ? atMs : undefined
+      state.changes.touch(buyer)
+    }
+    return { ok: true, type: 'done' }
+  },
+})
 
-const rules = { mayRepeat: true as const, feature: () => 'one_account' as const }
+const commands = [...claimRecordCommands, mergeRecordsCommand, noteErasedCommand, noteBounceCommand] as const
 
 export const identity: Domain = {
   name: 'identity',
   firstCode: 512,
-  commands: [
-    { ...commands.proveAddress, ...rules, run: proveAddress },
-    { ...commands.claimRecord, ...rules, run: claimRecord },
-    { ...commands.mergeRecords, ...rules, run: mergeRecords },
-    { ...commands.noteErased, ...rules, run: noteErased },
-    { ...commands.noteBounce, ...rules, run: noteBounce },
-  ],
-  replies: [commands.addressProved],
+  commands,
+  replies: [addressProved],
   parts: ({ changes }) => ({ erased: new ErasedPeople(changes) }),
   rowKinds: [erasedKind],
   rows: ({ erased }) => erased.rows,

@@ -7,42 +7,55 @@
  * Invariant: following aliases always ends at a record that is no alias. An alias holds no detail except a confirmed address.
  * Source: docs/reference/spec.md PERSON4, PERSON5.
  */
-import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
+
+import { flag, id } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
 import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
-import type { MergeRecords } from './commands.ts'
 
 /** Records of one person, which limits the work of an erasure and of checking a token. */
 const familyMax = 32
 
 const isConfirmed = ({ emailStatus = 'unverified' }: Contact): boolean => emailStatus !== 'unverified'
 
-export function mergeRecords(context: ApplyContext, { fromId, intoId, prefersFrom }: MergeRecords): Reply {
-  const { atMs, state } = context
-  const { buyers } = state
-  if (buyers.resolve(fromId) === buyers.resolve(intoId)) return { ok: true, type: 'done' }
-  const [from, into] = [buyers.get(fromId), buyers.get(intoId)]
-  if (from === undefined || into === undefined || from.isRemoved || into.isRemoved)
-    return refuse('state_changed')
-  const [first, second] = prefersFrom ? [from, into] : [into, from]
-  const family = [...buyers.listFamily(first.id), ...buyers.listFamily(second.id)]
-  if (family.length > familyMax) return refuse('limit_exceeded')
+/** Makes `fromId` an alias of `intoId`. Idempotent. */
+export const mergeRecordsCommand = declareCommand('merge_records', 514, {
+  fromId: id<SubjectId>(),
+  intoId: id<SubjectId>(),
+  /** Where both records have a detail, that of `fromId` stays. */
+  prefersFrom: flag,
+}).as({
+  feature: 'one_account',
+  mayRepeat: true,
+  run(context, { fromId, intoId, prefersFrom }) {
+    const { atMs, state } = context
+    const { buyers } = state
+    if (buyers.resolve(fromId) === buyers.resolve(intoId)) return { ok: true, type: 'done' }
+    const [from, into] = [buyers.get(fromId), buyers.get(intoId)]
+    if (from === undefined || into === undefined || from.isRemoved || into.isRemoved)
+      return refuse('state_changed')
+    const [first, second] = prefersFrom ? [from, into] : [into, from]
+    const family = [...buyers.listFamily(first.id), ...buyers.listFamily(second.id)]
+    if (family.length > familyMax) return refuse('limit_exceeded')
 
-  const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
-  const watching = from.watching ?? []
-  buyers.keep(from)
-  buyers.keep(into)
-  moveDetails(context, into, first, second)
-  moveHistory(state, from, into)
-  buyers.remove(from)
-  // Two milliseconds, because a token's time may be read back one lower.
-  buyers.makeAlias(from, into, Math.max(atMs, (into.tokensValidAfterMs ?? 0) + 2))
-  shareAddresses(state, into, contacts)
-  for (const auctionId of watching)
-    if ((into.watching?.length ?? 0) < state.limits.watchedLotsMax) buyers.watch(into, auctionId)
-  return { ok: true, type: 'done' }
-}
+    const contacts = family.flatMap(({ contact }) => (contact?.email === undefined ? [] : contact))
+    const watching = from.watching ?? []
+    buyers.keep(from)
+    buyers.keep(into)
+    moveDetails(context, into, first, second)
+    moveHistory(state, from, into)
+    buyers.remove(from)
+    // Two milliseconds, because a token's time may be read back one lower.
+    buyers.makeAlias(from, into, Math.max(atMs, (into.tokensValidAfterMs ?? 0) + 2))
+    shareAddresses(state, into, contacts)
+    for (const auctionId of watching)
+      if ((into.watching?.length ?? 0) < state.limits.watchedLotsMax) buyers.watch(into, auctionId)
+    return { ok: true, type: 'done' }
+  },
+})
 
 /** `into` is one of `first` and `second`. */
 function moveDetails(

@@ -5,38 +5,38 @@
  * already recorded, or does not come next) · limit_exceeded. No events.
  * Source: docs/reference/spec.md INTENT1.
  */
-import { type VariantOf, variant } from '../../../../lib/wire/codec.ts'
-import type { ApplyContext, Domain, Reply } from '../../core/domain.ts'
+
+import { type ByType, declareCommand } from '../../core/command.ts'
+import type { Domain } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { type Intent, IntentRows, intentKind, intentRecord, intentShape, openIntentsMax } from './intents.ts'
 
-const command = variant('save_intent', 704, intentShape)
-
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly intents: IntentRows
   }
-  interface CommandTypes {
-    readonly save_intent: VariantOf<typeof command>
-  }
 }
 
-function saveIntent(
-  context: ApplyContext,
-  { id, isDone, kind, state, step }: VariantOf<typeof command>,
-): Reply {
-  const { intents } = context.state
-  const known = intents.get(id)
-  if (known?.isDone || step !== (known?.step ?? -1) + 1) return refuse('state_changed')
-  if (known === undefined && intents.open.size >= openIntentsMax) return refuse('limit_exceeded')
-  intents.save({ id, kind, step, state, isDone })
-  return { ok: true, type: 'done' }
-}
+const saveIntentCommand = declareCommand('save_intent', 704, intentShape).as({
+  feature: 'one_account',
+  mayRepeat: true,
+  run(context, { id, isDone, kind, state, step }) {
+    const { intents } = context.state
+    const known = intents.get(id)
+    if (known?.isDone || step !== (known?.step ?? -1) + 1) return refuse('state_changed')
+    if (known === undefined && intents.open.size >= openIntentsMax) return refuse('limit_exceeded')
+    intents.save({ id, kind, step, state, isDone })
+    return { ok: true, type: 'done' }
+  },
+})
+
+const commands = [saveIntentCommand] as const
 
 export const intents: Domain = {
   name: 'intents',
   firstCode: 704,
-  commands: [{ ...command, run: saveIntent, feature: () => 'one_account', mayRepeat: true }],
+  commands,
   parts: ({ changes }) => ({ intents: new IntentRows(changes) }),
   rowKinds: [intentKind],
   rows: ({ intents: { finished, open } }) => [...open.values(), ...finished.values()],

@@ -4,29 +4,22 @@
  * Each id keeps its paddle row. The main paddle holds the party's number, status and limit, and is billed for everything.
  * Source: docs/reference/spec.md COUPLE1 to COUPLE6.
  */
+
+import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
-import { defineBookCommand, withStaffBook } from '../billing/book-commands.ts'
 import { billShared } from '../billing/shared-bills.ts'
-import * as commands from './commands.ts'
-import { linkPaddles, unlinkPaddle } from './link-paddles.ts'
+import { linkPaddleCommands } from './link-paddles.ts'
+
+const commands = [...linkPaddleCommands] as const
+
+declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const links: Domain = {
   name: 'links',
   firstCode: 544,
-  commands: [
-    {
-      ...defineBookCommand(commands.linkPaddles, (context, command) =>
-        withStaffBook(context, command, (book) => linkPaddles(context, book, command)),
-      ),
-      feature: () => 'one_account',
-    },
-    {
-      ...defineBookCommand(commands.unlinkPaddle, (context, command) =>
-        withStaffBook(context, command, (book) => unlinkPaddle(context, book, command)),
-      ),
-      feature: () => 'one_account',
-    },
-  ],
+  commands,
   events: { billing: [billShared] },
   loader: () => ({ load: () => true, finish: () => [] }),
 }

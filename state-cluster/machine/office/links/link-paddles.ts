@@ -7,10 +7,12 @@
  *
  * Source: docs/reference/spec.md COUPLE1 to COUPLE6.
  */
+
+import { id, mark, optional, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { correctedEventsMax } from '../../../../protocol/retractions.ts'
-import type { ApplyContext, DomainState, Rejected, Reply } from '../../core/domain.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { hasBid } from '../../engine/auctions/last-bid.ts'
@@ -22,14 +24,18 @@ import { startCounting, takeNextNumber } from '../../engine/auctions/sales/paddl
 import { isLedBy, Paddle, type Sale } from '../../engine/auctions/sales/sales.ts'
 import { publishStaffAct } from '../../engine/house/acts.ts'
 import type { Book } from '../billing/book.ts'
+import { declareBookCommand, withStaffBook } from '../billing/book-commands.ts'
 import { isBarredConsignor } from '../billing/consignors/own-lots.ts'
 import { moveDeposit, refuseDepositMove } from '../billing/deposits/record-deposit.ts'
 import { mergeAccounts } from '../billing/invoices/carry.ts'
 import { refuseField } from '../billing/resale/admission.ts'
 import { billShared } from '../billing/shared-bills.ts'
-import type { LinkPaddles, UnlinkPaddle } from './commands.ts'
 import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges } from './move-charges.ts'
 import { regroupBids } from './regroup-bids.ts'
+
+type UnlinkPaddle = CommandOf<'unlink_paddle'>
+
+type LinkPaddles = CommandOf<'link_paddles'>
 
 const partyMax = 12
 /** The most events of lots that one link replays. */
@@ -180,53 +186,72 @@ function joinBills(
   return reply
 }
 
-export function linkPaddles(context: ApplyContext, book: Book, command: LinkPaddles): Reply {
-  const { state } = context
-  const { bidderId, intoId, isMerge } = command
-  const { sale } = book
-  if (sale === undefined) return refuse('sale_not_found')
-  if (bidderId === intoId || isUnnamedId(bidderId) || isUnnamedId(intoId)) return refuseField('into')
-  const [known, kept] = [sale.paddleOf(bidderId), sale.paddleOf(intoId)?.person]
-  if (isMerge && (known === undefined || known === kept)) return unchanged
-  if (sale.sellerId === intoId) return refuse('own_auction')
-  const isDone = kept !== undefined && (isMerge ? known?.person === kept : known?.main === kept.main)
-  if (!isMerge && !isDone) {
-    const refusal = kept === undefined ? refuse('not_admitted') : refuseLink(state, bidderId, known, kept)
-    if (refusal !== undefined) return refusal
-  }
-  if (isFull(state, sale) && !(known && kept)) return refuse('limit_exceeded')
-  const from = (isDone ? known : known?.person) ?? addUnnumbered(state, sale, bidderId)
-  const into = kept ?? addUnnumbered(state, sale, intoId)
-  if (!isDone) unite(context, book, from, into, command)
-  return joinBills(context, book, from, into, command)
-}
+const linkPaddlesCommand = declareBookCommand('link_paddles', 544, {
+  bidderId: id<SubjectId>(),
+  intoId: id<SubjectId>(),
+  /** The two ids are one person. That is final, and payments and deposits move too. */
+  isMerge: optional(mark),
+  /** The party takes the number of `bidderId`, and not that of `intoId`. */
+  keepsNumber: optional(mark),
+  reason: optional(text(2_000)),
+}).inBook(withStaffBook, {
+  feature: 'one_account',
+  run(context, book, command) {
+    const { state } = context
+    const { bidderId, intoId, isMerge } = command
+    const { sale } = book
+    if (sale === undefined) return refuse('sale_not_found')
+    if (bidderId === intoId || isUnnamedId(bidderId) || isUnnamedId(intoId)) return refuseField('into')
+    const [known, kept] = [sale.paddleOf(bidderId), sale.paddleOf(intoId)?.person]
+    if (isMerge && (known === undefined || known === kept)) return unchanged
+    if (sale.sellerId === intoId) return refuse('own_auction')
+    const isDone = kept !== undefined && (isMerge ? known?.person === kept : known?.main === kept.main)
+    if (!isMerge && !isDone) {
+      const refusal = kept === undefined ? refuse('not_admitted') : refuseLink(state, bidderId, known, kept)
+      if (refusal !== undefined) return refusal
+    }
+    if (isFull(state, sale) && !(known && kept)) return refuse('limit_exceeded')
+    const from = (isDone ? known : known?.person) ?? addUnnumbered(state, sale, bidderId)
+    const into = kept ?? addUnnumbered(state, sale, intoId)
+    if (!isDone) unite(context, book, from, into, command)
+    return joinBills(context, book, from, into, command)
+  },
+})
 
-export function unlinkPaddle(context: ApplyContext, book: Book, command: UnlinkPaddle): Reply {
-  const { state } = context
-  const { reason = 'The shared bill was split', subject: by } = command
-  const paddle = book.paddleOf(command.bidderId)?.person
-  if (paddle === undefined) return refuse('not_admitted')
-  const { main, party, sale } = paddle
-  const leaving = party.filter(({ person }) => person === paddle)
-  if (main !== paddle) {
-    // A person who had a paddle before keeps the staff's decision on it.
-    if (paddle.ownNumber === 0) Object.assign(paddle, { status: main.status, limit: main.limit })
-    if (main.status === 'blocked') paddle.status = 'blocked'
-    gather(context, book, paddle, leaving)
-    sale.setLink(paddle, { main: paddle.place, left: main.place })
-    if (paddle.ownNumber === 0) sale.renumber(paddle, takeNextNumber(state, sale))
-    regroupLots(context, party, command)
-    publishStaffAct(context, command, `${sale.id}/${paddle.number}`)
-  } else if (leaving.length < party.length) return refuseField('main')
-  const payer = sale.paddles[(paddle.link?.left ?? 0) - 1]
-  if (payer === undefined) return unchanged
-  const ids = leaving.map(({ bidderId }) => bidderId)
-  const listOwn = () =>
-    listCharges(book, payer.bidderId).filter(
-      (one) => !isSettling(book, one) && comesFrom(state, book, one, ids),
-    )
-  const reply = moveCharges(context, book, listOwn(), paddle, { by, reason })
-  if (listOwn().length === 0) sale.setLink(paddle, { main: paddle.place })
-  state.changes.touch(paddle)
-  return reply
-}
+const unlinkPaddleCommand = declareBookCommand('unlink_paddle', 545, {
+  bidderId: id<SubjectId>(),
+  reason: optional(text(2_000)),
+}).inBook(withStaffBook, {
+  feature: 'one_account',
+  run(context, book, command) {
+    const { state } = context
+    const { reason = 'The shared bill was split', subject: by } = command
+    const paddle = book.paddleOf(command.bidderId)?.person
+    if (paddle === undefined) return refuse('not_admitted')
+    const { main, party, sale } = paddle
+    const leaving = party.filter(({ person }) => person === paddle)
+    if (main !== paddle) {
+      // A person who had a paddle before keeps the staff's decision on it.
+      if (paddle.ownNumber === 0) Object.assign(paddle, { status: main.status, limit: main.limit })
+      if (main.status === 'blocked') paddle.status = 'blocked'
+      gather(context, book, paddle, leaving)
+      sale.setLink(paddle, { main: paddle.place, left: main.place })
+      if (paddle.ownNumber === 0) sale.renumber(paddle, takeNextNumber(state, sale))
+      regroupLots(context, party, command)
+      publishStaffAct(context, command, `${sale.id}/${paddle.number}`)
+    } else if (leaving.length < party.length) return refuseField('main')
+    const payer = sale.paddles[(paddle.link?.left ?? 0) - 1]
+    if (payer === undefined) return unchanged
+    const ids = leaving.map(({ bidderId }) => bidderId)
+    const listOwn = () =>
+      listCharges(book, payer.bidderId).filter(
+        (one) => !isSettling(book, one) && comesFrom(state, book, one, ids),
+      )
+    const reply = moveCharges(context, book, listOwn(), paddle, { by, reason })
+    if (listOwn().length === 0) sale.setLink(paddle, { main: paddle.place })
+    state.changes.touch(paddle)
+    return reply
+  },
+})
+
+export const linkPaddleCommands = [linkPaddlesCommand, unlinkPaddleCommand] as const

@@ -14,12 +14,11 @@ import {
   record,
   text,
   type ValueOf,
-  type VariantOf,
-  variant,
 } from '../../../../lib/wire/codec.ts'
 import { siteWebhooksMax } from '../../../../protocol/billing/marketplace-terms.ts'
 import { Stored } from '../../core/changes.ts'
-import type { ApplyContext, Domain, Reply } from '../../core/domain.ts'
+import { type ByType, declareCommand } from '../../core/command.ts'
+import type { Domain } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 
 const webhooksKind = 143
@@ -40,7 +39,6 @@ export const siteWebhook = record('site webhook', {
 type SiteWebhook = ValueOf<typeof siteWebhook>
 
 const row = record('site webhooks', { all: list(siteWebhook) })
-const save = variant('save_site_webhook', 560, { webhook: siteWebhook, isRemoved: optional(mark) })
 
 class SiteWebhooks extends Stored {
   all: readonly SiteWebhook[] = []
@@ -59,33 +57,37 @@ class SiteWebhooks extends Stored {
 }
 
 declare module '../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly siteWebhooks: SiteWebhooks
   }
-  interface CommandTypes {
-    readonly save_site_webhook: VariantOf<typeof save>
-  }
 }
 
-function saveWebhook(
-  { state: { changes, siteWebhooks } }: ApplyContext,
-  { isRemoved, webhook }: VariantOf<typeof save>,
-): Reply {
-  const { all } = siteWebhooks
-  const known = all.find((one) => one.id === webhook.id)
-  if (isRemoved) siteWebhooks.all = all.filter((one) => one !== known)
-  else if (webhook.version !== (known?.version ?? 0) + 1) return refuse('state_changed')
-  else if (known !== undefined) siteWebhooks.all = all.map((one) => (one === known ? webhook : one))
-  else if (all.length >= siteWebhooksMax) return refuse('limit_exceeded')
-  else siteWebhooks.all = [...all, webhook]
-  changes.touch(siteWebhooks)
-  return { ok: true, type: 'done' }
-}
+const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
+  webhook: siteWebhook,
+  isRemoved: optional(mark),
+}).as({
+  feature: 'customer_accounts',
+  mayRepeat: true,
+  run({ state: { changes, siteWebhooks } }, { isRemoved, webhook }) {
+    const { all } = siteWebhooks
+    const known = all.find((one) => one.id === webhook.id)
+    if (isRemoved) siteWebhooks.all = all.filter((one) => one !== known)
+    else if (webhook.version !== (known?.version ?? 0) + 1) return refuse('state_changed')
+    else if (known !== undefined) siteWebhooks.all = all.map((one) => (one === known ? webhook : one))
+    else if (all.length >= siteWebhooksMax) return refuse('limit_exceeded')
+    else siteWebhooks.all = [...all, webhook]
+    changes.touch(siteWebhooks)
+    return { ok: true, type: 'done' }
+  },
+})
+
+const commands = [saveSiteWebhookCommand] as const
 
 export const marketplace: Domain = {
   name: 'marketplace',
   firstCode: 560,
-  commands: [{ ...save, run: saveWebhook, feature: () => 'customer_accounts', mayRepeat: true }],
+  commands,
   parts: () => ({ siteWebhooks: new SiteWebhooks() }),
   rowKinds: [webhooksKind],
   rows: ({ siteWebhooks }) => (siteWebhooks.flags === 0 ? [] : [siteWebhooks]),

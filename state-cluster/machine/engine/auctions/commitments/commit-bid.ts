@@ -8,33 +8,47 @@
  * Invariant: the state has no amount until the bidder reveals it.
  * Source: docs/reference/spec.md COMMIT1.
  */
+
+import { id, text } from '../../../../../lib/wire/codec.ts'
 import { isCommitment } from '../../../../../protocol/commitments.ts'
-import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
+import { declareCommand } from '../../../core/command.ts'
 import { refuse, refuseMissing } from '../../../core/refuse.ts'
+import { requested, resent } from '../../../core/requested.ts'
 import { refuseUnseen } from '../binding.ts'
+import { seen } from '../commands.ts'
 import { refuseUnlessBiddable } from '../place-bid.ts'
 import { bidderOf, isRemoved, ofBidder } from '../requests.ts'
 import { keepSealed } from '../sealed-bids.ts'
-import type { CommitBid } from './commands.ts'
 import { revealForMsOf } from './terms.ts'
 
-export function commitBid(context: ApplyContext, command: CommitBid): Reply {
-  const { auctionId, commitment, subject } = command
-  const { auctions, limits } = context.state
-  if (!isCommitment(commitment)) return refuse('terms_invalid')
-  const auction = auctions.get(auctionId)
-  if (auction === undefined) return refuseMissing(context.state, auctionId)
-  const refusal =
-    refuseUnseen(context.state, auction, command.seen) ?? refuseUnlessBiddable(context, auction, subject)
-  if (refusal !== undefined) return refusal
-  if (revealForMsOf(auction) === undefined) return refuse('no_commitments')
-  const isNew = auction.bidderOf(subject) === undefined
-  if (isNew && auction.bidders.length >= limits.biddersMax) return refuse('limit_exceeded')
-  return keepSealed(context, auction, { subject }, { maxBid: 0, commitment })
-}
-
-export const commitBidRequest: RequestRules<CommitBid> = {
-  ...ofBidder,
-  content: ({ auctionId, commitment }) => [auctionId, commitment],
-  wasNeverAccepted: (state, command) => bidderOf(state, command) === undefined && !isRemoved(state, command),
-}
+export const commitBidCommand = declareCommand('commit_bid', 128, {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  /** SHA-256 in hexadecimal digits (protocol/commitments.ts). */
+  commitment: text(64),
+  ...resent,
+  seen,
+}).as({
+  feature: ({ seen }) => (seen ? 'catalogue' : 'auction_formats'),
+  request: {
+    ...ofBidder,
+    content: ({ auctionId, commitment }) => [auctionId, commitment],
+    wasNeverAccepted: (state, command) =>
+      bidderOf(state, command) === undefined && !isRemoved(state, command),
+  },
+  run(context, command) {
+    const { auctionId, commitment, subject } = command
+    const { auctions, limits } = context.state
+    if (!isCommitment(commitment)) return refuse('terms_invalid')
+    const auction = auctions.get(auctionId)
+    if (auction === undefined) return refuseMissing(context.state, auctionId)
+    const refusal =
+      refuseUnseen(context.state, auction, command.seen) ?? refuseUnlessBiddable(context, auction, subject)
+    if (refusal !== undefined) return refusal
+    if (revealForMsOf(auction) === undefined) return refuse('no_commitments')
+    const isNew = auction.bidderOf(subject) === undefined
+    if (isNew && auction.bidders.length >= limits.biddersMax) return refuse('limit_exceeded')
+    return keepSealed(context, auction, { subject }, { maxBid: 0, commitment })
+  },
+})

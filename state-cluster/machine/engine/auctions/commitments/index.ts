@@ -7,13 +7,15 @@
  *
  * Source: docs/reference/spec.md COMMIT1 to COMMIT10.
  */
+
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
-import * as commands from './commands.ts'
-import { commitBid, commitBidRequest } from './commit-bid.ts'
+import { commitBidCommand } from './commit-bid.ts'
 import { depositForfeited, revealDue, revealStarted } from './events.ts'
-import { revealBid, revealBidRequest } from './reveal-bid.ts'
+import { revealBidCommand } from './reveal-bid.ts'
 
 declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface RejectionTypes {
     readonly commitment_needed: true
     readonly no_commitments: true
@@ -26,21 +28,12 @@ declare module '../../../core/domain.ts' {
   }
 }
 
-/** These commands need the feature `auction_formats`, because older builds cannot apply them. */
-const feature = () => 'auction_formats' as const
+const commands = [commitBidCommand, revealBidCommand] as const
 
 export const commitments: Domain = {
   name: 'commitments',
   firstCode: 128,
-  commands: [
-    {
-      ...commands.commitBid,
-      run: commitBid,
-      request: commitBidRequest,
-      feature: ({ seen }: commands.CommitBid) => (seen ? 'catalogue' : feature()),
-    },
-    { ...commands.revealBid, run: revealBid, request: revealBidRequest, feature },
-  ],
+  commands,
   events: { auction: [revealStarted], account: [revealDue], sales: [depositForfeited] },
   // Sent to bidders who have not revealed their bids.
   outboxKinds: { REVEAL_BID: { code: 128, isReplaceable: false, isDroppable: false } },

@@ -3,14 +3,15 @@
  *
  * Source: docs/reference/spec.md UNDO1 to UNDO6, LIVE14.
  */
+
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
-import { executeWrittenBid } from '../sales/live/execute-written-bid.ts'
-import { defineStaffCommand } from '../sales/live/index.ts'
-import * as commands from './commands.ts'
-import { removeBids, restartLot } from './remove-bids.ts'
-import { continueRemovals, Removals, removalsKind, removeSaleBids } from './remove-sale-bids.ts'
+import { executeWrittenBidCommand } from '../sales/live/execute-written-bid.ts'
+import { removeBidCommands } from './remove-bids.ts'
+import { continueRemovals, Removals, removalsKind, removeSaleBidsCommand } from './remove-sale-bids.ts'
 
 declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly bidRemovals: Removals
   }
@@ -23,20 +24,12 @@ declare module '../../../core/domain.ts' {
 
 const always = { isReplaceable: false, isDroppable: false }
 
+const commands = [...removeBidCommands, removeSaleBidsCommand, executeWrittenBidCommand] as const
+
 export const bidCorrections: Domain = {
   name: 'bid corrections',
   firstCode: 400,
-  commands: [
-    defineStaffCommand(commands.removeBids, removeBids, ['auctionId', 'bidderId'], 'corrections'),
-    defineStaffCommand(commands.removeSaleBids, removeSaleBids, ['saleId', 'bidderId'], 'corrections'),
-    defineStaffCommand(commands.restartLot, restartLot, ['auctionId'], 'corrections'),
-    defineStaffCommand(
-      commands.executeWrittenBid,
-      executeWrittenBid,
-      ['auctionId', 'paddle', 'amount', 'holdsBid'],
-      'corrections',
-    ),
-  ],
+  commands,
   outboxKinds: {
     BIDS_REMOVED: { code: 400, ...always },
     WIN_UNDONE: { code: 401, ...always },

@@ -7,8 +7,10 @@
  * Invariant: no reply depends on a sealed or absentee bid.
  * Source: docs/reference/spec.md UNDO2 to UNDO4.
  */
+
+import { id } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, Rejected } from '../../../core/domain.ts'
 import { refuse, refuseByTime } from '../../../core/refuse.ts'
 import { type Auction, type Bidder, isUnnamed } from '../auction.ts'
 import { hasBid } from '../last-bid.ts'
@@ -18,20 +20,29 @@ import { notify } from '../publish.ts'
 import { withdrawAbsenteeBid } from '../sales/absentee-bids.ts'
 import { refuseStranger } from '../sales/admission.ts'
 import { manageLot } from '../sales/auctioneer.ts'
+import { conditions, managed } from '../sales/commands.ts'
 import { refuseUnlessRunning } from '../sales/live/hammer.ts'
 import { isUnnamedId } from '../sales/live/names.ts'
 import { findBiddingId } from '../sales/party.ts'
+import { declareStaffCommand } from '../sales/staff-command.ts'
 import { takeBack } from '../sealed-bids.ts'
-import type { RemoveBids, RestartLot } from './commands.ts'
 import { keepBids, resolveBids, type StandingBid } from './standing-bids.ts'
 import { forgetLastRequest, isLeadOverLimit, publishRetraction, readBids, strikeBids } from './strike-bids.ts'
 
 /** How many bidders one correction passes over. Each costs a replay of the lot. */
 const passedOverMax = 32
 
-export function removeBids(context: ApplyContext, command: RemoveBids): Reply {
-  return manage(context, command, (auction) => removeBidsOf(context, auction, command.bidderId))
-}
+const removeBidsCommand = declareStaffCommand('remove_bids', 400, {
+  ...managed,
+  bidderId: id<SubjectId>(),
+  ...conditions,
+}).as({
+  feature: 'corrections',
+  identity: ['auctionId', 'bidderId'],
+  run(context, command) {
+    return manage(context, command, (auction) => removeBidsOf(context, auction, command.bidderId))
+  },
+})
 
 export function removeBidsOf(
   context: ApplyContext,
@@ -59,14 +70,18 @@ export function removeBidsOf(
   return undefined
 }
 
-export function restartLot(context: ApplyContext, command: RestartLot): Reply {
-  return manageLot(
-    context,
-    command,
-    (auction) =>
-      refuseUnlessRunning(context, auction) ?? removeWhere(context, auction, (bid) => !bid.isOpening),
-  )
-}
+const restartLotCommand = declareStaffCommand('restart_lot', 402, { ...managed, ...conditions }).as({
+  feature: 'corrections',
+  identity: ['auctionId'],
+  run(context, command) {
+    return manageLot(
+      context,
+      command,
+      (auction) =>
+        refuseUnlessRunning(context, auction) ?? removeWhere(context, auction, (bid) => !bid.isOpening),
+    )
+  },
+})
 
 /** Also removes the bids of anybody who would gain the lead and may not hold it, as a second chance passes over them. */
 function removeWhere(
@@ -97,3 +112,5 @@ function removeWhere(
   for (const bidder of bidders) if (!isUnnamed(bidder)) notify(context, 'BIDS_REMOVED', auction, bidder.id)
   return undefined
 }
+
+export const removeBidCommands = [removeBidsCommand, restartLotCommand] as const

@@ -20,12 +20,13 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { Stored } from '../../../core/changes.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import type { ApplyContext } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
-import { requested } from '../../../core/requested.ts'
+import { requested, resent } from '../../../core/requested.ts'
+import { reason } from '../../house/acts.ts'
 import { publishSaleAct } from '../sales/sale-acts.ts'
 import { isLedBy } from '../sales/sales.ts'
-import type { RemoveSaleBids } from './commands.ts'
+import { declareStaffCommand } from '../sales/staff-command.ts'
 import { removeBidsOf } from './remove-bids.ts'
 
 export const removalsKind = 126
@@ -66,19 +67,30 @@ export class Removals extends Stored {
   }
 }
 
-export function removeSaleBids(context: ApplyContext, command: RemoveSaleBids): Reply {
-  const { bidRemovals, changes, sales } = context.state
-  const sale = sales.get(command.saleId)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!command.operator && !isLedBy(sale, command.subject)) return refuse('not_the_seller')
-  const paddle = sale.paddleOf(command.bidderId)
-  if (paddle === undefined) return refuse('not_admitted')
-  if (bidRemovals.waiting.length >= removalsMax) return refuse('limit_exceeded')
-  publishSaleAct(context, command.type, command, `${sale.id}/${paddle.number}`)
-  bidRemovals.waiting = [...bidRemovals.waiting, ...runStep(context, { ...command, after: 0 })]
-  changes.touch(bidRemovals)
-  return { ok: true, type: 'done' }
-}
+export const removeSaleBidsCommand = declareStaffCommand('remove_sale_bids', 401, {
+  ...requested,
+  operator: flag,
+  saleId: id<SaleId>(),
+  bidderId: id<SubjectId>(),
+  ...resent,
+  reason,
+}).as({
+  feature: 'corrections',
+  identity: ['saleId', 'bidderId'],
+  run(context, command) {
+    const { bidRemovals, changes, sales } = context.state
+    const sale = sales.get(command.saleId)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!command.operator && !isLedBy(sale, command.subject)) return refuse('not_the_seller')
+    const paddle = sale.paddleOf(command.bidderId)
+    if (paddle === undefined) return refuse('not_admitted')
+    if (bidRemovals.waiting.length >= removalsMax) return refuse('limit_exceeded')
+    publishSaleAct(context, command.type, command, `${sale.id}/${paddle.number}`)
+    bidRemovals.waiting = [...bidRemovals.waiting, ...runStep(context, { ...command, after: 0 })]
+    changes.touch(bidRemovals)
+    return { ok: true, type: 'done' }
+  },
+})
 
 export function continueRemovals(context: ApplyContext): void {
   const { bidRemovals, changes } = context.state

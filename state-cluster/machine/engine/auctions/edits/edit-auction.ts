@@ -9,12 +9,19 @@
  * Source: docs/reference/spec.md EDIT1 to EDIT7.
  */
 
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { added, count, flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
+import { hasLotPrefix, lotOfId } from '../../../../../protocol/lots.ts'
 import { nextFallAfter } from '../../../../../protocol/price-schedule.ts'
-import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext } from '../../../core/domain.ts'
 import { refuseMissing } from '../../../core/refuse.ts'
+import { requested, resent } from '../../../core/requested.ts'
+import { reason } from '../../house/acts.ts'
 import type { Auction } from '../auction.ts'
 import { markVoid } from '../binding.ts'
+import { privateFields } from '../commands.ts'
+import { formatOf } from '../formats/registry.ts'
 import { open } from '../lifecycle.ts'
 import { manage, mayManage } from '../managed.ts'
 import { stamp } from '../publish.ts'
@@ -27,50 +34,77 @@ import { makeRoom } from '../sales/schedule.ts'
 import { Terms } from '../stored-terms.ts'
 import { keepFirstVersion, recordEdit } from '../versions.ts'
 import { viewOf } from '../views.ts'
-import type { EditAuction } from './commands.ts'
 import { termsPatch } from './patch.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from './plan-edit.ts'
 import type { Correction } from './revision.ts'
 
-export function editAuction(context: ApplyContext, command: EditAuction): Reply {
-  const { atMs, state } = context
-  const { auctionId, version } = command
-  const draftSale = findDraftSale(state, auctionId)
-  if (draftSale !== undefined) return editDraftLot(context, draftSale, command)
-  const auction = state.auctions.get(auctionId)
-  if (auction === undefined) return refuseMissing(state, auctionId)
-  if (!mayManage(state, auction, command)) return { ok: false, code: 'not_the_seller' }
-  if (version !== undefined && version !== auction.terms.version)
-    return { ok: false, code: 'state_changed', seq: auction.seq }
-  if (command.lot !== undefined) return { ok: false, code: 'terms_locked', field: 'lot' }
-  const plan = refusePrivate(state, auctionId, command.private) ?? planEdit(state, auction, command, atMs)
-  if (!plan.ok) return plan
-  const privateBefore = state.privates.get(auctionId)
-  editPrivate(state, auctionId, command.private)
-  state.office.followLotEdit(context, auctionId, privateBefore)
-  if (plan.fields.length === 0) return { ok: true, type: 'auction', auctionId, seq: auction.seq }
-  return manage(context, command, () => {
-    applyEdit(context, auction, plan, command.reason)
-    return undefined
-  })
-}
-
-export const editAuctionRequest: RequestRules<EditAuction> = {
-  content: ({ auctionId, lot, patch, private: fields, version }) => [
-    auctionId,
-    termsPatch.encode(patch),
-    version ?? null,
-    fields ?? null,
-    lot ?? null,
-  ],
-  isOwnRow: false,
-  // No row records the request, because an edit that changes nothing may name an archived auction.
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
-  wasNeverAccepted: ({ auctions }, { auctionId, private: fields, version = 1 }) =>
-    fields === undefined && auctions.get(auctionId)?.terms.version === version,
-}
+export const editAuctionCommand = declareCommand('edit_auction', 224, {
+  ...requested,
+  operator: flag,
+  auctionId: id<AuctionId>(),
+  patch: termsPatch,
+  /** The version that the sender has seen. If absent, the patch applies to whichever version is current. */
+  version: optional(count),
+  ...resent,
+  reason,
+  /** Replaces all private fields. They are not terms, so they make no public version. */
+  private: added(privateFields),
+  /** The new number of a draft lot. */
+  lot: added(text(16)),
+  /** The new duration only makes room for another lot, so a draft's default times stay default times. */
+  makesRoom: added(mark),
+}).as({
+  feature: ({ lot, patch }) =>
+    patch.chargeClass !== undefined
+      ? 'customer_accounts'
+      : patch.section !== undefined
+        ? 'whole_gala'
+        : hasLotPrefix(lot)
+          ? 'working_lists'
+          : patch.isLive === undefined
+            ? 'catalogue'
+            : 'sale_day',
+  // An unknown format may come from a newer release.
+  isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
+  request: {
+    content: ({ auctionId, lot, patch, private: fields, version }) => [
+      auctionId,
+      termsPatch.encode(patch),
+      version ?? null,
+      fields ?? null,
+      lot ?? null,
+    ],
+    isOwnRow: false,
+    // No row records the request, because an edit that changes nothing may name an archived auction.
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
+    wasNeverAccepted: ({ auctions }, { auctionId, private: fields, version = 1 }) =>
+      fields === undefined && auctions.get(auctionId)?.terms.version === version,
+  },
+  run(context, command) {
+    const { atMs, state } = context
+    const { auctionId, version } = command
+    const draftSale = findDraftSale(state, auctionId)
+    if (draftSale !== undefined) return editDraftLot(context, draftSale, command)
+    const auction = state.auctions.get(auctionId)
+    if (auction === undefined) return refuseMissing(state, auctionId)
+    if (!mayManage(state, auction, command)) return { ok: false, code: 'not_the_seller' }
+    if (version !== undefined && version !== auction.terms.version)
+      return { ok: false, code: 'state_changed', seq: auction.seq }
+    if (command.lot !== undefined) return { ok: false, code: 'terms_locked', field: 'lot' }
+    const plan = refusePrivate(state, auctionId, command.private) ?? planEdit(state, auction, command, atMs)
+    if (!plan.ok) return plan
+    const privateBefore = state.privates.get(auctionId)
+    editPrivate(state, auctionId, command.private)
+    state.office.followLotEdit(context, auctionId, privateBefore)
+    if (plan.fields.length === 0) return { ok: true, type: 'auction', auctionId, seq: auction.seq }
+    return manage(context, command, () => {
+      applyEdit(context, auction, plan, command.reason)
+      return undefined
+    })
+  },
+})
 
 export function applyEdit(
   context: ApplyContext,

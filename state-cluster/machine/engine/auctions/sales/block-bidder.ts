@@ -9,32 +9,49 @@
  *
  * Source: docs/reference/spec.md PADDLE5.
  */
-import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
+
+import { flag, id } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { declareCommand } from '../../../core/command.ts'
 import { refuse } from '../../../core/refuse.ts'
-import { publishAct } from '../../house/acts.ts'
-import type { BlockBidder } from './commands.ts'
+import { requested, resent } from '../../../core/requested.ts'
+import { publishAct, reason } from '../../house/acts.ts'
 
-export function blockBidder(context: ApplyContext, command: BlockBidder): Reply {
-  const { bidderId, isAct, isBlocked, reason, requestId: request, subject: actor } = command
-  const { limits, sales } = context.state
-  const known = sales.blockOf(bidderId)
-  if (isBlocked && known === undefined && sales.blockedCount >= limits.blockedBiddersMax)
-    return refuse('limit_exceeded')
-  const given = reason === undefined ? {} : { reason }
-  if (isBlocked) sales.block(bidderId, { sinceMs: known?.sinceMs ?? context.atMs, ...given })
-  else sales.unblock(bidderId)
-  if (isAct) {
-    const act = isBlocked ? 'block_bidder' : 'unblock_bidder'
-    publishAct(context, { act, object: bidderId, actor, role: 'operator', request, ...given })
-  }
-  return { ok: true, type: 'done' }
-}
-
-/** An old retry is never run again, because it could undo a later decision. */
-export const blockBidderRequest: RequestRules<BlockBidder> = {
-  content: ({ bidderId, isBlocked, reason }) => [bidderId, isBlocked, reason ?? null],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: () => false,
-}
+/**
+ * An operator blocks a bidder from all sales, or lifts the block. The command is sent to every group with the
+ * same request id.
+ */
+export const blockBidderCommand = declareCommand('block_bidder', 122, {
+  ...requested,
+  bidderId: id<SubjectId>(),
+  isBlocked: flag,
+  /** Set only for the first group, so that exactly one audit event is published. */
+  isAct: flag,
+  ...resent,
+  reason,
+}).as({
+  feature: 'sales',
+  /** An old retry is never run again, because it could undo a later decision. */
+  request: {
+    content: ({ bidderId, isBlocked, reason }) => [bidderId, isBlocked, reason ?? null],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: () => false,
+  },
+  run(context, command) {
+    const { bidderId, isAct, isBlocked, reason, requestId: request, subject: actor } = command
+    const { limits, sales } = context.state
+    const known = sales.blockOf(bidderId)
+    if (isBlocked && known === undefined && sales.blockedCount >= limits.blockedBiddersMax)
+      return refuse('limit_exceeded')
+    const given = reason === undefined ? {} : { reason }
+    if (isBlocked) sales.block(bidderId, { sinceMs: known?.sinceMs ?? context.atMs, ...given })
+    else sales.unblock(bidderId)
+    if (isAct) {
+      const act = isBlocked ? 'block_bidder' : 'unblock_bidder'
+      publishAct(context, { act, object: bidderId, actor, role: 'operator', request, ...given })
+    }
+    return { ok: true, type: 'done' }
+  },
+})

@@ -7,23 +7,29 @@
  * Source: docs/reference/spec.md SALE1, CHARGE3.
  */
 
+import { added, id, mark } from '../../../../../lib/wire/codec.ts'
 import { chargesFault, hasFineTaxRate, hasTaxRules } from '../../../../../protocol/charges.ts'
+import type { SaleId } from '../../../../../protocol/ids.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
-import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { CommandOf, Reply } from '../../../core/domain.ts'
 import type { FeatureName } from '../../../core/features.ts'
 import { isWithin, type Limits, limits } from '../../../core/limits.ts'
 import type { Patch } from '../../../core/patch-codec.ts'
 import { refuse } from '../../../core/refuse.ts'
+import { requested, resent } from '../../../core/requested.ts'
 import { publishCreation } from '../../house/acts.ts'
 import { softCloseFault } from '../terms.ts'
 import { recordConditions } from '../versions.ts'
-import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
+import { type SaleTerms, saleTerms } from './commands.ts'
 import { findGuestFeature } from './guest-terms.ts'
 import { modeFault, namesSaleDayTerms } from './live/terms.ts'
 import { Sale } from './sales.ts'
 import { scheduleFault } from './schedule.ts'
 import { refusePastSection } from './sections/edit-sections.ts'
 import { sectionsFault } from './sections/terms.ts'
+
+type CreateSale = CommandOf<'create_sale'>
 
 /** Returns a validation error (the field and what it must be), or `undefined` if the terms are valid. */
 export function saleFault(terms: SaleTerms, within: Limits = limits): string | undefined {
@@ -72,41 +78,55 @@ export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
   return newer === undefined ? 'sales' : 'catalogue'
 }
 
-export function createSale(context: ApplyContext, command: CreateSale): Reply {
-  const { atMs, state } = context
-  const { saleId, subject, terms } = command
-  const { limits, sales } = state
-  if (saleId.includes(':') || saleFault(terms, limits) !== undefined) return refuse('terms_invalid')
-  const known = sales.get(saleId)
-  const made: Reply = { ok: true, type: 'sale', saleId }
-  if (known !== undefined) return isSame(known, subject, terms) ? made : refuse('sale_exists')
-  // A removed sale's book still has the id.
-  if (state.office.hasBook(state, saleId)) return refuse('sale_exists')
-  const isOver = command.isDraft === undefined && (terms.closesAtMs ?? Number.POSITIVE_INFINITY) <= atMs
-  if (isOver) return { ok: false, code: 'terms_invalid', field: 'closesAt' }
-  const past = command.isDraft ? undefined : refusePastSection(terms, atMs)
-  if (past !== undefined) return past
-  if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
-  sales.add(
-    new Sale(saleId, { sellerId: subject, madeMs: atMs, terms, ...(command.isDraft && { stage: 'draft' }) }),
-  )
-  publishCreation(context, command.isDraft ? { ...command, type: 'create_draft' } : command, saleId)
-  if (!command.isDraft) recordConditions(context, sales.get(saleId) as Sale)
-  return made
-}
+export const createSaleCommand = declareCommand('create_sale', 112, {
+  ...requested,
+  /** The server derives it from subject and request id, so a retry names the same sale and group. */
+  saleId: id<SaleId>(),
+  terms: saleTerms,
+  ...resent,
+  isDraft: added(mark),
+}).as({
+  feature: featureOfSale,
+  request: {
+    content: ({ isDraft, saleId, terms }) => [saleId, saleTerms.encode(terms), ...(isDraft ? [true] : [])],
+    isOwnRow: false,
+    // A retry is recognised by the sale id.
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    // A sale can be removed, and an old retry must not create it again.
+    wasNeverAccepted: () => false,
+    isMade: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
+  },
+  run(context, command) {
+    const { atMs, state } = context
+    const { saleId, subject, terms } = command
+    const { limits, sales } = state
+    if (saleId.includes(':') || saleFault(terms, limits) !== undefined) return refuse('terms_invalid')
+    const known = sales.get(saleId)
+    const made: Reply = { ok: true, type: 'sale', saleId }
+    if (known !== undefined) return isSame(known, subject, terms) ? made : refuse('sale_exists')
+    // A removed sale's book still has the id.
+    if (state.office.hasBook(state, saleId)) return refuse('sale_exists')
+    const isOver = command.isDraft === undefined && (terms.closesAtMs ?? Number.POSITIVE_INFINITY) <= atMs
+    if (isOver) return { ok: false, code: 'terms_invalid', field: 'closesAt' }
+    const past = command.isDraft ? undefined : refusePastSection(terms, atMs)
+    if (past !== undefined) return past
+    if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
+    sales.add(
+      new Sale(saleId, {
+        sellerId: subject,
+        madeMs: atMs,
+        terms,
+        ...(command.isDraft && { stage: 'draft' }),
+      }),
+    )
+    publishCreation(context, command.isDraft ? { ...command, type: 'create_draft' } : command, saleId)
+    if (!command.isDraft) recordConditions(context, sales.get(saleId) as Sale)
+    return made
+  },
+})
 
 function isSame(sale: Sale, subject: CreateSale['subject'], terms: SaleTerms): boolean {
   const text = (one: SaleTerms): string => JSON.stringify(saleTerms.encode(one))
   return sale.sellerId === subject && text(sale.terms) === text(terms)
-}
-
-export const createSaleRequest: RequestRules<CreateSale> = {
-  content: ({ isDraft, saleId, terms }) => [saleId, saleTerms.encode(terms), ...(isDraft ? [true] : [])],
-  isOwnRow: false,
-  // A retry is recognised by the sale id.
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  // A sale can be removed, and an old retry must not create it again.
-  wasNeverAccepted: () => false,
-  isMade: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
 }

@@ -5,24 +5,26 @@
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
  */
 
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
 import { arrangeLots } from './arrange-lots.ts'
-import * as auctioneer from './auctioneer.ts'
-import { blockBidder, blockBidderRequest } from './block-bidder.ts'
-import * as commands from './commands.ts'
-import { createSale, createSaleRequest, featureOfSale } from './create-sale.ts'
+import { auctioneerCommands } from './auctioneer.ts'
+import { blockBidderCommand } from './block-bidder.ts'
+import { paddleGiven, saleChanged } from './commands.ts'
+import { createSaleCommand } from './create-sale.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
 import { SaleLoader } from './loader.ts'
 import { lotKind } from './lot-row.ts'
-import { admitBidder, admitBidderRequest, enterSale, enterSaleRequest } from './paddles.ts'
-import { removeSale, removeSaleRequest } from './remove-sale.ts'
-import { reopenLot } from './reopen-lot.ts'
+import { paddleCommands } from './paddles.ts'
+import { removeSaleCommand } from './remove-sale.ts'
+import { reopenLotCommand } from './reopen-lot.ts'
 import { Sales } from './sale-store.ts'
 import { blockKind, depositKind, paddleKind, saleKind } from './sales.ts'
 import { violationsOfSales } from './violations.ts'
 import { pauseOpenedLots } from './whole-sale/change-lots.ts'
 
 declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly sales: Sales
   }
@@ -50,48 +52,20 @@ declare module '../../../core/domain.ts' {
   }
 }
 
-/** These commands need the feature `sales`, because older builds cannot apply them. */
-const feature = () => 'sales' as const
+const commands = [
+  createSaleCommand,
+  ...paddleCommands,
+  blockBidderCommand,
+  removeSaleCommand,
+  ...auctioneerCommands,
+  reopenLotCommand,
+] as const
 
 export const sales: Domain = {
   name: 'sales',
   firstCode: 112,
-  commands: [
-    { ...commands.createSale, run: createSale, request: createSaleRequest, feature: featureOfSale },
-    {
-      ...commands.enterSale,
-      run: enterSale,
-      request: enterSaleRequest,
-      feature: ({ conditionsVersion }: commands.EnterSale) =>
-        conditionsVersion === undefined ? 'sales' : 'sale_day',
-    },
-    {
-      ...commands.admitBidder,
-      run: admitBidder,
-      request: admitBidderRequest,
-      feature: ({ isKnown, mailThrough, number }: commands.AdmitBidder) =>
-        (number ?? isKnown ?? mailThrough) === undefined ? 'sales' : 'people',
-    },
-    { ...commands.blockBidder, run: blockBidder, request: blockBidderRequest, feature },
-    { ...commands.removeSale, run: removeSale, request: removeSaleRequest, feature },
-    { ...commands.openLot, run: auctioneer.openLot, request: auctioneer.openLotRequest, feature },
-    {
-      ...commands.setAskingBid,
-      run: auctioneer.setAskingBid,
-      request: auctioneer.setAskingBidRequest,
-      feature,
-    },
-    {
-      ...commands.placeFloorBid,
-      run: auctioneer.placeFloorBid,
-      request: auctioneer.placeFloorBidRequest,
-      feature: ({ byTelephone }: commands.PlaceFloorBid) => (byTelephone ? 'sale_day' : 'sales'),
-    },
-    { ...commands.retractBid, run: auctioneer.retractBid, request: auctioneer.retractBidRequest, feature },
-    { ...commands.announce, run: auctioneer.announce, request: auctioneer.announceRequest, feature },
-    { ...commands.reopenLot, run: reopenLot, request: auctioneer.openLotRequest, feature },
-  ],
-  replies: [commands.saleChanged, commands.paddleGiven],
+  commands,
+  replies: [saleChanged, paddleGiven],
   streams: { sale: { code: 112, key: 'saleId', audience: 'readers' } },
   events: {
     account: paddleEvents,

@@ -9,56 +9,118 @@
  * Invariant: a bidder has one paddle in a sale, and no two paddles of a sale have the same number.
  * Source: docs/reference/spec.md PADDLE1, PADDLE2, PADDLE5.
  */
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+
+import { added, count, flag, id, mark, number, optional } from '../../../../../lib/wire/codec.ts'
+import type { SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
-import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
+import { requested, resent } from '../../../core/requested.ts'
 import { queueMailEntry } from '../../buyers/mail.ts'
-import { publishAct } from '../../house/acts.ts'
+import { publishAct, reason } from '../../house/acts.ts'
 import { refuseBlocked } from './admission.ts'
-import type { AdmitBidder, EnterSale, PaddleStatus, RecordDeposit } from './commands.ts'
+import { type PaddleStatus, paddleStatus, type RecordDeposit } from './commands.ts'
 import { join } from './joining.ts'
 import { isUnnamedId } from './live/names.ts'
 import { isLedBy, Paddle, type Sale } from './sales.ts'
 
-export function enterSale(
-  { atMs, state }: ApplyContext,
-  { conditionsVersion, saleId, subject }: EnterSale,
-): Reply {
-  const sale = state.sales.get(saleId)
-  if (sale === undefined || sale.stage === 'draft') return refuse('sale_not_found')
-  if (state.office.isErased(state, subject)) return refuse('not_admitted')
-  const refusal = refuseBlocked(state, subject)
-  if (refusal !== undefined) return refusal
-  if ((conditionsVersion ?? sale.conditionsVersion) !== sale.conditionsVersion) return refuse('state_changed')
-  const { needsApproval, requiresCard } = sale.terms
-  const isAwaited = requiresCard === true && !needsApproval && sale.paddleOf(subject) === undefined
-  const number = sale.paddleOf(subject) === undefined ? findSelfNumber(sale) : undefined
-  const paddle = paddleFor(
-    state,
-    sale,
-    subject,
-    needsApproval || requiresCard ? 'waiting' : 'approved',
-    number,
-  )
-  if (!(paddle instanceof Paddle)) return paddle
-  if (number !== undefined) {
-    sale.lastSelfNumber = number
-    state.changes.touch(sale)
-  }
-  state.office.followEntry(state, paddle, isAwaited)
-  join(state, paddle)
-  if (conditionsVersion !== undefined && paddle.accepted?.conditionsVersion !== conditionsVersion) {
-    paddle.accepted = { conditionsVersion, atMs }
-    state.changes.touch(paddle)
-  }
-  if (paddle.hasAsked === undefined && state.group.has('invoices')) {
-    paddle.hasAsked = true
-    state.changes.touch(paddle)
-  }
-  return replyOf(paddle)
-}
+type AdmitBidder = CommandOf<'admit_bidder'>
+
+/** A bidder asks for a paddle. */
+const enterSaleCommand = declareCommand('enter_sale', 113, {
+  ...requested,
+  saleId: id<SaleId>(),
+  ...resent,
+  /** The version of the conditions of sale that the bidder accepts. */
+  conditionsVersion: added(count),
+}).as({
+  feature: ({ conditionsVersion }) => (conditionsVersion === undefined ? 'sales' : 'sale_day'),
+  /** A retry is harmless while the sale exists, because the bidder keeps the same paddle. */
+  request: {
+    content: ({ conditionsVersion, saleId }) => [
+      saleId,
+      ...(conditionsVersion === undefined ? [] : [conditionsVersion]),
+    ],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
+  },
+  run({ atMs, state }, { conditionsVersion, saleId, subject }) {
+    const sale = state.sales.get(saleId)
+    if (sale === undefined || sale.stage === 'draft') return refuse('sale_not_found')
+    if (state.office.isErased(state, subject)) return refuse('not_admitted')
+    const refusal = refuseBlocked(state, subject)
+    if (refusal !== undefined) return refusal
+    if ((conditionsVersion ?? sale.conditionsVersion) !== sale.conditionsVersion)
+      return refuse('state_changed')
+    const { needsApproval, requiresCard } = sale.terms
+    const isAwaited = requiresCard === true && !needsApproval && sale.paddleOf(subject) === undefined
+    const number = sale.paddleOf(subject) === undefined ? findSelfNumber(sale) : undefined
+    const paddle = paddleFor(
+      state,
+      sale,
+      subject,
+      needsApproval || requiresCard ? 'waiting' : 'approved',
+      number,
+    )
+    if (!(paddle instanceof Paddle)) return paddle
+    if (number !== undefined) {
+      sale.lastSelfNumber = number
+      state.changes.touch(sale)
+    }
+    state.office.followEntry(state, paddle, isAwaited)
+    join(state, paddle)
+    if (conditionsVersion !== undefined && paddle.accepted?.conditionsVersion !== conditionsVersion) {
+      paddle.accepted = { conditionsVersion, atMs }
+      state.changes.touch(paddle)
+    }
+    if (paddle.hasAsked === undefined && state.group.has('invoices')) {
+      paddle.hasAsked = true
+      state.changes.touch(paddle)
+    }
+    return replyOf(paddle)
+  },
+})
+
+/** The staff set a bidder's status and limit, whether or not the bidder has asked for a paddle. */
+const admitBidderCommand = declareCommand('admit_bidder', 114, {
+  ...requested,
+  operator: flag,
+  saleId: id<SaleId>(),
+  bidderId: id<SubjectId>(),
+  status: paddleStatus,
+  /** The bidder's spending limit in minor units. Default: the sale's limit. */
+  limit: optional(number),
+  ...resent,
+  reason,
+  /** The number printed on the paddle. Absent: the paddle keeps its number, or gets the next free one. */
+  number: added(count),
+  /** The server has checked that the sender may see this person, so the staff of this sale may too. */
+  isKnown: added(mark),
+  /** If the paddle becomes approved, this server tells the bidder by e-mail. */
+  mailThrough: added(id<ServerId>()),
+}).as({
+  feature: ({ isKnown, mailThrough, number }) =>
+    (number ?? isKnown ?? mailThrough) === undefined ? 'sales' : 'people',
+  /** An old retry is never run again, because it could undo a later decision. */
+  request: {
+    content: ({ bidderId, limit, number, saleId, status }) => [
+      saleId,
+      bidderId,
+      status,
+      limit ?? null,
+      ...(number === undefined ? [] : [number]),
+    ],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: () => false,
+  },
+  run: admitBidder,
+})
 
 export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply {
   const { state } = context
@@ -168,29 +230,4 @@ export function takeNextNumber({ changes }: DomainState, sale: Sale): number {
   return sale.lastAutomatic
 }
 
-/** A retry is harmless while the sale exists, because the bidder keeps the same paddle. */
-export const enterSaleRequest: RequestRules<EnterSale> = {
-  content: ({ conditionsVersion, saleId }) => [
-    saleId,
-    ...(conditionsVersion === undefined ? [] : [conditionsVersion]),
-  ],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
-}
-
-/** An old retry is never run again, because it could undo a later decision. */
-export const admitBidderRequest: RequestRules<AdmitBidder> = {
-  content: ({ bidderId, limit, number, saleId, status }) => [
-    saleId,
-    bidderId,
-    status,
-    limit ?? null,
-    ...(number === undefined ? [] : [number]),
-  ],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: () => false,
-}
+export const paddleCommands = [enterSaleCommand, admitBidderCommand] as const

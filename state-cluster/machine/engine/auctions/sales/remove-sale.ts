@@ -6,33 +6,46 @@
  *
  * Source: docs/reference/spec.md SALE6.
  */
-import type { ApplyContext, Reply, RequestRules } from '../../../core/domain.ts'
+
+import { flag, id } from '../../../../../lib/wire/codec.ts'
+import type { SaleId } from '../../../../../protocol/ids.ts'
+import { declareCommand } from '../../../core/command.ts'
 import { refuse } from '../../../core/refuse.ts'
-import type { RemoveSale } from './commands.ts'
+import { requested, resent } from '../../../core/requested.ts'
+import { reason } from '../../house/acts.ts'
 import { publishSaleAct } from './sale-acts.ts'
 
-export function removeSale(context: ApplyContext, command: RemoveSale): Reply {
-  const { operator, saleId, subject } = command
-  const { auctions, privates, sales } = context.state
-  const sale = sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!operator && sale.sellerId !== subject) return refuse('not_the_seller')
-  const isOver = sale
-    .lotsAfter(undefined, sale.lots.size)
-    .every((id) => auctions.inMemory(id)?.hasEnded !== false)
-  if (!isOver || sale.isBusy || sale.stage === 'publishing') return refuse('sale_not_over')
-  for (const id of sale.firstDrafts(sale.drafts.size)) privates.set(id, [])
-  context.state.office.followSaleRemoval(context, sale)
-  sales.remove(sale)
-  publishSaleAct(context, command.type, command)
-  return { ok: true, type: 'sale', saleId }
-}
-
-/** Once the sale is gone, nothing records which request removed it. */
-export const removeSaleRequest: RequestRules<RemoveSale> = {
-  content: ({ saleId }) => [saleId],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
-}
+/** Deletes a sale whose lots have all ended. */
+export const removeSaleCommand = declareCommand('remove_sale', 115, {
+  ...requested,
+  operator: flag,
+  saleId: id<SaleId>(),
+  ...resent,
+  reason,
+}).as({
+  feature: 'sales',
+  /** Once the sale is gone, nothing records which request removed it. */
+  request: {
+    content: ({ saleId }) => [saleId],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
+  },
+  run(context, command) {
+    const { operator, saleId, subject } = command
+    const { auctions, privates, sales } = context.state
+    const sale = sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!operator && sale.sellerId !== subject) return refuse('not_the_seller')
+    const isOver = sale
+      .lotsAfter(undefined, sale.lots.size)
+      .every((id) => auctions.inMemory(id)?.hasEnded !== false)
+    if (!isOver || sale.isBusy || sale.stage === 'publishing') return refuse('sale_not_over')
+    for (const id of sale.firstDrafts(sale.drafts.size)) privates.set(id, [])
+    context.state.office.followSaleRemoval(context, sale)
+    sales.remove(sale)
+    publishSaleAct(context, command.type, command)
+    return { ok: true, type: 'sale', saleId }
+  },
+})

@@ -15,6 +15,7 @@
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
+import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf } from '../auction.ts'
@@ -22,13 +23,20 @@ import { standingBidders } from '../lifecycle.ts'
 import { chargedOn, notify, publishPrivate, stamp } from '../publish.ts'
 import { askingBidAt, offeredBuyNow } from '../visibility.ts'
 import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
-import { manageLot } from './auctioneer.ts'
-import type { ReopenLot } from './commands.ts'
+import { manageLot, openLotRequest } from './auctioneer.ts'
+import { conditions, managed, type ReopenLot } from './commands.ts'
 import { tellSale } from './follow-lot.ts'
 import { findRestoredLead, restoreBidding } from './live/named-buyer.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 import type { Sale } from './sales.ts'
 import { closeAfterRestart, makeRoom } from './schedule.ts'
+
+/** Undoes the end of a lot. */
+export const reopenLotCommand = declareCommand('reopen_lot', 121, { ...managed, ...conditions }).as({
+  feature: 'sales',
+  request: openLotRequest,
+  run: reopenLot,
+})
 
 /** `closesAtMs` is set when a whole sale reopens. It replaces the close that the lot would get from its terms. */
 export function reopenLot(context: ApplyContext, command: ReopenLot, closesAtMs?: number): Reply {

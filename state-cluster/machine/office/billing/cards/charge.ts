@@ -9,21 +9,27 @@
  * Source: docs/reference/spec.md CARD1 to CARD3, CARD8.
  */
 
+import { added, count, flag, mark, optional, word } from '../../../../../lib/wire/codec.ts'
 import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import { isPractice } from '../../../../../protocol/practice.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, CommandOf } from '../../../core/domain.ts'
 import { queueMailEntry } from '../../../engine/buyers/mail.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
+import { bookId, recordId } from '../ids.ts'
+import { provider } from '../invoices/events.ts'
 import { type Invoice, listPooledInvoices } from '../invoices/invoice.ts'
 import { listSharers } from '../shared-bills.ts'
-import type { BeginCharge, ChargeDecided, RecordAttempt } from './commands.ts'
+import { type ChargeDecided, person, reason, reference, target } from './commands.ts'
 import { dueFor, findParking, lotOf } from './cover.ts'
-import { type AttemptRecorded, attemptRecorded } from './events.ts'
+import { type AttemptRecorded, attemptKind, attemptRecorded, reportedCodes } from './events.ts'
 import { type Attempt, cardsOf, hasLeft, isUndecided, type Payment } from './records.ts'
 import { compact, invoiceFor, purchasesFor, viewAttempt } from './views.ts'
+
+type BeginCharge = CommandOf<'begin_charge'>
 
 /** A resumption is written at most this often, so that retries do not fill the book. */
 const resumeEveryMs = 60_000
@@ -36,17 +42,31 @@ interface Debt {
   readonly purchases: readonly Purchase[]
 }
 
-export function beginCharge(context: ApplyContext, command: BeginCharge): Reply {
-  return withAnyBook(context, command, (book) => {
-    const { attempt, outcome } = decide(context, book, command)
-    return {
-      ok: true,
-      type: 'charge_decided',
-      outcome,
-      ...(attempt && { attempt: viewAttempt(book, attempt) }),
-    }
-  })
-}
+const beginChargeCommand = declareCommand('begin_charge', 304, {
+  bookId,
+  ...target,
+  provider,
+  kind: attemptKind,
+  /** The caller has reported the provider's earlier payments for this book. */
+  hasLooked: flag,
+  by: optional(person),
+  /** Asks for all of the payer's open invoices. The excess on this invoice then moves to the others as credit. */
+  isWholeBill: added(mark),
+}).as({
+  feature: ({ isWholeBill }) => (isWholeBill ? 'whole_gala' : 'cards'),
+  mayRepeat: true,
+  run(context, command) {
+    return withAnyBook(context, command, (book) => {
+      const { attempt, outcome } = decide(context, book, command)
+      return {
+        ok: true,
+        type: 'charge_decided',
+        outcome,
+        ...(attempt && { attempt: viewAttempt(book, attempt) }),
+      }
+    })
+  },
+})
 
 /** The invoices on one bill: those of the payer's party, as far as credit moves between them. */
 export const listBilledInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
@@ -209,28 +229,44 @@ function mailInvoice(context: ApplyContext, { id, issued }: Invoice): void {
     queueMailEntry(context, { kind: 'INVOICE', recipient: issued.payerId, about: id, through })
 }
 
-export function recordAttempt(context: ApplyContext, command: RecordAttempt): Reply {
-  const { attemptId, pageId, reason, reference, status } = command
-  return withAnyBook(context, command, (book) => {
-    const { attempts, byPayer } = cardsOf(book)
-    const attempt = attempts.get(attemptId)
-    const done = { ok: true, type: 'done' } as const
-    if (attempt === undefined) return done
-    const { last } = attempt
-    // An attempt that was given up may turn out to be alive, and must then keep others out again.
-    const isRevived = last.status === 'cancelled' && status === 'pending' && last.reference === undefined
-    if (!isUndecided(attempt) && !isRevived) return done
-    const isProblem = status === 'declined' || status === 'needs_buyer' || status === 'no_card'
-    const payByMs =
-      command.payByMs ??
-      (isProblem ? findDeadline(context, byPayer.get(last.payerId)?.attempts ?? [], last) : undefined)
-    const change = compact({ status, pageId, reason, reference, payByMs })
-    const isNews = Object.entries(change).some(([name, value]) => last[name as keyof typeof change] !== value)
-    if (isNews) updateAttempt(context, book, attempt, change)
-    const invoice = invoiceFor(book, last)
-    // Another provider's refusal is final, so there is nothing to ask of the buyer.
-    if (isProblem && last.provider === 'stripe' && invoice !== undefined && invoice.balance > 0)
-      mailInvoice(context, invoice)
-    return done
-  })
-}
+const recordAttemptCommand = declareCommand('record_attempt', 305, {
+  bookId,
+  attemptId: recordId,
+  status: word(reportedCodes),
+  reference: optional(reference),
+  pageId: optional(reference),
+  reason,
+  payByMs: optional(count),
+}).as({
+  feature: 'cards',
+  mayRepeat: true,
+  run(context, command) {
+    const { attemptId, pageId, reason, reference, status } = command
+    return withAnyBook(context, command, (book) => {
+      const { attempts, byPayer } = cardsOf(book)
+      const attempt = attempts.get(attemptId)
+      const done = { ok: true, type: 'done' } as const
+      if (attempt === undefined) return done
+      const { last } = attempt
+      // An attempt that was given up may turn out to be alive, and must then keep others out again.
+      const isRevived = last.status === 'cancelled' && status === 'pending' && last.reference === undefined
+      if (!isUndecided(attempt) && !isRevived) return done
+      const isProblem = status === 'declined' || status === 'needs_buyer' || status === 'no_card'
+      const payByMs =
+        command.payByMs ??
+        (isProblem ? findDeadline(context, byPayer.get(last.payerId)?.attempts ?? [], last) : undefined)
+      const change = compact({ status, pageId, reason, reference, payByMs })
+      const isNews = Object.entries(change).some(
+        ([name, value]) => last[name as keyof typeof change] !== value,
+      )
+      if (isNews) updateAttempt(context, book, attempt, change)
+      const invoice = invoiceFor(book, last)
+      // Another provider's refusal is final, so there is nothing to ask of the buyer.
+      if (isProblem && last.provider === 'stripe' && invoice !== undefined && invoice.balance > 0)
+        mailInvoice(context, invoice)
+      return done
+    })
+  },
+})
+
+export const chargeCommands = [beginChargeCommand, recordAttemptCommand] as const

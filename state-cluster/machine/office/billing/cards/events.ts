@@ -11,6 +11,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ByType } from '../../../core/command.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 import { paymentMethod, provider, signed } from '../invoices/events.ts'
@@ -93,11 +94,8 @@ export type ProviderPaymentRecorded = VariantOf<typeof providerPaymentRecorded>
 export type ReturnRecorded = VariantOf<typeof returnRecorded>
 export type ProblemResolved = VariantOf<typeof problemResolved>
 
+export const cardEvents = [attemptRecorded, providerPaymentRecorded, returnRecorded, problemResolved] as const
+
 declare module '../../../core/domain.ts' {
-  interface BookEventTypes {
-    readonly attempt_recorded: AttemptRecorded
-    readonly provider_payment_recorded: ProviderPaymentRecorded
-    readonly return_recorded: ReturnRecorded
-    readonly problem_resolved: ProblemResolved
-  }
+  interface BookEventTypes extends ByType<typeof cardEvents> {}
 }

@@ -4,15 +4,20 @@
  * Both reply return_decided. Events: return_recorded, and payment_recorded if the payment is on an invoice.
  * Source: docs/reference/spec.md CARD6.
  */
+
+import { count, optional, text, word } from '../../../../../lib/wire/codec.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
+import { bookId, recordId } from '../ids.ts'
+import { signed } from '../invoices/events.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { recallCredit, settleAccount, writePayment } from '../invoices/settle.ts'
-import type { BeginRefund, RecordReturn, ReturnDecided } from './commands.ts'
+import { person, positive, type ReturnDecided, reason, reference } from './commands.ts'
 import { spareOf } from './cover.ts'
-import { type ReturnRecorded, returnRecorded } from './events.ts'
+import { type ReturnRecorded, returnCodes, returnRecorded } from './events.ts'
 import { applyPrepayments } from './pay.ts'
 import { cardsOf, hasLeft, type Payment, type Return } from './records.ts'
 import { compact, viewReturn } from './views.ts'
@@ -30,58 +35,86 @@ function findPayment(book: Book, name: string): Payment | undefined {
 const invoiceOfPayment = (book: Book, { invoiceId }: Payment): Invoice | undefined =>
   invoicesOf(book).byId.get(invoiceId ?? '')
 
-export function beginRefund(context: ApplyContext, command: BeginRefund): Reply {
-  const { balance, by, reason, request } = command
-  return withAnyBook(context, command, (book) => {
-    const payment = findPayment(book, command.payment)
-    if (payment === undefined) return decided('not_found')
-    const known = payment.returns.find(({ last }) => last.request === request)
-    if (known !== undefined) return decided('repeated', known)
-    const invoice = invoiceOfPayment(book, payment)
-    if (balance !== undefined && balance !== invoice?.balance) return decided('balance_changed')
-    const amount = command.amount ?? spareOf(book, payment)
-    if (amount === 0) return decided('nothing')
-    // A reissued invoice has passed its money on, and takes it back for the refund.
-    const held = invoice && invoice.held + (invoice.replacedBy?.held ?? 0)
-    if (amount > Math.min(payment.net, held ?? amount)) return decided('too_much')
-    const refund = compact({ amount, status: 'requested', request, reason, by })
-    return decided('recorded', writeReturn(context, book, payment, undefined, refund))
-  })
-}
+/** `payment` is the id of a provider payment, the id of its record on an invoice, or the provider's reference. */
+const beginRefundCommand = declareCommand('begin_refund', 307, {
+  bookId,
+  payment: reference,
+  /** Default: what no purchase needs. */
+  amount: optional(positive),
+  /** The balance that the cashier saw. */
+  balance: optional(signed),
+  request: text(512),
+  reason,
+  by: optional(person),
+}).as({
+  feature: 'cards',
+  mayRepeat: true,
+  run(context, command) {
+    const { balance, by, reason, request } = command
+    return withAnyBook(context, command, (book) => {
+      const payment = findPayment(book, command.payment)
+      if (payment === undefined) return decided('not_found')
+      const known = payment.returns.find(({ last }) => last.request === request)
+      if (known !== undefined) return decided('repeated', known)
+      const invoice = invoiceOfPayment(book, payment)
+      if (balance !== undefined && balance !== invoice?.balance) return decided('balance_changed')
+      const amount = command.amount ?? spareOf(book, payment)
+      if (amount === 0) return decided('nothing')
+      // A reissued invoice has passed its money on, and takes it back for the refund.
+      const held = invoice && invoice.held + (invoice.replacedBy?.held ?? 0)
+      if (amount > Math.min(payment.net, held ?? amount)) return decided('too_much')
+      const refund = compact({ amount, status: 'requested', request, reason, by })
+      return decided('recorded', writeReturn(context, book, payment, undefined, refund))
+    })
+  },
+})
 
 /** Reports arrive in any order, so a status never goes back to an earlier one. */
 const order = { requested: 0, pending: 1, succeeded: 2, failed: 3, open: 1, lost: 2, won: 3 } as const
 const kindOf = (status: ReturnRecorded['status']): ReturnRecorded['kind'] =>
   status === 'open' || status === 'won' || status === 'lost' ? 'dispute' : 'refund'
 
-export function recordReturn(context: ApplyContext, command: RecordReturn): Reply {
-  const { amount, dueAtMs, reason, reference, refundId, status } = command
-  return withAnyBook(context, command, (book) => {
-    const payment = findPayment(book, command.payment)
-    if (payment === undefined) return decided('not_found')
-    const ofKind = payment.returns.filter(({ last }) => last.kind === kindOf(status))
-    // A request that was given up, and that the provider carried out after all, is a further refund.
-    const isRequest = ({ last }: Return): boolean =>
-      last.id === refundId &&
-      (reference === undefined ||
-        (last.reference === undefined && (last.status !== 'failed' || status === 'failed')))
-    const known =
-      ofKind.find(({ last }) => reference !== undefined && last.reference === reference) ??
-      ofKind.find(isRequest)
-    if (known === undefined && reference === undefined) return decided('not_found')
-    // A dispute that has ended in an unknown way stays open, with a reason that says so.
-    const hasNewReason =
-      context.state.group.has('outside_checks') &&
-      status === 'open' &&
-      known?.last.status === 'open' &&
-      reason !== undefined &&
-      reason !== known.last.reason
-    if (known !== undefined && order[status] <= order[known.last.status] && !hasNewReason)
-      return decided('repeated', known)
-    const change = compact({ amount: known?.last.amount ?? amount, status, reference, reason, dueAtMs })
-    return decided('recorded', writeReturn(context, book, payment, known, change))
-  })
-}
+const recordReturnCommand = declareCommand('record_return', 308, {
+  bookId,
+  payment: reference,
+  refundId: optional(recordId),
+  reference: optional(reference),
+  amount: positive,
+  status: word(returnCodes),
+  reason,
+  dueAtMs: optional(count),
+}).as({
+  feature: 'cards',
+  mayRepeat: true,
+  run(context, command) {
+    const { amount, dueAtMs, reason, reference, refundId, status } = command
+    return withAnyBook(context, command, (book) => {
+      const payment = findPayment(book, command.payment)
+      if (payment === undefined) return decided('not_found')
+      const ofKind = payment.returns.filter(({ last }) => last.kind === kindOf(status))
+      // A request that was given up, and that the provider carried out after all, is a further refund.
+      const isRequest = ({ last }: Return): boolean =>
+        last.id === refundId &&
+        (reference === undefined ||
+          (last.reference === undefined && (last.status !== 'failed' || status === 'failed')))
+      const known =
+        ofKind.find(({ last }) => reference !== undefined && last.reference === reference) ??
+        ofKind.find(isRequest)
+      if (known === undefined && reference === undefined) return decided('not_found')
+      // A dispute that has ended in an unknown way stays open, with a reason that says so.
+      const hasNewReason =
+        context.state.group.has('outside_checks') &&
+        status === 'open' &&
+        known?.last.status === 'open' &&
+        reason !== undefined &&
+        reason !== known.last.reason
+      if (known !== undefined && order[status] <= order[known.last.status] && !hasNewReason)
+        return decided('repeated', known)
+      const change = compact({ amount: known?.last.amount ?? amount, status, reference, reason, dueAtMs })
+      return decided('recorded', writeReturn(context, book, payment, known, change))
+    })
+  },
+})
 
 type Change = Pick<ReturnRecorded, 'amount' | 'status'> & Partial<ReturnRecorded>
 
@@ -123,3 +156,5 @@ export function writeReturn(
 function largestSumRaisedBy({ balance, held, refunded }: Invoice, moved: number): number {
   return moved > 0 ? Math.max(refunded, balance) : held
 }
+
+export const giveBackCommands = [beginRefundCommand, recordReturnCommand] as const

@@ -4,31 +4,54 @@
  * Reply: provider_payment_kept. It is never refused. Events: provider_payment_recorded, attempt_recorded, payment_recorded.
  * Source: docs/reference/spec.md CARD4, CARD5, CARD8.
  */
+
+import { added, flag, optional, text } from '../../../../../lib/wire/codec.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, CommandOf } from '../../../core/domain.ts'
 import type { Book, Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
-import { timelineOfRecord } from '../ids.ts'
+import { bookId, recordId, timelineOfRecord } from '../ids.ts'
+import { paymentMethod, provider } from '../invoices/events.ts'
 import { type Invoice, invoicesOf, listByReference } from '../invoices/invoice.ts'
 import { settleAccount, writePayment } from '../invoices/settle.ts'
 import { updateAttempt } from './charge.ts'
-import type { RecordProviderPayment } from './commands.ts'
+import { findFeature, person, positive, reference, target } from './commands.ts'
 import { invoiceOf, isPrepayment, livePurchasesOf, lotOf } from './cover.ts'
 import { providerPaymentRecorded } from './events.ts'
-import { unpackLots } from './lots.ts'
+import { packedLotsLength, unpackLots } from './lots.ts'
 import { type Attempt, cardsOf, isUndecided, type Payment } from './records.ts'
 import { compact, invoiceFor, packLotsFor, viewProviderPayment } from './views.ts'
 
-export function recordProviderPayment(context: ApplyContext, command: RecordProviderPayment): Reply {
-  return withAnyBook(context, command, (book) => {
-    const known = cardsOf(book)
-      .byReference.get(command.reference)
-      ?.find(({ recorded }) => recorded.provider === command.provider)
-    const payment = viewProviderPayment(book, known ?? writeProviderPayment(context, book, command))
-    return { ok: true, type: 'provider_payment_kept', isNew: known === undefined, payment }
-  })
-}
+type RecordProviderPayment = CommandOf<'record_provider_payment'>
+
+export const recordProviderPaymentCommand = declareCommand('record_provider_payment', 306, {
+  bookId,
+  payerId: person,
+  ...target,
+  attemptId: optional(recordId),
+  lots: text(packedLotsLength),
+  provider,
+  method: paymentMethod,
+  reference,
+  amount: positive,
+  currency: text(3),
+  by: optional(person),
+  livemode: added(flag),
+}).as({
+  feature: ({ livemode }) => findFeature(livemode),
+  mayRepeat: true,
+  run(context, command) {
+    return withAnyBook(context, command, (book) => {
+      const known = cardsOf(book)
+        .byReference.get(command.reference)
+        ?.find(({ recorded }) => recorded.provider === command.provider)
+      const payment = viewProviderPayment(book, known ?? writeProviderPayment(context, book, command))
+      return { ok: true, type: 'provider_payment_kept', isNew: known === undefined, payment }
+    })
+  },
+})
 
 interface Match {
   readonly invoiceId?: string

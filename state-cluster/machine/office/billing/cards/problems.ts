@@ -5,20 +5,23 @@
  * Replies: done · sale_not_found · state_changed (there is no such problem) · terms_invalid (the action does not fit) ·
  * invoice_not_found. Events: problem_resolved, and those of the action. Source: docs/reference/spec.md CARD7, CARD8.
  */
+
+import { optional } from '../../../../../lib/wire/codec.ts'
 import type { ResolutionAction } from '../../../../../protocol/billing/card-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, BookEvent, DomainState, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, BookEvent, CommandOf, DomainState, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Book, isLive } from '../book.ts'
-import { withAnyBook } from '../book-commands.ts'
+import { declareBookCommand, withAnyBook } from '../book-commands.ts'
+import { recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { formatNumber } from '../invoices/series.ts'
 import { settleAccount } from '../invoices/settle.ts'
 import { holderIn } from '../view.ts'
 import { updateAttempt } from './charge.ts'
-import type { ResolveProblem } from './commands.ts'
+import { reason } from './commands.ts'
 import { livePurchasesOf, mayBeFor, spareOf } from './cover.ts'
-import { problemResolved } from './events.ts'
+import { problemResolved, resolutionAction } from './events.ts'
 import { writeReturn } from './give-back.ts'
 import { applyPrepayments, putOnInvoice } from './pay.ts'
 import { cardsOf, heldOf, isUndecided, type Payment, type Return } from './records.ts'
@@ -32,6 +35,8 @@ import {
   latestAttempts,
   viewAbout,
 } from './views.ts'
+
+type ResolveProblem = CommandOf<'resolve_problem'>
 
 type Problem = Omit<PaymentProblemView, 'paddle' | 'disclosure' | 'invoiceNumber'>
 
@@ -183,38 +188,46 @@ function findProblem(book: Book, id: string): Problem | undefined {
   return payerId && [...findProblems(book, payerId)].find((one) => one.id === id)
 }
 
-export function resolveProblem(context: ApplyContext, command: ResolveProblem): Reply {
-  const { action, note: reason, operator, problemId: id, subject: by } = command
-  return withAnyBook(context, command, (book) => {
-    if (!operator && !context.state.books.get(book.id)?.hasStaff(command)) return refuse('sale_not_found')
-    const problem = findProblem(book, id)
-    if (problem === undefined) return refuse('state_changed')
-    if (!problem.actions.includes(action)) return refuse('terms_invalid')
-    const { amount, currency, invoiceId, payerId, provider, purchaseId } = problem
-    const about = { id, payerId, provider, currency, amount, invoiceId, purchaseId }
-    const note = (): void => {
-      book.append(context, problemResolved, compact({ ...about, action, reason, by }))
-      cardsOf(book)
-    }
-    const { attempts, byInvoice, payments, returns } = cardsOf(book)
-    const [attempt, returned] = [attempts.get(id), returns.get(id)]
-    if (action === 'apply') return apply(context, book, payments.get(id) as Payment, command, note)
-    if (attempt !== undefined && isUndecided(attempt))
-      updateAttempt(context, book, attempt, { status: 'cancelled' })
-    else if (returned?.last.status === 'requested') {
-      const status = action === 'refunded' ? 'succeeded' : 'failed'
-      writeReturn(context, book, returned.payment, returned, { amount, status })
-    } else if (action !== 'dismiss') {
-      const payment =
-        returned?.payment ?? payments.get(id) ?? byInvoice.get(id)?.findLast(({ net }) => net > 0)
-      if (payment === undefined || payment.net <= 0) return refuse('terms_invalid')
-      const status = action === 'refund' ? 'requested' : 'succeeded'
-      writeReturn(context, book, payment, undefined, { amount: Math.min(amount, payment.net), status, by })
-    }
-    note()
-    return { ok: true, type: 'done' }
-  })
-}
+export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, {
+  problemId: recordId,
+  action: resolutionAction,
+  invoiceId: optional(recordId),
+  note: reason,
+}).as({
+  feature: 'cards',
+  run(context, command) {
+    const { action, note: reason, operator, problemId: id, subject: by } = command
+    return withAnyBook(context, command, (book) => {
+      if (!operator && !context.state.books.get(book.id)?.hasStaff(command)) return refuse('sale_not_found')
+      const problem = findProblem(book, id)
+      if (problem === undefined) return refuse('state_changed')
+      if (!problem.actions.includes(action)) return refuse('terms_invalid')
+      const { amount, currency, invoiceId, payerId, provider, purchaseId } = problem
+      const about = { id, payerId, provider, currency, amount, invoiceId, purchaseId }
+      const note = (): void => {
+        book.append(context, problemResolved, compact({ ...about, action, reason, by }))
+        cardsOf(book)
+      }
+      const { attempts, byInvoice, payments, returns } = cardsOf(book)
+      const [attempt, returned] = [attempts.get(id), returns.get(id)]
+      if (action === 'apply') return apply(context, book, payments.get(id) as Payment, command, note)
+      if (attempt !== undefined && isUndecided(attempt))
+        updateAttempt(context, book, attempt, { status: 'cancelled' })
+      else if (returned?.last.status === 'requested') {
+        const status = action === 'refunded' ? 'succeeded' : 'failed'
+        writeReturn(context, book, returned.payment, returned, { amount, status })
+      } else if (action !== 'dismiss') {
+        const payment =
+          returned?.payment ?? payments.get(id) ?? byInvoice.get(id)?.findLast(({ net }) => net > 0)
+        if (payment === undefined || payment.net <= 0) return refuse('terms_invalid')
+        const status = action === 'refund' ? 'requested' : 'succeeded'
+        writeReturn(context, book, payment, undefined, { amount: Math.min(amount, payment.net), status, by })
+      }
+      note()
+      return { ok: true, type: 'done' }
+    })
+  },
+})
 
 function apply(
   context: ApplyContext,

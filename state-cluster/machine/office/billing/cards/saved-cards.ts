@@ -4,20 +4,36 @@
  * Reply: done, also if the paddle is gone. No events, so no card reaches the history or the ledger.
  * Source: docs/reference/spec.md CARD9, CARD10.
  */
-import type { ApplyContext, DomainState, Reply } from '../../../core/domain.ts'
+
+import { added, mark, optional } from '../../../../../lib/wire/codec.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book } from '../book.ts'
-import type { SaveCard } from './commands.ts'
+import { bookId } from '../ids.ts'
+import { findFeature, person } from './commands.ts'
+import { savedCard } from './rows.ts'
 
-export function saveCard({ state }: ApplyContext, { asksAgain, bookId, card, payerId }: SaveCard): Reply {
-  const paddle = state.books.getAny(bookId).paddleOf(payerId)
-  if (paddle !== undefined) {
-    if (asksAgain && state.cardPayers.cardOf(bookId, payerId) !== undefined) awaitCard(state, paddle)
-    state.cardPayers.set(bookId, payerId, { card })
-    approveIfReady(state, paddle)
-  }
-  return { ok: true, type: 'done' }
-}
+/** Without a card, it forgets the saved one. */
+export const saveCardCommand = declareCommand('save_card', 309, {
+  bookId,
+  payerId: person,
+  card: optional(savedCard),
+  /** The card cannot be charged, so a paddle that needs a card waits for another. */
+  asksAgain: added(mark),
+}).as({
+  feature: ({ asksAgain, card }) => findFeature(asksAgain ?? card?.livemode),
+  mayRepeat: true,
+  run({ state }, { asksAgain, bookId, card, payerId }) {
+    const paddle = state.books.getAny(bookId).paddleOf(payerId)
+    if (paddle !== undefined) {
+      if (asksAgain && state.cardPayers.cardOf(bookId, payerId) !== undefined) awaitCard(state, paddle)
+      state.cardPayers.set(bookId, payerId, { card })
+      approveIfReady(state, paddle)
+    }
+    return { ok: true, type: 'done' }
+  },
+})
 
 /** In a sale whose staff approve every paddle, the approval did not rest on the card, so it stays. */
 function awaitCard({ cardPayers, changes }: DomainState, paddle: Paddle): void {

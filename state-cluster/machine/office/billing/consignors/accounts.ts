@@ -16,6 +16,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type CommittedStatement, listCommittedExpenses } from '../../../../../protocol/ledger/statement.ts'
 import { placeOfLot } from '../../../../../protocol/lots.ts'
+import type { ByType } from '../../../core/command.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import { type ChargedTax, chargedTax, countShownTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import type { Book, BookPart, Purchase } from '../book.ts'
@@ -69,15 +70,18 @@ export const statementNumbered = bookEvent('statement_numbered', 737, {
   sequence: count,
 })
 
+export const accountEvents = [
+  termsApplied,
+  expenseAdded,
+  expenseRemoved,
+  payoutRecorded,
+  statementSettled,
+  payoutUndone,
+] as const
+
 declare module '../../../core/domain.ts' {
-  interface BookEventTypes {
+  interface BookEventTypes extends ByType<typeof accountEvents> {
     readonly statement_numbered: VariantOf<typeof statementNumbered>
-    readonly commission_terms_applied: VariantOf<typeof termsApplied>
-    readonly expense_added: VariantOf<typeof expenseAdded>
-    readonly expense_removed: VariantOf<typeof expenseRemoved>
-    readonly payout_recorded: VariantOf<typeof payoutRecorded>
-    readonly payout_undone: VariantOf<typeof payoutUndone>
-    readonly statement_settled: VariantOf<typeof statementSettled>
   }
 }
 

@@ -7,15 +7,18 @@
  *
  * Source: docs/reference/spec.md CONSIGN2, CONSIGN3.
  */
+
+import { optional } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, DomainState, Reply } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { PrivateFields } from '../../../engine/auctions/commands.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withBook } from '../book-commands.ts'
-import { bookIdOfAuction } from '../ids.ts'
+import { bookId, bookIdOfAuction } from '../ids.ts'
 import { setCommission } from '../purchases.ts'
 import { taxCommission } from '../tax/commission-tax.ts'
-import type { LinkConsignors } from './commands.ts'
+import { consignorId } from './accounts.ts'
 import { applyTerms, findConsignor, hasRoomFor } from './commission.ts'
 import { readConsignorText } from './own-lots.ts'
 import { isMarketplaceBook } from './platform-fee.ts'
@@ -34,28 +37,35 @@ export function findLateConsignor(state: DomainState, book: Book, purchase: Purc
   return consignor && hasRoomFor(book, consignor.id, purchase.price) ? consignor : undefined
 }
 
-export function linkConsignors(context: ApplyContext, command: LinkConsignors): Reply {
-  const { state } = context
-  const repriced = command.reprice && state.consignors.get(command.reprice)
-  return withBook(context, command, (book) => {
-    context.searched(book.purchases.length)
-    let changes = 0
-    for (const purchase of book.purchases) {
-      const isStale =
-        repriced !== undefined &&
-        !isMarketplaceBook(state, book) &&
-        purchase.consignorId === repriced.id &&
-        isLive(purchase) &&
-        purchase.commission !==
-          taxCommission(state, book, purchase, computeCommission(repriced.terms, purchase.price)).commission
-      const consignor = isStale ? repriced : findLateConsignor(state, book, purchase)
-      if (consignor === undefined) continue
-      if (++changes > changesPerCommand) return { ok: true, type: 'consignors_partly_linked' }
-      setCommission(context, book, purchase, applyTerms(context, book, consignor, purchase.price))
-    }
-    return { ok: true, type: 'done' }
-  })
-}
+export const linkConsignorsCommand = declareCommand('link_consignors', 289, {
+  bookId,
+  reprice: optional(consignorId),
+}).as({
+  feature: 'invoices',
+  mayRepeat: true,
+  run(context, command) {
+    const { state } = context
+    const repriced = command.reprice && state.consignors.get(command.reprice)
+    return withBook(context, command, (book) => {
+      context.searched(book.purchases.length)
+      let changes = 0
+      for (const purchase of book.purchases) {
+        const isStale =
+          repriced !== undefined &&
+          !isMarketplaceBook(state, book) &&
+          purchase.consignorId === repriced.id &&
+          isLive(purchase) &&
+          purchase.commission !==
+            taxCommission(state, book, purchase, computeCommission(repriced.terms, purchase.price)).commission
+        const consignor = isStale ? repriced : findLateConsignor(state, book, purchase)
+        if (consignor === undefined) continue
+        if (++changes > changesPerCommand) return { ok: true, type: 'consignors_partly_linked' }
+        setCommission(context, book, purchase, applyTerms(context, book, consignor, purchase.price))
+      }
+      return { ok: true, type: 'done' }
+    })
+  },
+})
 
 /** Moves a lot's purchases to the consignor that its edited private fields name. `before` is what they were. */
 export function followConsignorEdit(

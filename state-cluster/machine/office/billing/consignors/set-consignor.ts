@@ -5,35 +5,47 @@
  *
  * Source: docs/reference/spec.md CONSIGN1.
  */
+
+import { mark, optional } from '../../../../../lib/wire/codec.ts'
 import { chargesFault, noCharges } from '../../../../../protocol/charges.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
 import { refuse } from '../../../core/refuse.ts'
-import type { SetConsignor } from './commands.ts'
 import { type Consignor, consignorRecord } from './register.ts'
 
 const done = { ok: true, type: 'done' } as const
 const spell = (consignor: Consignor): string => JSON.stringify(consignorRecord.encode(consignor))
 
-export function setConsignor({ state }: ApplyContext, { consignor, isCopy }: SetConsignor): Reply {
-  const { consignors, limits } = state
-  const { id, inMarketplace, ownerId, terms, version } = consignor
-  if (version > 2 ** 32 || chargesFault({ ...noCharges, premium: terms.bands }) !== undefined)
-    return refuse('terms_invalid')
-  const known = consignors.get(id)
-  const knownVersion = known?.version ?? 0
-  if (isCopy) {
-    if (version > knownVersion) consignors.set(consignor)
+/** `isCopy`: the first group has already accepted this version. */
+export const setConsignorCommand = declareCommand('set_consignor', 288, {
+  consignor: consignorRecord,
+  isCopy: optional(mark),
+}).as({
+  feature: ({ consignor }) =>
+    consignor.inMarketplace ? 'customer_accounts' : consignor.mergedInto ? 'one_account' : 'invoices',
+  mayRepeat: true,
+  run({ state }, { consignor, isCopy }) {
+    const { consignors, limits } = state
+    const { id, inMarketplace, ownerId, terms, version } = consignor
+    if (version > 2 ** 32 || chargesFault({ ...noCharges, premium: terms.bands }) !== undefined)
+      return refuse('terms_invalid')
+    const known = consignors.get(id)
+    const knownVersion = known?.version ?? 0
+    if (isCopy) {
+      if (version > knownVersion) consignors.set(consignor)
+      return done
+    }
+    if (known !== undefined && spell(known) === spell(consignor)) return done
+    if (version !== knownVersion + 1) return refuse('state_changed')
+    const isFull =
+      consignors.size >= limits.consignorsMax ||
+      (!inMarketplace &&
+        ownerId !== undefined &&
+        consignors.countOf(ownerId) >= limits.consignorsPerSellerMax)
+    if (known === undefined && isFull) return refuse('limit_exceeded')
+    // No lot names a marketplace's seller, so two of them may have one name.
+    const field = inMarketplace ? undefined : consignors.findClash(consignor)
+    if (field !== undefined) return { ok: false, code: 'consignor_exists', field }
+    consignors.set(consignor)
     return done
-  }
-  if (known !== undefined && spell(known) === spell(consignor)) return done
-  if (version !== knownVersion + 1) return refuse('state_changed')
-  const isFull =
-    consignors.size >= limits.consignorsMax ||
-    (!inMarketplace && ownerId !== undefined && consignors.countOf(ownerId) >= limits.consignorsPerSellerMax)
-  if (known === undefined && isFull) return refuse('limit_exceeded')
-  // No lot names a marketplace's seller, so two of them may have one name.
-  const field = inMarketplace ? undefined : consignors.findClash(consignor)
-  if (field !== undefined) return { ok: false, code: 'consignor_exists', field }
-  consignors.set(consignor)
-  return done
-}
+  },
+})

@@ -12,32 +12,37 @@
  * Source: docs/reference/spec.md CONSIGN4 to CONSIGN6.
  */
 
+import { added, count, id, mark, number, text } from '../../../../../lib/wire/codec.ts'
 import { isTaxRate } from '../../../../../protocol/charges.ts'
 import { isNonce } from '../../../../../protocol/commitments.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { commitToStatement } from '../../../../../protocol/ledger/statement.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import { isPractice } from '../../../../../protocol/practice.ts'
+import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { countShownTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import type { Book } from '../book.ts'
-import { withBook, withStaffBook } from '../book-commands.ts'
+import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
+import { bookId, recordId } from '../ids.ts'
 import { takeNumber } from '../invoices/series.ts'
 import { measureExpenseCapacity, taxExpense } from '../tax/expense-tax.ts'
 import {
   buildCommitted,
   type ConsignorAccount,
+  consignorId,
   expenseAdded,
+  expenseFields,
   expenseRemoved,
   findAccount,
+  payoutFields,
   payoutRecorded,
   payoutUndone,
   statementNumbered,
   statementSettled,
 } from './accounts.ts'
-import type { AddExpense, RecordPayout, RemoveExpense, SettleStatement, UndoPayout } from './commands.ts'
 
 const done = { ok: true, type: 'done' } as const
 
@@ -52,67 +57,90 @@ function inAccount(
       : use(book, findAccount(book, consignorId))
 }
 
-export function addExpense(context: ApplyContext, command: AddExpense): Reply {
-  const { amount, consignorId, description, subject: by, taxBasisPoints } = command
-  const { books, limits } = context.state
-  return withStaffBook(
-    context,
-    command,
-    inAccount(context, command, (book, account) => {
-      if (!isTaxRate(taxBasisPoints ?? 0)) return refuse('terms_invalid')
-      const tax = taxExpense(book, amount, taxBasisPoints)
-      if (amount === 0 || amount > measureExpenseCapacity(account) - countShownTax(tax))
-        return refuse('terms_invalid')
-      if (account.expenses.size >= limits.statementEntriesMax) return refuse('limit_exceeded')
-      book.write(context, expenseAdded, {
-        id: books.newId(book, 'e'),
-        consignorId,
-        by,
-        description,
-        amount,
-        ...(tax && { tax }),
-        ...(taxBasisPoints !== undefined && { hasOwnRate: true }),
-      })
-      return done
-    }),
-  )
-}
+const addExpenseCommand = declareBookCommand(
+  'add_expense',
+  290,
+  { consignorId, ...expenseFields },
+  { taxBasisPoints: added(number) },
+).as({
+  feature: ({ taxBasisPoints }) => (taxBasisPoints === undefined ? 'invoices' : 'customer_accounts'),
+  run(context, command) {
+    const { amount, consignorId, description, subject: by, taxBasisPoints } = command
+    const { books, limits } = context.state
+    return withStaffBook(
+      context,
+      command,
+      inAccount(context, command, (book, account) => {
+        if (!isTaxRate(taxBasisPoints ?? 0)) return refuse('terms_invalid')
+        const tax = taxExpense(book, amount, taxBasisPoints)
+        if (amount === 0 || amount > measureExpenseCapacity(account) - countShownTax(tax))
+          return refuse('terms_invalid')
+        if (account.expenses.size >= limits.statementEntriesMax) return refuse('limit_exceeded')
+        book.write(context, expenseAdded, {
+          id: books.newId(book, 'e'),
+          consignorId,
+          by,
+          description,
+          amount,
+          ...(tax && { tax }),
+          ...(taxBasisPoints !== undefined && { hasOwnRate: true }),
+        })
+        return done
+      }),
+    )
+  },
+})
 
-export function removeExpense(context: ApplyContext, command: RemoveExpense): Reply {
-  const { expenseId: id, subject: by } = command
-  return withStaffBook(
-    context,
-    command,
-    inAccount(context, command, (book, { expenses }) => {
-      const expense = expenses.get(id)
-      if (expense !== undefined) book.write(context, expenseRemoved, { ...expense, by })
-      return done
-    }),
-  )
-}
+const removeExpenseCommand = declareBookCommand('remove_expense', 291, {
+  consignorId,
+  expenseId: recordId,
+}).as({
+  feature: 'invoices',
+  run(context, command) {
+    const { expenseId: id, subject: by } = command
+    return withStaffBook(
+      context,
+      command,
+      inAccount(context, command, (book, { expenses }) => {
+        const expense = expenses.get(id)
+        if (expense !== undefined) book.write(context, expenseRemoved, { ...expense, by })
+        return done
+      }),
+    )
+  },
+})
 
-export function recordPayout(context: ApplyContext, command: RecordPayout): Reply {
-  const { amount, consignorId, kind, method, reference, subject: by } = command
-  const { books, limits } = context.state
-  return withStaffBook(
-    context,
-    command,
-    inAccount(context, command, (book, { balance, payouts }) => {
-      if (amount === 0) return refuse('terms_invalid')
-      const earlier =
-        reference === '' || command.again ? undefined : payouts.find((one) => one.reference === reference)
-      if (earlier !== undefined) {
-        const isRepeat = earlier.amount === amount && earlier.method === method && earlier.kind === kind
-        return isRepeat ? { ok: true, type: 'payout', payoutId: earlier.id } : refuse('reference_used')
-      }
-      if (amount > (kind === 'payout' ? balance : -balance)) return refuse('over_balance')
-      if (payouts.length >= limits.statementEntriesMax) return refuse('limit_exceeded')
-      const id = books.newId(book, 'y')
-      book.write(context, payoutRecorded, { id, consignorId, by, kind, amount, method, reference })
-      return { ok: true, type: 'payout', payoutId: id }
-    }),
-  )
-}
+/** With `again`, it counts even if an earlier payout has the same reference. */
+const recordPayoutCommand = declareBookCommand(
+  'record_payout',
+  292,
+  { consignorId, ...payoutFields },
+  { again: added(mark) },
+).as({
+  feature: ({ again }) => (again ? 'corrections' : 'invoices'),
+  run(context, command) {
+    const { amount, consignorId, kind, method, reference, subject: by } = command
+    const { books, limits } = context.state
+    return withStaffBook(
+      context,
+      command,
+      inAccount(context, command, (book, { balance, payouts }) => {
+        if (amount === 0) return refuse('terms_invalid')
+        const earlier =
+          reference === '' || command.again ? undefined : payouts.find((one) => one.reference === reference)
+        if (earlier !== undefined) {
+          const isRepeat = earlier.amount === amount && earlier.method === method && earlier.kind === kind
+          return isRepeat ? { ok: true, type: 'payout', payoutId: earlier.id } : refuse('reference_used')
+        }
+        if (amount > (kind === 'payout' ? balance : -balance)) return refuse('over_balance')
+        if (payouts.length >= limits.statementEntriesMax) return refuse('limit_exceeded')
+        const id = books.newId(book, 'y')
+        book.write(context, payoutRecorded, { id, consignorId, by, kind, amount, method, reference })
+        return { ok: true, type: 'payout', payoutId: id }
+      }),
+    )
+  },
+})
 
 /** The balance must stay an exact number even if every lot is returned. */
 export function canUndoPayout(
@@ -122,45 +150,75 @@ export function canUndoPayout(
   return amount <= amountMax - (kind === 'payout' ? sold - paidOut : expenseTotal + tax + paidOut)
 }
 
-export function undoPayout(context: ApplyContext, command: UndoPayout): Reply {
-  const { payoutId, reason, subject: by } = command
-  return withStaffBook(
-    context,
-    command,
-    inAccount(context, command, (book, account) => {
-      const payout = account.payouts.find(({ id }) => id === payoutId)
-      if (payout === undefined) return refuse('state_changed')
-      if (findLegOfRecord(book, payoutId) !== undefined) return refuse('terms_invalid')
-      if (!canUndoPayout(account, payout)) return refuse('limit_exceeded')
-      book.write(context, payoutUndone, { ...payout, by, reason })
-      return done
-    }),
-  )
-}
+const undoPayoutCommand = declareBookCommand('undo_payout', 294, {
+  consignorId,
+  payoutId: recordId,
+  reason: text(512),
+}).as({
+  feature: 'corrections',
+  run(context, command) {
+    const { payoutId, reason, subject: by } = command
+    return withStaffBook(
+      context,
+      command,
+      inAccount(context, command, (book, account) => {
+        const payout = account.payouts.find(({ id }) => id === payoutId)
+        if (payout === undefined) return refuse('state_changed')
+        if (findLegOfRecord(book, payoutId) !== undefined) return refuse('terms_invalid')
+        if (!canUndoPayout(account, payout)) return refuse('limit_exceeded')
+        book.write(context, payoutUndone, { ...payout, by, reason })
+        return done
+      }),
+    )
+  },
+})
 
-export function settleStatement(context: ApplyContext, command: SettleStatement): Reply {
-  const { by, consignorId, groupId, salt } = command
-  if (!isNonce(salt)) return refuse('terms_invalid')
-  return withBook(
-    context,
-    command,
-    inAccount(context, command, (book, account) => {
-      const statement = buildCommitted(book, account)
-      const { settlement } = account
-      context.searched(statement.lots.length)
-      if (groupId !== undefined && account.number === undefined && !isPractice(book.id))
-        book.write(context, statementNumbered, {
-          consignorId,
-          ...takeNumber(context.state, 'statements', groupId),
-        })
-      if (settlement === undefined || settlement.commitment !== commitToStatement(settlement.salt, statement))
-        book.write(context, statementSettled, {
-          consignorId,
-          salt,
-          commitment: commitToStatement(salt, statement),
-          by,
-        })
-      return done
-    }),
-  )
-}
+/** The server picks `salt` at random, and has checked that `by` is staff and that the lots have ended. */
+const settleStatementCommand = declareCommand('settle_statement', 293, {
+  bookId,
+  consignorId,
+  salt: text(64),
+  by: id<SubjectId>(),
+  /** The Raft group, whose series gives the statement its number. Absent: it gets none. */
+  groupId: added(count),
+}).as({
+  feature: ({ groupId }) => (groupId === undefined ? 'invoices' : 'customer_accounts'),
+  mayRepeat: true,
+  run(context, command) {
+    const { by, consignorId, groupId, salt } = command
+    if (!isNonce(salt)) return refuse('terms_invalid')
+    return withBook(
+      context,
+      command,
+      inAccount(context, command, (book, account) => {
+        const statement = buildCommitted(book, account)
+        const { settlement } = account
+        context.searched(statement.lots.length)
+        if (groupId !== undefined && account.number === undefined && !isPractice(book.id))
+          book.write(context, statementNumbered, {
+            consignorId,
+            ...takeNumber(context.state, 'statements', groupId),
+          })
+        if (
+          settlement === undefined ||
+          settlement.commitment !== commitToStatement(settlement.salt, statement)
+        )
+          book.write(context, statementSettled, {
+            consignorId,
+            salt,
+            commitment: commitToStatement(salt, statement),
+            by,
+          })
+        return done
+      }),
+    )
+  },
+})
+
+export const statementCommands = [
+  addExpenseCommand,
+  removeExpenseCommand,
+  recordPayoutCommand,
+  undoPayoutCommand,
+  settleStatementCommand,
+] as const

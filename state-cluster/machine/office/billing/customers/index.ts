@@ -3,20 +3,23 @@
  *
  * Source: docs/reference/spec.md CUSTOMER1 to CUSTOMER6.
  */
+
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
 import * as legs from './legs.ts'
 import { markKind, OpenAccounts, progressKind } from './open-accounts.ts'
-import { postLeg, undoLeg } from './post-leg.ts'
+import { postLegCommands } from './post-leg.ts'
 
-const rules = { feature: () => 'customer_accounts' as const, mayRepeat: true } as const
+const commands = [...postLegCommands] as const
+
+declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const customers: Domain = {
   name: 'customers',
   firstCode: 720,
-  commands: [
-    { ...legs.postLeg, run: postLeg, ...rules },
-    { ...legs.undoLeg, run: undoLeg, ...rules },
-  ],
+  commands,
   events: { billing: [legs.legDecided] },
   parts: ({ changes }) => ({ openAccounts: new OpenAccounts(changes) }),
   rowKinds: [progressKind, markKind],

@@ -4,52 +4,14 @@
  * A transfer is one payment or one set-off that spans several invoices or statements. Each leg changes one side of one
  * customer's position in one book. Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
  */
-import {
-  count,
-  flag,
-  id,
-  integer,
-  optional,
-  text,
-  type VariantOf,
-  variant,
-  word,
-} from '../../../../../lib/wire/codec.ts'
-import {
-  invoiceTextLengthMax,
-  paymentReferenceLengthMax,
-} from '../../../../../protocol/billing/invoice-terms.ts'
+import { count, flag, id, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { CommandOf } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
 import { bookEvent } from '../events.ts'
-import { bookId } from '../ids.ts'
-import { received, signed } from '../invoices/events.ts'
 
 export const side = word({ invoices: 1, statement: 2 })
-const ofLeg = { transferId: id(), leg: count, by: id<SubjectId>() }
-
-/** The server has checked the permissions of `by`. */
-export const postLeg = variant('post_leg', 720, {
-  bookId,
-  ...ofLeg,
-  personId: id<SubjectId>(),
-  side,
-  /** `pay` lowers what the customer owes, and `draw` lowers what they are owed. */
-  direction: word({ pay: 1, draw: 2 }),
-  amount: integer(1),
-  method: word({ cash: 1, cheque: 2, transfer: 3, card: 4, set_off: 5 }),
-  reference: optional(text(paymentReferenceLengthMax)),
-  received: optional(received),
-  /** What the customer owed on this side when the transfer was planned. */
-  balance: optional(signed),
-})
-
-export const undoLeg = variant('undo_leg', 721, {
-  bookId,
-  ...ofLeg,
-  cause: word({ mistake: 1, bounced: 2 }),
-  reason: text(invoiceTextLengthMax),
-})
+export const ofLeg = { transferId: id(), leg: count, by: id<SubjectId>() }
 
 /** A refusal is recorded too, so that a second copy of the command cannot succeed after the transfer was given up. */
 export const legDecided = bookEvent('leg_decided', 720, {
@@ -59,14 +21,10 @@ export const legDecided = bookEvent('leg_decided', 720, {
   records: count,
 })
 
-export type PostLeg = VariantOf<typeof postLeg>
-export type UndoLeg = VariantOf<typeof undoLeg>
+export type PostLeg = CommandOf<'post_leg'>
+type UndoLeg = CommandOf<'undo_leg'>
 
 declare module '../../../core/domain.ts' {
-  interface CommandTypes {
-    readonly post_leg: PostLeg
-    readonly undo_leg: UndoLeg
-  }
   interface BookEventTypes {
     readonly leg_decided: VariantOf<typeof legDecided>
   }

@@ -8,8 +8,15 @@
  *
  * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
  */
-import type { RequestId } from '../../../../../protocol/ids.ts'
+
+import { id, integer, optional, text, word } from '../../../../../lib/wire/codec.ts'
+import {
+  invoiceTextLengthMax,
+  paymentReferenceLengthMax,
+} from '../../../../../protocol/billing/invoice-terms.ts'
+import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
@@ -17,23 +24,43 @@ import { withBook } from '../book-commands.ts'
 import { compact } from '../cards/views.ts'
 import { findAccount, payoutRecorded, payoutUndone } from '../consignors/accounts.ts'
 import { canUndoPayout } from '../consignors/statements.ts'
+import { bookId } from '../ids.ts'
+import { received, signed } from '../invoices/events.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { settleAccount } from '../invoices/settle.ts'
 import { listPayable, splitPayment, writeTender } from '../invoices/tenders.ts'
 import { canUndoPayments, takeBackPayments } from '../invoices/undo.ts'
-import { findLeg, legDecided, type PostLeg, type UndoLeg } from './legs.ts'
+import { findLeg, legDecided, ofLeg, type PostLeg, side } from './legs.ts'
 import { isInAccounts } from './position.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 
-export function postLeg(context: ApplyContext, command: PostLeg): Reply {
-  return withBook(context, command, (book) => {
-    if (!isInAccounts(book)) return refuse('sale_not_found')
-    const post = command.side === 'invoices' ? postToInvoices : postToStatement
-    if (findLeg(book, command) === undefined) post(context, book, command)
-    return findLeg(book, command)?.decided.isPosted ? done : refuse('balance_changed')
-  })
-}
+/** The server has checked the permissions of `by`. */
+const postLegCommand = declareCommand('post_leg', 720, {
+  bookId,
+  ...ofLeg,
+  personId: id<SubjectId>(),
+  side,
+  /** `pay` lowers what the customer owes, and `draw` lowers what they are owed. */
+  direction: word({ pay: 1, draw: 2 }),
+  amount: integer(1),
+  method: word({ cash: 1, cheque: 2, transfer: 3, card: 4, set_off: 5 }),
+  reference: optional(text(paymentReferenceLengthMax)),
+  received: optional(received),
+  /** What the customer owed on this side when the transfer was planned. */
+  balance: optional(signed),
+}).as({
+  feature: 'customer_accounts',
+  mayRepeat: true,
+  run(context, command) {
+    return withBook(context, command, (book) => {
+      if (!isInAccounts(book)) return refuse('sale_not_found')
+      const post = command.side === 'invoices' ? postToInvoices : postToStatement
+      if (findLeg(book, command) === undefined) post(context, book, command)
+      return findLeg(book, command)?.decided.isPosted ? done : refuse('balance_changed')
+    })
+  },
+})
 
 function decide(context: ApplyContext, book: Book, { by, leg, transferId }: PostLeg, records: number): void {
   book.write(context, legDecided, { transferId, leg, by, isPosted: records > 0, records })
@@ -94,26 +121,37 @@ function postToStatement(context: ApplyContext, book: Book, command: PostLeg): v
   })
 }
 
-export function undoLeg(context: ApplyContext, command: UndoLeg): Reply {
-  const { by, cause, reason } = command
-  return withBook(context, command, (book) => {
-    const records = findLeg(book, command)?.records ?? []
-    const [first] = records
-    if (first?.type === 'payout_recorded') {
-      const account = findAccount(book, first.consignorId)
-      if (!account.payouts.some(({ id }) => id === first.id)) return done
-      if (!canUndoPayout(account, first)) return refuse('limit_exceeded')
-      book.write(context, payoutUndone, { ...first, by, reason })
-    } else if (first !== undefined && !invoicesOf(book).byId.get(first.invoiceId)?.undone.has(first.id)) {
-      if (!canUndoPayments(book, first.payerId)) return refuse('limit_exceeded')
-      takeBackPayments(
-        context,
-        book,
-        records.filter((one) => one.type === 'payment_recorded'),
-        { by, cause, reason },
-      )
-      settleAccount(context, book, first.payerId)
-    }
-    return done
-  })
-}
+const undoLegCommand = declareCommand('undo_leg', 721, {
+  bookId,
+  ...ofLeg,
+  cause: word({ mistake: 1, bounced: 2 }),
+  reason: text(invoiceTextLengthMax),
+}).as({
+  feature: 'customer_accounts',
+  mayRepeat: true,
+  run(context, command) {
+    const { by, cause, reason } = command
+    return withBook(context, command, (book) => {
+      const records = findLeg(book, command)?.records ?? []
+      const [first] = records
+      if (first?.type === 'payout_recorded') {
+        const account = findAccount(book, first.consignorId)
+        if (!account.payouts.some(({ id }) => id === first.id)) return done
+        if (!canUndoPayout(account, first)) return refuse('limit_exceeded')
+        book.write(context, payoutUndone, { ...first, by, reason })
+      } else if (first !== undefined && !invoicesOf(book).byId.get(first.invoiceId)?.undone.has(first.id)) {
+        if (!canUndoPayments(book, first.payerId)) return refuse('limit_exceeded')
+        takeBackPayments(
+          context,
+          book,
+          records.filter((one) => one.type === 'payment_recorded'),
+          { by, cause, reason },
+        )
+        settleAccount(context, book, first.payerId)
+      }
+      return done
+    })
+  },
+})
+
+export const postLegCommands = [postLegCommand, undoLegCommand] as const

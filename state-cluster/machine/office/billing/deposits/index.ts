@@ -1,12 +1,17 @@
 /** The domain of deposits, which pay invoices and raise a paddle's limit. It shares the codes of sales, which store them. */
+
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
-import * as commands from '../../../engine/auctions/sales/commands.ts'
-import { recordDeposit, recordDepositRequest } from './record-deposit.ts'
+import { recordDepositCommand } from './record-deposit.ts'
+
+const commands = [recordDepositCommand] as const
+
+declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const deposits: Domain = {
   name: 'deposits',
   firstCode: 112,
-  commands: [
-    { ...commands.recordDeposit, run: recordDeposit, request: recordDepositRequest, feature: () => 'sales' },
-  ],
+  commands,
 }

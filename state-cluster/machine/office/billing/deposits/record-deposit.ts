@@ -12,43 +12,77 @@
  * Source: docs/reference/spec.md PADDLE7, PADDLE8.
  */
 
+import { flag, id, number, text } from '../../../../../lib/wire/codec.ts'
+import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax, isAmount } from '../../../../../protocol/money.ts'
 import { isPractice } from '../../../../../protocol/practice.ts'
-import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.ts'
 import type { Limits } from '../../../core/limits.ts'
 import { refuse } from '../../../core/refuse.ts'
+import { requested, resent } from '../../../core/requested.ts'
 import { exposureOf, limitOf, mayWin } from '../../../engine/auctions/sales/admission.ts'
-import type { RecordDeposit } from '../../../engine/auctions/sales/commands.ts'
+import { depositKind, type RecordDeposit } from '../../../engine/auctions/sales/commands.ts'
 import { publishPaddleAct, replyOf } from '../../../engine/auctions/sales/paddles.ts'
 import { Deposit, isLedBy, type Paddle, type Sale } from '../../../engine/auctions/sales/sales.ts'
+import { reason } from '../../../engine/house/acts.ts'
 import { applyDeposit, isPaymentReference, refundableDeposit } from '../invoices/follow.ts'
 
-export function recordDeposit(context: ApplyContext, command: RecordDeposit): Reply {
-  const { state } = context
-  const { amount, bidderId, kind, operator, reference, saleId, subject: actor } = command
-  const sale = state.sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
-  // A deposit is reported to the after-sale services, and fixes the currency.
-  if (sale.stage === 'draft') return refuse('state_changed')
-  const { deposit } = sale.terms
-  if (deposit === undefined || !isAmount(amount) || amount === 0 || !isReference(reference))
-    return refuse('terms_invalid')
-  const paddle = sale.paddleOf(bidderId)
-  if (paddle === undefined) return refuse('not_admitted')
-  const known = sale.depositOf(reference)
-  if (known !== undefined) {
-    const isSame = known.paddle === paddle && known.kind === kind && known.amount === amount
-    return isSame ? replyOf(paddle) : refuse('exists_already')
-  }
-  if (isPaymentReference(state, paddle, reference)) return refuse('exists_already')
-  const refusal = refuseAmount(state, paddle, command) ?? refuseRow(state.limits, sale, state.sales.rowCount)
-  if (refusal !== undefined) return refusal
-  writeDeposit(context, paddle, { kind, amount, reference })
-  publishPaddleAct(context, command, paddle)
-  if (kind === 'received') applyDeposit(context, paddle)
-  return replyOf(paddle)
-}
+/** The staff of a sale record that a bidder's deposit was received, refunded or forfeited. */
+export const recordDepositCommand = declareCommand('record_deposit', 123, {
+  ...requested,
+  operator: flag,
+  saleId: id<SaleId>(),
+  bidderId: id<SubjectId>(),
+  kind: depositKind,
+  /** Minor units. */
+  amount: number,
+  /** The payment's external reference. Each reference counts once per sale. */
+  reference: text(),
+  ...resent,
+  reason,
+}).as({
+  feature: 'sales',
+  /** The payment reference deduplicates retries for as long as the sale exists. */
+  request: {
+    content: ({ amount, bidderId, kind, reference, saleId }) => [saleId, bidderId, kind, amount, reference],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: ({ sales }, { reference, saleId }) => {
+      const sale = sales.get(saleId)
+      return sale !== undefined && sale.depositOf(reference) === undefined
+    },
+    isMade: ({ sales }, { reference, saleId }) => sales.get(saleId)?.depositOf(reference) !== undefined,
+  },
+  run(context, command) {
+    const { state } = context
+    const { amount, bidderId, kind, operator, reference, saleId, subject: actor } = command
+    const sale = state.sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
+    // A deposit is reported to the after-sale services, and fixes the currency.
+    if (sale.stage === 'draft') return refuse('state_changed')
+    const { deposit } = sale.terms
+    if (deposit === undefined || !isAmount(amount) || amount === 0 || !isReference(reference))
+      return refuse('terms_invalid')
+    const paddle = sale.paddleOf(bidderId)
+    if (paddle === undefined) return refuse('not_admitted')
+    const known = sale.depositOf(reference)
+    if (known !== undefined) {
+      const isSame = known.paddle === paddle && known.kind === kind && known.amount === amount
+      return isSame ? replyOf(paddle) : refuse('exists_already')
+    }
+    if (isPaymentReference(state, paddle, reference)) return refuse('exists_already')
+    const refusal =
+      refuseAmount(state, paddle, command) ?? refuseRow(state.limits, sale, state.sales.rowCount)
+    if (refusal !== undefined) return refusal
+    writeDeposit(context, paddle, { kind, amount, reference })
+    publishPaddleAct(context, command, paddle)
+    if (kind === 'received') applyDeposit(context, paddle)
+    return replyOf(paddle)
+  },
+})
 
 function writeDeposit(
   context: ApplyContext,
@@ -116,17 +150,4 @@ function refuseAmount(
 function refuseRow(limits: Limits, { deposits }: Sale, rowCount: number, rows = 1): Rejected | undefined {
   const isFull = deposits.length + rows > limits.depositsPerSaleMax || rowCount + rows > limits.saleRowsMax
   return isFull ? refuse('limit_exceeded') : undefined
-}
-
-/** The payment reference deduplicates retries for as long as the sale exists. */
-export const recordDepositRequest: RequestRules<RecordDeposit> = {
-  content: ({ amount, bidderId, kind, reference, saleId }) => [saleId, bidderId, kind, amount, reference],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: ({ sales }, { reference, saleId }) => {
-    const sale = sales.get(saleId)
-    return sale !== undefined && sale.depositOf(reference) === undefined
-  },
-  isMade: ({ sales }, { reference, saleId }) => sales.get(saleId)?.depositOf(reference) !== undefined,
 }

@@ -22,6 +22,7 @@ import {
   itemUnitsMax,
 } from '../../../../../protocol/billing/giving-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ByType } from '../../../core/command.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
@@ -64,12 +65,8 @@ export const givingCleared = bookEvent('giving_cleared', 340, {})
 export type AppealSet = VariantOf<typeof appealSet>
 export type SaleItemSet = VariantOf<typeof saleItemSet>
 
+export const givingEvents = [givingSet, appealSet, saleItemSet, offeringRemoved, givingCleared] as const
+
 declare module '../../../core/domain.ts' {
-  interface BookEventTypes {
-    readonly giving_set: VariantOf<typeof givingSet>
-    readonly appeal_set: AppealSet
-    readonly sale_item_set: SaleItemSet
-    readonly offering_removed: VariantOf<typeof offeringRemoved>
-    readonly giving_cleared: VariantOf<typeof givingCleared>
-  }
+  interface BookEventTypes extends ByType<typeof givingEvents> {}
 }

@@ -9,21 +9,33 @@
  * Source: docs/reference/spec.md GIVE2 to GIVE4.
  */
 
-import { doubleTapMs, pledgesPerPersonMax } from '../../../../../protocol/billing/giving-terms.ts'
+import { count, integer, optional } from '../../../../../lib/wire/codec.ts'
+import {
+  doubleTapMs,
+  itemUnitsMax,
+  pledgesPerPersonMax,
+} from '../../../../../protocol/billing/giving-terms.ts'
 import { waitingLinesMax } from '../../../../../protocol/billing/invoice-terms.ts'
-import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, CommandOf, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'
 import { join } from '../../../engine/auctions/sales/joining.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book } from '../book.ts'
+import { declareBookCommand } from '../book-commands.ts'
 import { heldPledgesOf, holdPledge, isImplausible, pledgeDeclined } from '../guests/held-pledges.ts'
+import { recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { findBuyer, refuseField } from '../resale/admission.ts'
 import { listSharers } from '../shared-bills.ts'
-import type { CancelPledge, Donate, OrderItem } from './commands.ts'
+import { giver } from './commands.ts'
 import { givingOf, type Pledge } from './giving.ts'
 import { cancelLine, chargeTax, type NewLine, writeLine } from './lines.ts'
+import { withGivingBook } from './with-giving-book.ts'
+
+type OrderItem = CommandOf<'order_item'>
+
+type Donate = CommandOf<'donate'>
 
 /** The pledges of a sale stay far enough below the largest amount for its totals and accounts to be computed. */
 const pledgedAtMost = 2 ** 50
@@ -107,79 +119,103 @@ export function addPledge(
   return { ok: true, type: 'giving_record', id: writeLine(context, book, giver, line, id), isRepeat: false }
 }
 
-export function donate(context: ApplyContext, book: Book, command: Donate): Reply {
-  const { again, amount: price, appealId, subject: by } = command
-  const giver = findGiver(context, book, command)
-  if ('ok' in giver) return giver
-  const { appeals, donations } = givingOf(book)
-  const appeal = appealId === undefined ? undefined : appeals.get(appealId)
-  if (appealId !== undefined && appeal === undefined) return refuseField('id')
-  const wanted = { kind: 'donation', price, ...(appeal && { offeringId: appeal.id }) } as const
-  const repeat = again ? undefined : findRepeat(context, book, giver, wanted)
-  if (repeat !== undefined) return repeat
-  if ((appeal?.open ?? donations) === false && !book.hasStaff(command)) return refuseState('closed')
-  const description = appeal?.title ?? 'Donation'
-  return addOrHold(context, book, giver, command, {
-    ...wanted,
-    description,
-    tax: 0,
-    taxBasisPoints: 0,
-    total: price,
-    by,
-  })
-}
+const donateCommand = declareBookCommand('donate', 340, {
+  ...giver,
+  amount: integer(1),
+  appealId: optional(recordId),
+}).inBook(withGivingBook('guests'), {
+  feature: 'sale_day',
+  run(context, book, command) {
+    const { again, amount: price, appealId, subject: by } = command
+    const giver = findGiver(context, book, command)
+    if ('ok' in giver) return giver
+    const { appeals, donations } = givingOf(book)
+    const appeal = appealId === undefined ? undefined : appeals.get(appealId)
+    if (appealId !== undefined && appeal === undefined) return refuseField('id')
+    const wanted = { kind: 'donation', price, ...(appeal && { offeringId: appeal.id }) } as const
+    const repeat = again ? undefined : findRepeat(context, book, giver, wanted)
+    if (repeat !== undefined) return repeat
+    if ((appeal?.open ?? donations) === false && !book.hasStaff(command)) return refuseState('closed')
+    const description = appeal?.title ?? 'Donation'
+    return addOrHold(context, book, giver, command, {
+      ...wanted,
+      description,
+      tax: 0,
+      taxBasisPoints: 0,
+      total: price,
+      by,
+    })
+  },
+})
 
-export function orderItem(context: ApplyContext, book: Book, command: OrderItem): Reply {
-  const { again, itemId: offeringId, quantity, subject: by } = command
-  const giver = findGiver(context, book, command)
-  if ('ok' in giver) return giver
-  const giving = givingOf(book)
-  const item = giving.items.get(offeringId)
-  if (item === undefined) return refuseField('id')
-  const wanted = { kind: 'item', price: item.price * quantity, offeringId, quantity } as const
-  const repeat = again ? undefined : findRepeat(context, book, giver, wanted)
-  if (repeat !== undefined) return repeat
-  if (!item.open && !book.hasStaff(command)) return refuseState('closed')
-  if ((command.price ?? item.price) !== item.price) return refuseState('price')
-  if (item.stock !== undefined && quantity > item.stock - giving.tallyOf(offeringId).count)
-    return refuseState('stock')
-  const { perPerson } = item
-  if (
-    perPerson !== undefined &&
-    !book.hasStaff(command) &&
-    quantity > perPerson - countUnits(book, giver, offeringId)
-  )
-    return { ok: false, code: 'limit_exceeded', field: 'perPerson' }
-  const value = item.value === undefined ? undefined : item.value * quantity
-  const taxed =
-    Math.max(wanted.price, value ?? 0) <= pledgedAtMost && chargeTax(giver, item.taxable, wanted.price)
-  if (!taxed) return refuse('amount_invalid')
-  const described = { description: item.title, ...(value !== undefined && { value }) }
-  return addOrHold(context, book, giver, command, { ...wanted, ...described, ...taxed, by })
-}
+const orderItemCommand = declareBookCommand('order_item', 341, {
+  ...giver,
+  itemId: recordId,
+  quantity: integer(1, itemUnitsMax),
+  /** The unit price that the buyer saw. */
+  price: optional(count),
+}).inBook(withGivingBook('guests'), {
+  feature: 'sale_day',
+  run(context, book, command) {
+    const { again, itemId: offeringId, quantity, subject: by } = command
+    const giver = findGiver(context, book, command)
+    if ('ok' in giver) return giver
+    const giving = givingOf(book)
+    const item = giving.items.get(offeringId)
+    if (item === undefined) return refuseField('id')
+    const wanted = { kind: 'item', price: item.price * quantity, offeringId, quantity } as const
+    const repeat = again ? undefined : findRepeat(context, book, giver, wanted)
+    if (repeat !== undefined) return repeat
+    if (!item.open && !book.hasStaff(command)) return refuseState('closed')
+    if ((command.price ?? item.price) !== item.price) return refuseState('price')
+    if (item.stock !== undefined && quantity > item.stock - giving.tallyOf(offeringId).count)
+      return refuseState('stock')
+    const { perPerson } = item
+    if (
+      perPerson !== undefined &&
+      !book.hasStaff(command) &&
+      quantity > perPerson - countUnits(book, giver, offeringId)
+    )
+      return { ok: false, code: 'limit_exceeded', field: 'perPerson' }
+    const value = item.value === undefined ? undefined : item.value * quantity
+    const taxed =
+      Math.max(wanted.price, value ?? 0) <= pledgedAtMost && chargeTax(giver, item.taxable, wanted.price)
+    if (!taxed) return refuse('amount_invalid')
+    const described = { description: item.title, ...(value !== undefined && { value }) }
+    return addOrHold(context, book, giver, command, { ...wanted, ...described, ...taxed, by })
+  },
+})
 
 /** Guests cancel only what they entered themselves, and only until it is invoiced. A repeat changes nothing. */
-export function cancelPledge(context: ApplyContext, book: Book, command: CancelPledge): Reply {
-  const { id, subject: by } = command
-  const isStaff = book.hasStaff(command)
-  const pledge = givingOf(book).byId.get(id)
-  const { byId, waiting } = heldPledgesOf(book)
-  const held = pledge === undefined ? byId.get(id) : undefined
-  if (held !== undefined && (isStaff || listSharers(book, by).includes(held.payerId))) {
-    if (waiting.has(id)) book.write(context, pledgeDeclined, { id, payerId: held.payerId, by })
-    return { ok: true, type: 'done' }
-  }
-  if (
-    pledge === undefined ||
-    pledge.status === 'replaced' ||
-    !(isStaff || listSharers(book, by).includes(pledge.line.payerId))
-  )
-    return refuseField('id')
-  if (pledge.status === 'cancelled') return { ok: true, type: 'done' }
-  if (!isStaff && !listSharers(book, by).some((one) => one === pledge.line.by))
-    return refuse('not_the_seller')
-  if (!isStaff && invoicesOf(book).placements.has(id)) return refuseState('invoiced')
-  const reason = pledge.line.kind === 'item' ? 'The order was cancelled' : 'The donation was cancelled'
-  cancelLine(context, book, pledge.line, { by, reason })
-  return { ok: true, type: 'done' }
-}
+const cancelPledgeCommand = declareBookCommand('cancel_pledge', 342, { id: recordId }).inBook(
+  withGivingBook('guests'),
+  {
+    feature: 'sale_day',
+    run(context, book, command) {
+      const { id, subject: by } = command
+      const isStaff = book.hasStaff(command)
+      const pledge = givingOf(book).byId.get(id)
+      const { byId, waiting } = heldPledgesOf(book)
+      const held = pledge === undefined ? byId.get(id) : undefined
+      if (held !== undefined && (isStaff || listSharers(book, by).includes(held.payerId))) {
+        if (waiting.has(id)) book.write(context, pledgeDeclined, { id, payerId: held.payerId, by })
+        return { ok: true, type: 'done' }
+      }
+      if (
+        pledge === undefined ||
+        pledge.status === 'replaced' ||
+        !(isStaff || listSharers(book, by).includes(pledge.line.payerId))
+      )
+        return refuseField('id')
+      if (pledge.status === 'cancelled') return { ok: true, type: 'done' }
+      if (!isStaff && !listSharers(book, by).some((one) => one === pledge.line.by))
+        return refuse('not_the_seller')
+      if (!isStaff && invoicesOf(book).placements.has(id)) return refuseState('invoiced')
+      const reason = pledge.line.kind === 'item' ? 'The order was cancelled' : 'The donation was cancelled'
+      cancelLine(context, book, pledge.line, { by, reason })
+      return { ok: true, type: 'done' }
+    },
+  },
+)
+
+export const pledgeCommands = [donateCommand, orderItemCommand, cancelPledgeCommand] as const

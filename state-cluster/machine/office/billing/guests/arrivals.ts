@@ -7,34 +7,22 @@
  */
 import { count, flag, id, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, CommandOf, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'
 import { admitBidder } from '../../../engine/auctions/sales/paddles.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book, BookPart } from '../book.ts'
-import { bookCommand, withStaffBook } from '../book-commands.ts'
+import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { bookEvent } from '../events.ts'
 
 const arrival = { guestId: id<SubjectId>(), hasArrived: flag }
 
-export const checkIn = bookCommand('check_in', 576, {
-  ...arrival,
-  /** The number on the printed paddle. Absent: it stays. */
-  number: optional(count),
-  /** Approves a paddle that is waiting. */
-  approves: flag,
-  /** The sender knows that the guest has arrived. */
-  again: flag,
-})
-type CheckIn = VariantOf<typeof checkIn>
+type CheckIn = CommandOf<'check_in'>
 
 export const arrivalRecorded = bookEvent('arrival_recorded', 576, { ...arrival, by: id<SubjectId>() })
 
 declare module '../../../core/domain.ts' {
-  interface CommandTypes {
-    readonly check_in: CheckIn
-  }
   interface BookEventTypes {
     readonly arrival_recorded: VariantOf<typeof arrivalRecorded>
   }
@@ -54,24 +42,35 @@ const part: BookPart<Map<SubjectId, number>> = {
 export const listArrivals = (book: Book): { guestId: SubjectId; atMs: number }[] =>
   [...book.part(part)].map(([id, atMs]) => ({ guestId: book.paddleOf(id)?.person.bidderId ?? id, atMs }))
 
-export function runCheckIn(context: ApplyContext, command: CheckIn): Reply {
-  const { again, guestId, hasArrived, subject: by } = command
-  return withStaffBook(context, command, (book) => {
-    const paddle = book.paddleOf(guestId)
-    if (paddle === undefined) return refuse('not_admitted')
-    const marked = paddle.party.filter(
-      (one) => one.person === paddle.person && book.part(part).has(one.bidderId),
-    )
-    const wasThere = marked.length > 0
-    if (hasArrived && wasThere && !again) return refuseState('arrived')
-    const handed = hasArrived ? handOver(context, paddle.main, command) : undefined
-    if (handed?.ok === false) return handed
-    if (hasArrived !== wasThere)
-      for (const { bidderId } of wasThere ? marked : [paddle])
-        book.append(context, arrivalRecorded, { guestId: bidderId, hasArrived, by })
-    return { ok: true, type: 'done' }
-  })
-}
+export const checkInCommand = declareBookCommand('check_in', 576, {
+  ...arrival,
+  /** The number on the printed paddle. Absent: it stays. */
+  number: optional(count),
+  /** Approves a paddle that is waiting. */
+  approves: flag,
+  /** The sender knows that the guest has arrived. */
+  again: flag,
+}).as({
+  feature: 'one_account',
+  run(context, command) {
+    const { again, guestId, hasArrived, subject: by } = command
+    return withStaffBook(context, command, (book) => {
+      const paddle = book.paddleOf(guestId)
+      if (paddle === undefined) return refuse('not_admitted')
+      const marked = paddle.party.filter(
+        (one) => one.person === paddle.person && book.part(part).has(one.bidderId),
+      )
+      const wasThere = marked.length > 0
+      if (hasArrived && wasThere && !again) return refuseState('arrived')
+      const handed = hasArrived ? handOver(context, paddle.main, command) : undefined
+      if (handed?.ok === false) return handed
+      if (hasArrived !== wasThere)
+        for (const { bidderId } of wasThere ? marked : [paddle])
+          book.append(context, arrivalRecorded, { guestId: bidderId, hasArrived, by })
+      return { ok: true, type: 'done' }
+    })
+  },
+})
 
 function handOver(context: ApplyContext, paddle: Paddle, command: CheckIn): Reply | undefined {
   const { approves, guestId, number = paddle.number, operator, requestId, subject } = command

@@ -5,27 +5,17 @@
  * Replies: done · sale_not_found · not_admitted · state_changed (`paid`: nothing is owed) · amount_invalid · limit_exceeded.
  * Events: those of cancel_pledge and donate. Source: docs/reference/spec.md GUEST7.
  */
-import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
+import { count } from '../../../../../lib/wire/codec.ts'
 import { feeCoverDescription } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
-import { bookCommand, withBook } from '../book-commands.ts'
+import { declareBookCommand, withBook } from '../book-commands.ts'
 import { givingOf } from '../giving/giving.ts'
 import { cancelLine } from '../giving/lines.ts'
 import { addPledge } from '../giving/pledge.ts'
 import type { InvoiceLineAdded } from '../invoices/events.ts'
 import { invoicesOf, listPooledInvoices } from '../invoices/invoice.ts'
-
-export const coverCardFee = bookCommand('cover_card_fee', 578, { amount: count })
-type CoverCardFee = VariantOf<typeof coverCardFee>
-
-declare module '../../../core/domain.ts' {
-  interface CommandTypes {
-    readonly cover_card_fee: CoverCardFee
-  }
-}
 
 export function findUnpaidCover(book: Book, payerId: SubjectId): InvoiceLineAdded | undefined {
   const { placements } = invoicesOf(book)
@@ -41,30 +31,33 @@ export function findUnpaidCover(book: Book, payerId: SubjectId): InvoiceLineAdde
     )?.line
 }
 
-export function runCoverCardFee(context: ApplyContext, command: CoverCardFee): Reply {
-  const { amount, subject: by } = command
-  return withBook(context, command, (book) => {
-    const paddle = book.paddleOf(by)?.main
-    if (paddle === undefined) return refuse('not_admitted')
-    const { bidderId } = paddle
-    const earlier = findUnpaidCover(book, bidderId)
-    if (amount === (earlier?.total ?? 0)) return { ok: true, type: 'done' }
-    if (amount > 0) {
-      const isOwing =
-        invoicesOf(book).byPayer.get(bidderId)?.hasUninvoiced ||
-        listPooledInvoices(book, bidderId).some(({ balance }) => balance > 0)
-      if (!isOwing) return refuseState('paid')
-      const amounts = { price: amount, tax: 0, taxBasisPoints: 0, total: amount }
-      const added = addPledge(context, book, paddle, {
-        kind: 'donation',
-        description: feeCoverDescription,
-        ...amounts,
-        by: bidderId,
-      })
-      if (!added.ok) return added
-    }
-    if (earlier !== undefined)
-      cancelLine(context, book, earlier, { by, reason: 'The donation was cancelled' })
-    return { ok: true, type: 'done' }
-  })
-}
+export const coverCardFeeCommand = declareBookCommand('cover_card_fee', 578, { amount: count }).as({
+  feature: 'whole_gala',
+  run(context, command) {
+    const { amount, subject: by } = command
+    return withBook(context, command, (book) => {
+      const paddle = book.paddleOf(by)?.main
+      if (paddle === undefined) return refuse('not_admitted')
+      const { bidderId } = paddle
+      const earlier = findUnpaidCover(book, bidderId)
+      if (amount === (earlier?.total ?? 0)) return { ok: true, type: 'done' }
+      if (amount > 0) {
+        const isOwing =
+          invoicesOf(book).byPayer.get(bidderId)?.hasUninvoiced ||
+          listPooledInvoices(book, bidderId).some(({ balance }) => balance > 0)
+        if (!isOwing) return refuseState('paid')
+        const amounts = { price: amount, tax: 0, taxBasisPoints: 0, total: amount }
+        const added = addPledge(context, book, paddle, {
+          kind: 'donation',
+          description: feeCoverDescription,
+          ...amounts,
+          by: bidderId,
+        })
+        if (!added.ok) return added
+      }
+      if (earlier !== undefined)
+        cancelLine(context, book, earlier, { by, reason: 'The donation was cancelled' })
+      return { ok: true, type: 'done' }
+    })
+  },
+})

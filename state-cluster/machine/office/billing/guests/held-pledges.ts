@@ -9,11 +9,11 @@
 import { count, id, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
 import { findPlausibleAmount } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ByType } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import { join } from '../../../engine/auctions/sales/joining.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book, BookPart } from '../book.ts'
-import { bookCommand } from '../book-commands.ts'
 import { bookEvent } from '../events.ts'
 import { givingOf } from '../giving/giving.ts'
 import type { NewLine } from '../giving/lines.ts'
@@ -24,9 +24,6 @@ const waitingPerGuestMax = 3
 const heldPerGuestMax = 50
 
 const about = { id: recordId, payerId: id<SubjectId>(), by: id<SubjectId>() }
-
-export const approvePledge = bookCommand('approve_pledge', 577, { id: recordId })
-export type ApprovePledge = VariantOf<typeof approvePledge>
 
 export const pledgeHeld = bookEvent('pledge_held', 577, {
   ...about,
@@ -42,14 +39,10 @@ export const pledgeHeld = bookEvent('pledge_held', 577, {
 export const pledgeDeclined = bookEvent('pledge_declined', 578, about)
 export type HeldPledge = VariantOf<typeof pledgeHeld>
 
+export const heldPledgeEvents = [pledgeHeld, pledgeDeclined] as const
+
 declare module '../../../core/domain.ts' {
-  interface CommandTypes {
-    readonly approve_pledge: ApprovePledge
-  }
-  interface BookEventTypes {
-    readonly pledge_held: HeldPledge
-    readonly pledge_declined: VariantOf<typeof pledgeDeclined>
-  }
+  interface BookEventTypes extends ByType<typeof heldPledgeEvents> {}
 }
 
 interface HeldPledges {

@@ -3,21 +3,24 @@
  *
  * Source: docs/reference/spec.md GUEST1 to GUEST7.
  */
+
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
-import { defineBookCommand } from '../book-commands.ts'
-import { runApprovePledge } from './approve-pledge.ts'
-import { arrivalRecorded, checkIn, runCheckIn } from './arrivals.ts'
-import { coverCardFee, runCoverCardFee } from './card-fee.ts'
-import { approvePledge, pledgeDeclined, pledgeHeld } from './held-pledges.ts'
+import { approvePledgeCommand } from './approve-pledge.ts'
+import { arrivalRecorded, checkInCommand } from './arrivals.ts'
+import { coverCardFeeCommand } from './card-fee.ts'
+import { heldPledgeEvents } from './held-pledges.ts'
+
+const commands = [checkInCommand, approvePledgeCommand, coverCardFeeCommand] as const
+
+declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const guests: Domain = {
   name: 'guests',
   firstCode: 576,
-  commands: [
-    { ...defineBookCommand(checkIn, runCheckIn), feature: () => 'one_account' },
-    { ...defineBookCommand(approvePledge, runApprovePledge), feature: () => 'one_account' },
-    { ...defineBookCommand(coverCardFee, runCoverCardFee), feature: () => 'whole_gala' },
-  ],
-  events: { billing: [arrivalRecorded, pledgeHeld, pledgeDeclined] },
+  commands,
+  events: { billing: [arrivalRecorded, ...heldPledgeEvents] },
   loader: () => ({ load: () => true, finish: () => [] }),
 }

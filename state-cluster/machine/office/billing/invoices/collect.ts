@@ -5,33 +5,44 @@
  * purchase is void) · limit_exceeded. Events: collection_recorded. Staff may hand over an unpaid lot.
  * Source: docs/reference/spec.md INVOICE8.
  */
+
+import { flag } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import type { ApplyContext } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
-import type { RecordCollection } from './commands.ts'
+import { declareBookCommand } from '../book-commands.ts'
+import { recordId } from '../ids.ts'
+import { ids } from './commands.ts'
 import { collectionRecorded } from './events.ts'
 import type { Invoice } from './invoice.ts'
 import { findPositions, refuseFull, withInvoice } from './with-invoice.ts'
 
 const positionsPerEvent = 1_000
 
-export function recordCollection(context: ApplyContext, command: RecordCollection): Reply {
-  const { isCollected, purchaseIds, subject } = command
-  return withInvoice(context, command, (book, invoice) => {
-    const { cancelled, collected, issued } = invoice
-    const positions =
-      purchaseIds === undefined ? invoice.listLiveLots() : findPositions(book, invoice, purchaseIds)
-    if (positions === undefined || positions.some((at) => at >= issued.purchaseCount))
-      return refuse('terms_invalid')
-    if (isCollected && positions.some((at) => cancelled.has(at))) return refuse('state_changed')
-    const refusal = refuseFull(invoice)
-    if (refusal !== undefined) return refusal
-    const changed = positions.filter((at) => collected.has(at) !== isCollected)
-    writeCollection(context, book, invoice, changed, isCollected, subject)
-    return { ok: true, type: 'done' }
-  })
-}
+export const recordCollectionCommand = declareBookCommand('record_collection', 261, {
+  invoiceId: recordId,
+  purchaseIds: ids,
+  isCollected: flag,
+}).as({
+  feature: 'invoices',
+  run(context, command) {
+    const { isCollected, purchaseIds, subject } = command
+    return withInvoice(context, command, (book, invoice) => {
+      const { cancelled, collected, issued } = invoice
+      const positions =
+        purchaseIds === undefined ? invoice.listLiveLots() : findPositions(book, invoice, purchaseIds)
+      if (positions === undefined || positions.some((at) => at >= issued.purchaseCount))
+        return refuse('terms_invalid')
+      if (isCollected && positions.some((at) => cancelled.has(at))) return refuse('state_changed')
+      const refusal = refuseFull(invoice)
+      if (refusal !== undefined) return refusal
+      const changed = positions.filter((at) => collected.has(at) !== isCollected)
+      writeCollection(context, book, invoice, changed, isCollected, subject)
+      return { ok: true, type: 'done' }
+    })
+  },
+})
 
 export function writeCollection(
   context: ApplyContext,

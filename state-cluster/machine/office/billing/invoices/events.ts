@@ -21,6 +21,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import type { ByType } from '../../../core/command.ts'
 import { bookEvent, disclosure } from '../events.ts'
 import { recordId } from '../ids.ts'
 
@@ -187,18 +188,20 @@ export type CollectionRecorded = VariantOf<typeof collectionRecorded>
 /** Something that happens to an invoice after its issue. */
 export type InvoiceAct = PaymentRecorded | PaymentUndone | CreditNoteIssued | CollectionRecorded
 
+export const invoiceEvents = [
+  invoiceIssued,
+  invoiceLineAdded,
+  invoiceLineRemoved,
+  paymentRecorded,
+  creditNoteIssued,
+  collectionRecorded,
+  depositKept,
+  accountsMerged,
+  paymentUndone,
+  lineReduced,
+  documentSent,
+] as const
+
 declare module '../../../core/domain.ts' {
-  interface BookEventTypes {
-    readonly invoice_issued: InvoiceIssued
-    readonly invoice_line_added: InvoiceLineAdded
-    readonly invoice_line_removed: VariantOf<typeof invoiceLineRemoved>
-    readonly payment_recorded: PaymentRecorded
-    readonly credit_note_issued: CreditNoteIssued
-    readonly collection_recorded: CollectionRecorded
-    readonly accounts_merged: VariantOf<typeof accountsMerged>
-    readonly payment_undone: PaymentUndone
-    readonly line_reduced: LineReduced
-    readonly document_sent: VariantOf<typeof documentSent>
-    readonly deposit_kept: VariantOf<typeof depositKept>
-  }
+  interface BookEventTypes extends ByType<typeof invoiceEvents> {}
 }

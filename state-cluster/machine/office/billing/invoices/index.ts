@@ -4,57 +4,43 @@
  * Source: docs/reference/spec.md INVOICE1 to INVOICE17.
  */
 
+import type { ByType } from '../../../core/command.ts'
 import type { Domain } from '../../../core/domain.ts'
-import { defineBookCommand } from '../book-commands.ts'
-import { noteSent } from '../sent-documents.ts'
-import { recordCollection } from './collect.ts'
-import * as commands from './commands.ts'
-import * as events from './events.ts'
-import { addInvoiceLine, issueInvoices, removeInvoiceLine } from './issue.ts'
-import { issueCreditNote, recordPayment } from './pay.ts'
+import { noteSentCommand } from '../sent-documents.ts'
+import { recordCollectionCommand } from './collect.ts'
+import { invoiceRecord, invoicesIssued } from './commands.ts'
+import { invoiceEvents } from './events.ts'
+import { issueCommands } from './issue.ts'
+import { payCommands } from './pay.ts'
 import { Recipients, recipientKind } from './recipients.ts'
-import { reissueInvoice } from './reissue.ts'
+import { reissueInvoiceCommand } from './reissue.ts'
 import { Series, seriesKind } from './series.ts'
-import { payAccount } from './tenders.ts'
-import { undoPayment } from './undo.ts'
+import { payAccountCommand } from './tenders.ts'
+import { undoPaymentCommand } from './undo.ts'
 
 declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly invoiceSeries: Series
     readonly recipients: Recipients
   }
 }
 
-const feature = () => 'corrections' as const
-const findFeature = (laterField: unknown) => (laterField === undefined ? 'invoices' : 'corrections')
+const commands = [
+  ...issueCommands,
+  ...payCommands,
+  recordCollectionCommand,
+  payAccountCommand,
+  undoPaymentCommand,
+  reissueInvoiceCommand,
+  noteSentCommand,
+] as const
 
 export const invoices: Domain = {
   name: 'invoices',
   firstCode: 256,
-  commands: [
-    { ...commands.issueInvoices, run: issueInvoices, feature: () => 'invoices', mayRepeat: true },
-    {
-      ...defineBookCommand(commands.addInvoiceLine, addInvoiceLine),
-      feature: ({ lineId, part }: commands.AddInvoiceLine) => findFeature(lineId ?? part),
-    },
-    defineBookCommand(commands.removeInvoiceLine, removeInvoiceLine),
-    {
-      ...defineBookCommand(commands.recordPayment, recordPayment),
-      feature: ({ again, keepsCredit, received }: commands.RecordPayment) =>
-        findFeature(again ?? keepsCredit ?? received),
-    },
-    {
-      ...defineBookCommand(commands.issueCreditNote, issueCreditNote),
-      feature: ({ credited, lineId, part }: commands.IssueCreditNote) =>
-        findFeature(lineId ?? part ?? credited),
-    },
-    defineBookCommand(commands.recordCollection, recordCollection),
-    { ...defineBookCommand(commands.payAccount, payAccount), feature },
-    { ...defineBookCommand(commands.undoPayment, undoPayment), feature },
-    { ...defineBookCommand(commands.reissueInvoice, reissueInvoice, ['keepMs', 'issuer']), feature },
-    { ...commands.noteSent, run: noteSent, feature, mayRepeat: true },
-  ],
-  replies: [commands.invoicesIssued, commands.invoiceRecord],
+  commands,
+  replies: [invoicesIssued, invoiceRecord],
   rejections: {
     invoice_not_found: { code: 256, mayTurn: true },
     balance_changed: { code: 257, mayTurn: true },
@@ -62,19 +48,7 @@ export const invoices: Domain = {
     reference_used: { code: 259, mayTurn: true },
   },
   events: {
-    billing: [
-      events.invoiceIssued,
-      events.invoiceLineAdded,
-      events.invoiceLineRemoved,
-      events.paymentRecorded,
-      events.creditNoteIssued,
-      events.collectionRecorded,
-      events.depositKept,
-      events.accountsMerged,
-      events.paymentUndone,
-      events.lineReduced,
-      events.documentSent,
-    ],
+    billing: invoiceEvents,
   },
   parts: ({ changes }) => ({ invoiceSeries: new Series(), recipients: new Recipients(changes) }),
   rowKinds: [seriesKind, recipientKind],

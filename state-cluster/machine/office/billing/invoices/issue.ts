@@ -11,26 +11,56 @@
  * Source: docs/reference/spec.md INVOICE1 to INVOICE3, INVOICE9.
  */
 
-import { invoiceLinesMax, waitingLinesMax } from '../../../../../protocol/billing/invoice-terms.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  integer,
+  list,
+  optional,
+  record,
+  text,
+  word,
+} from '../../../../../lib/wire/codec.ts'
+import {
+  invoiceLinesMax,
+  invoiceTextLengthMax,
+  waitingLinesMax,
+} from '../../../../../protocol/billing/invoice-terms.ts'
 import { billOf, noCharges } from '../../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext, CommandOf, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
-import { withBook, withStaffBook } from '../book-commands.ts'
+import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
 import { applyPrepayments } from '../cards/pay.ts'
+import { bookId, recordId } from '../ids.ts'
 import { refuseField } from '../resale/admission.ts'
 import { findPayerId } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { writeCollection } from './collect.ts'
-import type { AddInvoiceLine, IssueInvoices, RemoveInvoiceLine } from './commands.ts'
-import { type InvoiceLineAdded, invoiceIssued, invoiceLineAdded, invoiceLineRemoved } from './events.ts'
+import { findFeature, onLine, payersPerIssue, positive } from './commands.ts'
+import {
+  extraLineCodes,
+  type InvoiceLineAdded,
+  invoiceIssued,
+  invoiceLineAdded,
+  invoiceLineRemoved,
+  issuer,
+} from './events.ts'
 import { type Account, type Invoice, invoicesOf, type Line, type LotLine } from './invoice.ts'
+import { recipient } from './recipients.ts'
 import { assignDiscounts, describeDiscount, measureDiscount } from './reductions.ts'
 import { takeNumber } from './series.ts'
 import { moveCredit, sumOf } from './settle.ts'
 import { addShares, addTax, pickPart, sumNet, sumShares, takeFromLine, toShare } from './shares.ts'
+
+type AddInvoiceLine = CommandOf<'add_invoice_line'>
+
+type IssueInvoices = CommandOf<'issue_invoices'>
 
 /** A command starts no further invoice after this many lines, so that its entry stays short. */
 const linesPerCommand = 1_000
@@ -44,6 +74,23 @@ interface Draft {
   /** The invoice that is reissued. */
   readonly replaces?: Invoice
 }
+
+const issueInvoicesCommand = declareCommand('issue_invoices', 256, {
+  bookId,
+  /** The group of the book, which the state does not know. */
+  groupId: count,
+  /** How long the recipients' details are kept. */
+  keepMs: integer(0, 2 ** 43),
+  payers: list(record('payer', { payerId: id<SubjectId>(), recipient: optional(recipient) }), payersPerIssue),
+  by: optional(id<SubjectId>()),
+  issuer: added(issuer),
+  /** The suppliers whom the payers owe for reverse auctions. */
+  suppliers: added(list(record('supplier', { payeeId: id<SubjectId>(), recipient }), payersPerIssue)),
+}).as({
+  feature: 'invoices',
+  mayRepeat: true,
+  run: issueInvoices,
+})
 
 export function issueInvoices(context: ApplyContext, command: IssueInvoices): Reply {
   return withBook(context, command, (book) => {
@@ -138,38 +185,52 @@ export function writeInvoice(
   return invoice
 }
 
-export function addInvoiceLine(context: ApplyContext, command: AddInvoiceLine): Reply {
-  const { amount, description, isTaxable, kind, subject: by } = command
-  return withStaffBook(context, command, (book) => {
-    const payerId = findPayerId(book, command.payerId)
-    const account = invoicesOf(book).byPayer.get(payerId)
-    if (account === undefined && book.paddleOf(payerId) === undefined) return refuse('not_admitted')
-    if (command.lineId !== undefined) return discountLot(context, book, account, command)
-    // Lots of different classes have no common rate.
-    if (kind === 'discount' && isTaxable && account?.waiting().some((line) => 'chargeClass' in line))
-      return refuseField('chargeClass')
-    const rate = isTaxable && !book.paddleOf(payerId)?.isTaxExempt ? book.header.charges?.taxBasisPoints : 0
-    const bill = rate === undefined ? undefined : billOf({ ...noCharges, taxBasisPoints: rate }, amount)
-    // A line would fix the currency of a draft.
-    if (rate === undefined || bill === undefined || book.sale?.stage === 'draft')
-      return refuse('terms_invalid')
-    if ((account?.lines.size ?? 0) >= waitingLinesMax) return refuse('limit_exceeded')
-    if (kind === 'discount' && bill.total > sumOf(account?.waiting() ?? [], 'total'))
-      return refuse('over_balance')
-    if (
-      kind === 'discount' &&
-      context.state.group.has('corrections') &&
-      bill.tax > Math.max(0, sumOf(account?.waiting() ?? [], 'tax'))
-    )
-      return { ok: false, code: 'over_balance', field: 'tax' }
-    const sign = (value: number): number => (kind === 'discount' ? 0 - value : value)
-    const { id } = book.write(context, invoiceLineAdded, {
-      ...{ id: context.state.books.newId(book, 'l'), payerId, kind, description, by },
-      ...{ price: sign(amount), tax: sign(bill.tax), total: sign(bill.total), taxBasisPoints: rate },
+const addInvoiceLineCommand = declareBookCommand(
+  'add_invoice_line',
+  257,
+  {
+    payerId: id<SubjectId>(),
+    kind: word(extraLineCodes),
+    description: text(invoiceTextLengthMax),
+    amount: positive,
+    isTaxable: flag,
+  },
+  onLine,
+).as({
+  feature: ({ lineId, part }) => findFeature(lineId ?? part),
+  run(context, command) {
+    const { amount, description, isTaxable, kind, subject: by } = command
+    return withStaffBook(context, command, (book) => {
+      const payerId = findPayerId(book, command.payerId)
+      const account = invoicesOf(book).byPayer.get(payerId)
+      if (account === undefined && book.paddleOf(payerId) === undefined) return refuse('not_admitted')
+      if (command.lineId !== undefined) return discountLot(context, book, account, command)
+      // Lots of different classes have no common rate.
+      if (kind === 'discount' && isTaxable && account?.waiting().some((line) => 'chargeClass' in line))
+        return refuseField('chargeClass')
+      const rate = isTaxable && !book.paddleOf(payerId)?.isTaxExempt ? book.header.charges?.taxBasisPoints : 0
+      const bill = rate === undefined ? undefined : billOf({ ...noCharges, taxBasisPoints: rate }, amount)
+      // A line would fix the currency of a draft.
+      if (rate === undefined || bill === undefined || book.sale?.stage === 'draft')
+        return refuse('terms_invalid')
+      if ((account?.lines.size ?? 0) >= waitingLinesMax) return refuse('limit_exceeded')
+      if (kind === 'discount' && bill.total > sumOf(account?.waiting() ?? [], 'total'))
+        return refuse('over_balance')
+      if (
+        kind === 'discount' &&
+        context.state.group.has('corrections') &&
+        bill.tax > Math.max(0, sumOf(account?.waiting() ?? [], 'tax'))
+      )
+        return { ok: false, code: 'over_balance', field: 'tax' }
+      const sign = (value: number): number => (kind === 'discount' ? 0 - value : value)
+      const { id } = book.write(context, invoiceLineAdded, {
+        ...{ id: context.state.books.newId(book, 'l'), payerId, kind, description, by },
+        ...{ price: sign(amount), tax: sign(bill.tax), total: sign(bill.total), taxBasisPoints: rate },
+      })
+      return { ok: true, type: 'invoice_record', id }
     })
-    return { ok: true, type: 'invoice_record', id }
-  })
-}
+  },
+})
 
 /** Adds a discount that belongs to one uninvoiced lot. The lot's tax falls with it. */
 function discountLot(
@@ -193,14 +254,19 @@ function discountLot(
 }
 
 /** Removes an extra line. Does nothing if the line is unknown or already removed. */
-export function removeInvoiceLine(context: ApplyContext, command: RemoveInvoiceLine): Reply {
-  const { lineId: id, subject: by } = command
-  return withStaffBook(context, command, (book) => {
-    const { byPayer, lines, placements } = invoicesOf(book)
-    const line = lines.get(id)
-    if (placements.has(id) || line?.type === 'purchase_recorded') return refuse('state_changed')
-    if (line && byPayer.get(line.payerId)?.lines.has(id))
-      book.write(context, invoiceLineRemoved, { id, payerId: line.payerId, by })
-    return { ok: true, type: 'done' }
-  })
-}
+const removeInvoiceLineCommand = declareBookCommand('remove_invoice_line', 258, { lineId: recordId }).as({
+  feature: 'invoices',
+  run(context, command) {
+    const { lineId: id, subject: by } = command
+    return withStaffBook(context, command, (book) => {
+      const { byPayer, lines, placements } = invoicesOf(book)
+      const line = lines.get(id)
+      if (placements.has(id) || line?.type === 'purchase_recorded') return refuse('state_changed')
+      if (line && byPayer.get(line.payerId)?.lines.has(id))
+        book.write(context, invoiceLineRemoved, { id, payerId: line.payerId, by })
+      return { ok: true, type: 'done' }
+    })
+  },
+})
+
+export const issueCommands = [issueInvoicesCommand, addInvoiceLineCommand, removeInvoiceLineCommand] as const

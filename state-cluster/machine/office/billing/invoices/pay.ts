@@ -9,15 +9,22 @@
  * Source: docs/reference/spec.md INVOICE4 to INVOICE6.
  */
 
+import { added, count, optional, text } from '../../../../../lib/wire/codec.ts'
+import {
+  invoiceTextLengthMax,
+  paymentReferenceLengthMax,
+} from '../../../../../protocol/billing/invoice-terms.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
-import type { ApplyContext, Reply } from '../../../core/domain.ts'
+import type { Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
+import { declareBookCommand } from '../book-commands.ts'
 import { cardsOf } from '../cards/records.ts'
 import { isMarketplaceBook } from '../consignors/platform-fee.ts'
+import { recordId } from '../ids.ts'
 import { voidPurchase } from '../purchases.ts'
-import type { IssueCreditNote, RecordPayment } from './commands.ts'
-import type { InvoiceAct, PaymentRecorded } from './events.ts'
+import { findFeature, ids, onLine, positive, type RecordPayment, tenderOptions } from './commands.ts'
+import { type InvoiceAct, type PaymentRecorded, paymentKind, paymentMethod, signed } from './events.ts'
 import { type Invoice, invoicesOf, type Line } from './invoice.ts'
 import { measureCancellation, planCredit } from './reductions.ts'
 import { settleAccount, writeCreditNote, writePayment } from './settle.ts'
@@ -27,22 +34,39 @@ import { findPositions, refuseFull, withInvoice } from './with-invoice.ts'
 
 const created = ({ id }: { readonly id: string }): Reply => ({ ok: true, type: 'invoice_record', id })
 
-export function recordPayment(context: ApplyContext, command: RecordPayment): Reply {
-  const { amount, balance, kind, method, reason, reference, requestId: request, subject: by } = command
-  return withInvoice(context, command, (book, invoice) => {
-    if (context.state.group.has('corrections')) return takeTender(context, book, [invoice], command)
-    const repeat = answerRepeat(book, invoice, command)
-    if (repeat !== undefined) return repeat
-    if (balance !== undefined && balance !== invoice.balance) return refuse('balance_changed')
-    if (amount > (kind === 'payment' ? invoice.balance : invoice.held)) return refuse('over_balance')
-    if (kind === 'payment' && amount > amountMax - invoice.paid) return refuse('limit_exceeded')
-    const texts = { ...(reference !== undefined && { reference }), ...(reason !== undefined && { reason }) }
-    return (
-      refuseFull(invoice) ??
-      created(writePayment(context, book, invoice, { kind, amount, method, request, by, ...texts }))
-    )
-  })
-}
+const recordPaymentCommand = declareBookCommand(
+  'record_payment',
+  259,
+  {
+    invoiceId: recordId,
+    kind: paymentKind,
+    amount: positive,
+    method: paymentMethod,
+    reference: optional(text(paymentReferenceLengthMax)),
+    reason: optional(text(invoiceTextLengthMax)),
+    /** The balance that the cashier saw. */
+    balance: optional(signed),
+  },
+  tenderOptions,
+).as({
+  feature: ({ again, keepsCredit, received }) => findFeature(again ?? keepsCredit ?? received),
+  run(context, command) {
+    const { amount, balance, kind, method, reason, reference, requestId: request, subject: by } = command
+    return withInvoice(context, command, (book, invoice) => {
+      if (context.state.group.has('corrections')) return takeTender(context, book, [invoice], command)
+      const repeat = answerRepeat(book, invoice, command)
+      if (repeat !== undefined) return repeat
+      if (balance !== undefined && balance !== invoice.balance) return refuse('balance_changed')
+      if (amount > (kind === 'payment' ? invoice.balance : invoice.held)) return refuse('over_balance')
+      if (kind === 'payment' && amount > amountMax - invoice.paid) return refuse('limit_exceeded')
+      const texts = { ...(reference !== undefined && { reference }), ...(reason !== undefined && { reason }) }
+      return (
+        refuseFull(invoice) ??
+        created(writePayment(context, book, invoice, { kind, amount, method, request, by, ...texts }))
+      )
+    })
+  },
+})
 
 /** Before the feature `corrections`: detects a repeated payment by its reference or, if it has none, by its sender and request id. */
 function answerRepeat(book: Book, invoice: Invoice, command: RecordPayment): Reply | undefined {
@@ -67,38 +91,57 @@ function answerRepeat(book: Book, invoice: Invoice, command: RecordPayment): Rep
   return book.sale?.depositOf(reference) === undefined ? undefined : refuse('reference_used')
 }
 
-export function issueCreditNote(context: ApplyContext, command: IssueCreditNote): Reply {
-  const { amount, credited, lineId, lineIds, part, reason, subject: by } = command
-  return withInvoice(context, command, (book, invoice) => {
-    const positions = findPositions(book, invoice, lineIds ?? [])
-    if (positions === undefined || (positions.length === 0) === (amount === undefined))
-      return refuse('terms_invalid')
-    const named = findPositions(book, invoice, lineId === undefined ? [] : [lineId])
-    if (named === undefined) return refuse('terms_invalid')
-    if ((credited ?? invoice.credited) !== invoice.credited) return refuse('balance_changed')
-    if ([...positions, ...named].some((position) => invoice.cancelled.has(position)))
-      return refuse('state_changed')
-    const lines = positions.map((position) => invoice.lines[position] as Line)
-    // Cancelling a discount alone would raise what the buyer owes.
-    if (sumGross(measureCancellation(invoice, positions)) < 0) return refuse('terms_invalid')
-    if ((amount ?? 0) > invoice.total - invoice.credited) return refuse('over_balance')
-    const isDivided = amount !== undefined && context.state.group.has('corrections')
-    const reductions = isDivided ? planCredit(invoice, amount, named[0], part) : []
-    if (reductions === undefined) return refuse('over_balance')
-    // The platform would still owe the seller the whole price.
-    const lowersLot = reductions.some(
-      ({ position, price }) => price > 0 && book.purchase(invoice.lines[position]?.id ?? '') !== undefined,
-    )
-    if (lowersLot && isMarketplaceBook(context.state, book))
-      return { ...refuse('terms_invalid'), field: 'sellersPrice' }
-    const refusal = refuseFull(invoice)
-    if (refusal !== undefined) return refusal
-    const note = writeCreditNote(context, book, invoice, { reason, by, positions, amount, reductions })
-    for (const { id } of lines) {
-      const purchase = book.purchase(id)
-      if (purchase !== undefined) voidPurchase(context, book, purchase, { by, reason })
-    }
-    settleAccount(context, book, invoice.issued.payerId)
-    return created(note)
-  })
-}
+const issueCreditNoteCommand = declareBookCommand(
+  'issue_credit_note',
+  260,
+  {
+    invoiceId: recordId,
+    reason: text(invoiceTextLengthMax),
+    lineIds: ids,
+    amount: optional(positive),
+  },
+  {
+    ...onLine,
+    /** The sum of the credit notes that the sender saw. */
+    credited: added(count),
+  },
+).as({
+  feature: ({ credited, lineId, part }) => findFeature(lineId ?? part ?? credited),
+  run(context, command) {
+    const { amount, credited, lineId, lineIds, part, reason, subject: by } = command
+    return withInvoice(context, command, (book, invoice) => {
+      const positions = findPositions(book, invoice, lineIds ?? [])
+      if (positions === undefined || (positions.length === 0) === (amount === undefined))
+        return refuse('terms_invalid')
+      const named = findPositions(book, invoice, lineId === undefined ? [] : [lineId])
+      if (named === undefined) return refuse('terms_invalid')
+      if ((credited ?? invoice.credited) !== invoice.credited) return refuse('balance_changed')
+      if ([...positions, ...named].some((position) => invoice.cancelled.has(position)))
+        return refuse('state_changed')
+      const lines = positions.map((position) => invoice.lines[position] as Line)
+      // Cancelling a discount alone would raise what the buyer owes.
+      if (sumGross(measureCancellation(invoice, positions)) < 0) return refuse('terms_invalid')
+      if ((amount ?? 0) > invoice.total - invoice.credited) return refuse('over_balance')
+      const isDivided = amount !== undefined && context.state.group.has('corrections')
+      const reductions = isDivided ? planCredit(invoice, amount, named[0], part) : []
+      if (reductions === undefined) return refuse('over_balance')
+      // The platform would still owe the seller the whole price.
+      const lowersLot = reductions.some(
+        ({ position, price }) => price > 0 && book.purchase(invoice.lines[position]?.id ?? '') !== undefined,
+      )
+      if (lowersLot && isMarketplaceBook(context.state, book))
+        return { ...refuse('terms_invalid'), field: 'sellersPrice' }
+      const refusal = refuseFull(invoice)
+      if (refusal !== undefined) return refusal
+      const note = writeCreditNote(context, book, invoice, { reason, by, positions, amount, reductions })
+      for (const { id } of lines) {
+        const purchase = book.purchase(id)
+        if (purchase !== undefined) voidPurchase(context, book, purchase, { by, reason })
+      }
+      settleAccount(context, book, invoice.issued.payerId)
+      return created(note)
+    })
+  },
+})
+
+export const payCommands = [recordPaymentCommand, issueCreditNoteCommand] as const

@@ -6,17 +6,20 @@
  * limit_exceeded. Events: payment_recorded, collection_recorded.
  * Source: docs/reference/spec.md INVOICE4, INVOICE5, INVOICE11.
  */
+
+import { flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
+import { paymentReferenceLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
-import { withStaffBook } from '../book-commands.ts'
+import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
 import { writeCollection } from './collect.ts'
-import type { PayAccount, RecordPayment } from './commands.ts'
-import type { PaymentRecorded } from './events.ts'
+import { positive, type RecordPayment, tenderOptions } from './commands.ts'
+import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
 import { type Invoice, invoicesOf } from './invoice.ts'
 import { type NewPayment, settleAccount, writePayment } from './settle.ts'
 import { refuseFull } from './with-invoice.ts'
@@ -134,21 +137,38 @@ export function takeTender(
   return { ok: true, type: 'invoice_record', id }
 }
 
-export function payAccount(context: ApplyContext, command: PayAccount): Reply {
-  return withStaffBook(context, command, (book) => {
-    const invoices = listPayable(book, command.payerId)
-    for (const { acts, lines } of invoices) context.searched(acts.length + lines.length)
-    const reply = takeTender(context, book, invoices, { ...command, kind: 'payment' })
-    if (
-      reply.ok &&
-      !('isRepeat' in reply) &&
-      command.collects &&
-      invoices.every(({ balance }) => balance <= 0)
-    )
-      for (const invoice of invoices) {
-        const waiting = invoice.listLiveLots().filter((position) => !invoice.collected.has(position))
-        writeCollection(context, book, invoice, waiting, true, command.subject)
-      }
-    return reply
-  })
-}
+export const payAccountCommand = declareBookCommand(
+  'pay_account',
+  262,
+  {
+    payerId: id<SubjectId>(),
+    amount: positive,
+    method: paymentMethod,
+    reference: optional(text(paymentReferenceLengthMax)),
+    /** The sum of the balances that the cashier saw. */
+    balance: optional(signed),
+    /** Marks the lots as collected if nothing is left to pay. */
+    collects: flag,
+  },
+  tenderOptions,
+).as({
+  feature: 'corrections',
+  run(context, command) {
+    return withStaffBook(context, command, (book) => {
+      const invoices = listPayable(book, command.payerId)
+      for (const { acts, lines } of invoices) context.searched(acts.length + lines.length)
+      const reply = takeTender(context, book, invoices, { ...command, kind: 'payment' })
+      if (
+        reply.ok &&
+        !('isRepeat' in reply) &&
+        command.collects &&
+        invoices.every(({ balance }) => balance <= 0)
+      )
+        for (const invoice of invoices) {
+          const waiting = invoice.listLiveLots().filter((position) => !invoice.collected.has(position))
+          writeCollection(context, book, invoice, waiting, true, command.subject)
+        }
+      return reply
+    })
+  },
+})

@@ -5,51 +5,72 @@
  * (it is undone already) · over_balance · limit_exceeded. Events: payment_undone, collection_recorded, payment_recorded.
  * Source: docs/reference/spec.md INVOICE12, INVOICE13.
  */
+
+import { flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
+import { invoiceTextLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
-import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, CommandOf, Rejected } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
+import { declareBookCommand } from '../book-commands.ts'
 import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
+import { recordId } from '../ids.ts'
 import { refuseField } from '../resale/admission.ts'
 import { writeCollection } from './collect.ts'
-import type { UndoPayment } from './commands.ts'
-import { type PaymentRecorded, type PaymentUndone, paymentUndone } from './events.ts'
+import { type PaymentRecorded, type PaymentUndone, paymentUndone, undoCause } from './events.ts'
 import { type Invoice, invoicesOf, listPooledInvoices } from './invoice.ts'
 import { settleAccount } from './settle.ts'
 import { listPayable, splitPayment, sumTender, writeTender } from './tenders.ts'
 import { withInvoice } from './with-invoice.ts'
 
+type UndoPayment = CommandOf<'undo_payment'>
+
 type Why = Pick<PaymentUndone, 'cause' | 'reason' | 'by'>
 
-export function undoPayment(context: ApplyContext, command: UndoPayment): Reply {
-  const { cause, reason, subject: by } = command
-  return withInvoice(context, command, (book, invoice) => {
-    const parts = findTender(book, invoice, command)
-    if ('ok' in parts) return parts
-    const [first] = parts as [PaymentRecorded]
-    const pooled = listPooledInvoices(book, first.payerId)
-    if (!canUndoPayments(book, first.payerId)) return refuse('limit_exceeded')
-    const split = cause === 'moved' ? planMove(book, invoice, parts, command) : undefined
-    if (split !== undefined && 'ok' in split) return split
+export const undoPaymentCommand = declareBookCommand('undo_payment', 263, {
+  invoiceId: recordId,
+  paymentId: recordId,
+  cause: undoCause,
+  reason: text(invoiceTextLengthMax),
+  /** Takes back the collection marks that were made since the payment. */
+  uncollects: flag,
+  /** A moved payment goes to a payer or to one invoice. */
+  toPayerId: optional(id<SubjectId>()),
+  toInvoiceId: optional(recordId),
+  keepsCredit: optional(mark),
+}).as({
+  feature: 'corrections',
+  run(context, command) {
+    const { cause, reason, subject: by } = command
+    return withInvoice(context, command, (book, invoice) => {
+      const parts = findTender(book, invoice, command)
+      if ('ok' in parts) return parts
+      const [first] = parts as [PaymentRecorded]
+      const pooled = listPooledInvoices(book, first.payerId)
+      if (!canUndoPayments(book, first.payerId)) return refuse('limit_exceeded')
+      const split = cause === 'moved' ? planMove(book, invoice, parts, command) : undefined
+      if (split !== undefined && 'ok' in split) return split
 
-    takeBackPayments(context, book, parts, { cause, reason, by })
-    if (split !== undefined) {
-      // The money stays in the till of the cashier who took it, on the day that it was taken.
-      const { atMs, kind, method, received = { atMs }, reference } = first
-      writeTender(context, book, split, compact({ kind, method, reference, received, by: first.by }))
-      for (const { issued } of split.keys()) settleAccount(context, book, issued.payerId)
-    }
-    settleAccount(context, book, first.payerId)
-    if (command.uncollects)
-      for (const one of pooled.filter(({ balance }) => balance > 0)) {
-        const marked = one.listLiveLots().filter((at) => (one.collected.get(at)?.atMs ?? -1) >= first.atMs)
-        writeCollection(context, book, one, marked, false, by)
+      takeBackPayments(context, book, parts, { cause, reason, by })
+      if (split !== undefined) {
+        // The money stays in the till of the cashier who took it, on the day that it was taken.
+        const { atMs, kind, method, received = { atMs }, reference } = first
+        writeTender(context, book, split, compact({ kind, method, reference, received, by: first.by }))
+        for (const { issued } of split.keys()) settleAccount(context, book, issued.payerId)
       }
-    return { ok: true, type: 'done' }
-  })
-}
+      settleAccount(context, book, first.payerId)
+      if (command.uncollects)
+        for (const one of pooled.filter(({ balance }) => balance > 0)) {
+          const marked = one.listLiveLots().filter((at) => (one.collected.get(at)?.atMs ?? -1) >= first.atMs)
+          writeCollection(context, book, one, marked, false, by)
+        }
+      return { ok: true, type: 'done' }
+    })
+  },
+})
 
 /** False if a balance could then pass the largest amount. */
 export const canUndoPayments = (book: Book, payerId: PaymentRecorded['payerId']): boolean =>

@@ -1,22 +1,26 @@
 /** The letters domain: receipts, reminders and thanks, as events in a sale's book. Source: docs/reference/spec.md LETTER1 to LETTER4. */
-import type { Domain } from '../../../core/domain.ts'
-import { defineBookCommand } from '../book-commands.ts'
-import * as records from './records.ts'
-import { saveWording, sendDueLetters } from './send.ts'
 
-const feature = () => 'whole_gala' as const
+import type { ByType } from '../../../core/command.ts'
+import type { Domain } from '../../../core/domain.ts'
+import * as records from './records.ts'
+import { letterEvents } from './records.ts'
+import { sendCommands } from './send.ts'
+
 const kept = (code: number) => ({ code, isReplaceable: false, isDroppable: false })
+
+const commands = [...sendCommands] as const
+
+declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const letters: Domain = {
   name: 'letters',
   firstCode: 640,
-  commands: [
-    { ...defineBookCommand(records.setLetter, saveWording), feature },
-    { ...defineBookCommand(records.sendLetters, sendDueLetters, ['recipients', 'serverId']), feature },
-  ],
+  commands,
   replies: [records.lettersCounted],
   events: {
-    billing: [records.letterSet, records.lettersQueued, records.announcementQueued, records.winsAnnounced],
+    billing: letterEvents,
   },
   outboxKinds: {
     RECEIPT: kept(640),

@@ -1,7 +1,6 @@
 /** The commands and events of a sale's letters, and what a book remembers of them. They name people and lots only by id. */
 import {
   count,
-  flag,
   id,
   list,
   optional,
@@ -16,10 +15,10 @@ import {
   letterTextLengthMax,
   recipientsPerMailing,
 } from '../../../../../protocol/billing/letter-terms.ts'
-import type { ServerId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ByType } from '../../../core/command.ts'
 import { accepted } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
-import { bookCommand } from '../book-commands.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
@@ -31,19 +30,9 @@ export type Wording = ValueOf<typeof wording>
 
 const by = id<SubjectId>()
 /** Without `wording`, each reader gets the standard words in their own language. */
-const letter = { kind: letterKind, wording: optional(wording) }
+export const letter = { kind: letterKind, wording: optional(wording) }
 /** A donor of lots has no account, and is named by the id of one of these lots. */
-const recipients = list(id<SubjectId>(), recipientsPerMailing)
-
-export const setLetter = bookCommand('set_letter', 640, letter)
-export const sendLetters = bookCommand('send_letters', 641, {
-  kind: letterKind,
-  recipients,
-  again: flag,
-  serverId: id<ServerId>(),
-})
-export type SetLetter = VariantOf<typeof setLetter>
-export type SendLetters = VariantOf<typeof sendLetters>
+export const recipients = list(id<SubjectId>(), recipientsPerMailing)
 
 export const lettersCounted = accepted('letters_counted', 640, { queued: count })
 
@@ -52,20 +41,13 @@ export const lettersQueued = bookEvent('letters_queued', 641, { by, ...letter, r
 export const announcementQueued = bookEvent('announcement_queued', 642, { by, wording })
 export const winsAnnounced = bookEvent('wins_announced', 643, { title: text(), purchaseIds: list(recordId) })
 
+export const letterEvents = [letterSet, lettersQueued, announcementQueued, winsAnnounced] as const
+
 declare module '../../../core/domain.ts' {
-  interface CommandTypes {
-    readonly set_letter: SetLetter
-    readonly send_letters: SendLetters
-  }
   interface ReplyTypes {
     readonly letters_counted: VariantOf<typeof lettersCounted>
   }
-  interface BookEventTypes {
-    readonly letter_set: VariantOf<typeof letterSet>
-    readonly letters_queued: VariantOf<typeof lettersQueued>
-    readonly announcement_queued: VariantOf<typeof announcementQueued>
-    readonly wins_announced: VariantOf<typeof winsAnnounced>
-  }
+  interface BookEventTypes extends ByType<typeof letterEvents> {}
   interface OutboxKinds {
     readonly RECEIPT: true
     readonly REMINDER: true

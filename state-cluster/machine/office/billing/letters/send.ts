@@ -8,18 +8,21 @@
  *
  * Source: docs/reference/spec.md LETTER1 to LETTER3.
  */
+
+import { flag, id } from '../../../../../lib/wire/codec.ts'
 import { isLetterDue } from '../../../../../protocol/billing/letter-terms.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, BookEvent, OutboxKind, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, BookEvent, OutboxKind } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
-import { withStaffBook } from '../book-commands.ts'
+import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import {
   announcementQueued,
   findLetter,
+  letter,
+  letterKind,
   letterSet,
   lettersQueued,
-  type SendLetters,
-  type SetLetter,
+  recipients,
   type Wording,
 } from './records.ts'
 
@@ -50,29 +53,46 @@ export function queueLetters(
     })
 }
 
-export function saveWording(context: ApplyContext, command: SetLetter): Reply {
-  const { kind, subject: by, wording } = command
-  return withStaffBook(context, command, (book) => {
-    book.append(context, letterSet, { by, kind, ...(wording && { wording }) })
-    return { ok: true, type: 'done' }
-  })
-}
-
-export function sendDueLetters(context: ApplyContext, command: SendLetters): Reply {
-  const { again, kind, serverId, subject: by } = command
-  return withStaffBook(context, command, (book) => {
-    const { queuedAtMs, wording } = findLetter(book, kind)
-    const recipients = [...new Set(command.recipients)].filter((recipient) => {
-      const lastMs = queuedAtMs.get(recipient)
-      return isLetterDue(kind, lastMs === undefined ? undefined : context.atMs - lastMs, again)
+const setLetterCommand = declareBookCommand('set_letter', 640, letter).as({
+  feature: 'whole_gala',
+  run(context, command) {
+    const { kind, subject: by, wording } = command
+    return withStaffBook(context, command, (book) => {
+      book.append(context, letterSet, { by, kind, ...(wording && { wording }) })
+      return { ok: true, type: 'done' }
     })
-    if (recipients.length > 0) {
-      const cause = book.append(context, lettersQueued, { by, kind, recipients, ...(wording && { wording }) })
-      queueLetters(context, outboxKinds[kind], cause, recipients, serverId)
-    }
-    return { ok: true, type: 'letters_counted', queued: recipients.length }
-  })
-}
+  },
+})
+
+const sendLettersCommand = declareBookCommand('send_letters', 641, {
+  kind: letterKind,
+  recipients,
+  again: flag,
+  serverId: id<ServerId>(),
+}).as({
+  feature: 'whole_gala',
+  ignored: ['recipients', 'serverId'],
+  run(context, command) {
+    const { again, kind, serverId, subject: by } = command
+    return withStaffBook(context, command, (book) => {
+      const { queuedAtMs, wording } = findLetter(book, kind)
+      const recipients = [...new Set(command.recipients)].filter((recipient) => {
+        const lastMs = queuedAtMs.get(recipient)
+        return isLetterDue(kind, lastMs === undefined ? undefined : context.atMs - lastMs, again)
+      })
+      if (recipients.length > 0) {
+        const cause = book.append(context, lettersQueued, {
+          by,
+          kind,
+          recipients,
+          ...(wording && { wording }),
+        })
+        queueLetters(context, outboxKinds[kind], cause, recipients, serverId)
+      }
+      return { ok: true, type: 'letters_counted', queued: recipients.length }
+    })
+  },
+})
 
 export function mailAnnouncement(
   context: ApplyContext,
@@ -91,3 +111,5 @@ export function mailReceipts(context: ApplyContext): void {
     if (!isMoved) queueLetters(context, 'RECEIPT', event, [event.payerId])
   }
 }
+
+export const sendCommands = [setLetterCommand, sendLettersCommand] as const

@@ -6,6 +6,7 @@
 import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import { applyBands, type Charges } from '../../../../../protocol/charges.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import type { ByType } from '../../../core/command.ts'
 import type { Auction, Bidder } from '../../../engine/auctions/auction.ts'
 import { charges } from '../../../engine/auctions/sales/commands.ts'
 import type { Book, BookPart } from '../book.ts'
@@ -20,11 +21,10 @@ export const earlierRatesKept = bookEvent('earlier_rates_kept', 433, {
   conditionsVersion: count,
 })
 
+export const agreedRateEvents = [ratesCorrected, earlierRatesKept] as const
+
 declare module '../../../core/domain.ts' {
-  interface BookEventTypes {
-    readonly rates_corrected: VariantOf<typeof ratesCorrected>
-    readonly earlier_rates_kept: VariantOf<typeof earlierRatesKept>
-  }
+  interface BookEventTypes extends ByType<typeof agreedRateEvents> {}
 }
 
 /** Says under which conditions a lot was bought: by their version, or as an existing purchase was. */

@@ -1,9 +1,9 @@
 /** The domain of corrected rates. It shares the codes of changes to a whole sale. Source: docs/reference/spec.md RATES1 to RATES3. */
 import type { Domain } from '../../../core/domain.ts'
-import { earlierRatesKept, ratesCorrected } from './agreed-rates.ts'
+import { agreedRateEvents } from './agreed-rates.ts'
 
 export const rates: Domain = {
   name: 'rates',
   firstCode: 432,
-  events: { billing: [ratesCorrected, earlierRatesKept] },
+  events: { billing: agreedRateEvents },
 }

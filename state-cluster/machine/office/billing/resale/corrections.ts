@@ -7,6 +7,8 @@
  *
  * Source: docs/reference/spec.md RESALE1, RESALE8.
  */
+
+import { added, count, flag, id, optional, record, text } from '../../../../../lib/wire/codec.ts'
 import { purchasesPerStep } from '../../../../../protocol/billing/resale-terms.ts'
 import { findClass } from '../../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
@@ -17,14 +19,16 @@ import type { Auction } from '../../../engine/auctions/auction.ts'
 import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/admission.ts'
 import { publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
+import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { moveDeposit, refuseDepositMove } from '../deposits/record-deposit.ts'
 import { movePledges, retaxOrders } from '../giving/lines.ts'
+import { recordId } from '../ids.ts'
 import { mergeAccounts } from '../invoices/carry.ts'
 import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
 import { findPayerId } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
 import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './admission.ts'
-import type { CancelPurchase, CorrectPurchase, MergePaddles, SetTaxExempt } from './commands.ts'
+import { buyer, reason } from './commands.ts'
 import { isTaxExempt, taxExemptionSet } from './offers.ts'
 import { resell, withdrawOvertaken } from './resell.ts'
 
@@ -98,110 +102,155 @@ function findLive(book: Book, purchaseId: string): Purchase | Rejected {
   return isLive(purchase) ? purchase : refuseState('void')
 }
 
-export function correctPurchase(context: ApplyContext, book: Book, command: CorrectPurchase): Reply {
-  const old = findLive(book, command.purchaseId)
-  if ('ok' in old) return old
-  const bidderId = findBuyer(book, command) ?? old.bidderId
-  if (typeof bidderId !== 'string') return bidderId
-  const { charges: stated, price = old.price, reason, subject: by } = command
-  const isSameBuyer = bidderId === old.bidderId
-  const oldClass = old.chargeClass?.name ?? ''
-  const { chargeClass = oldClass } = command
-  if (command.chargeClass && !findClass(book.header.charges, chargeClass)) return refuseField('chargeClass')
-  if (isSameBuyer && price === old.price && chargeClass === oldClass && stated === undefined)
-    return refuseField('unchanged')
-  // A buyer who has been blocked since can still be given a lower price.
-  if (!isSameBuyer || price > old.price) {
-    const auction: Auction | undefined = context.state.auctions.get(old.auctionId)
-    const refusal =
-      refuseBuyer(context.state, book, auction, bidderId) ??
-      refuseOverLimit(book, bidderId, isSameBuyer ? price - old.price : price, 'staff')
-    if (refusal !== undefined) return refusal
-  }
-  const charges = stated
-    ? checkStated(book, old, stated, price)
-    : findCharges(book, old, bidderId, price, chargeClass)
-  if ('ok' in charges) return charges
-  const reply = applyChanges(context, book, [{ old, bidderId, price, charges }], { by, reason })
-  publishStaffAct(context, command, old.auctionId)
-  return reply
-}
+const correctPurchaseCommand = declareBookCommand(
+  'correct_purchase',
+  272,
+  {
+    purchaseId: recordId,
+    ...buyer,
+    price: optional(count),
+    /** Only for a purchase whose charges are unknown. */
+    charges: optional(record('stated charges', { premium: count, tax: count, fee: count })),
+    reason,
+  },
+  {
+    /** The right charge class. Empty: none. */
+    chargeClass: added(text()),
+  },
+).inBook(withStaffBook, {
+  feature: ({ chargeClass }) => (chargeClass === undefined ? 'invoices' : 'customer_accounts'),
+  run(context, book, command) {
+    const old = findLive(book, command.purchaseId)
+    if ('ok' in old) return old
+    const bidderId = findBuyer(book, command) ?? old.bidderId
+    if (typeof bidderId !== 'string') return bidderId
+    const { charges: stated, price = old.price, reason, subject: by } = command
+    const isSameBuyer = bidderId === old.bidderId
+    const oldClass = old.chargeClass?.name ?? ''
+    const { chargeClass = oldClass } = command
+    if (command.chargeClass && !findClass(book.header.charges, chargeClass)) return refuseField('chargeClass')
+    if (isSameBuyer && price === old.price && chargeClass === oldClass && stated === undefined)
+      return refuseField('unchanged')
+    // A buyer who has been blocked since can still be given a lower price.
+    if (!isSameBuyer || price > old.price) {
+      const auction: Auction | undefined = context.state.auctions.get(old.auctionId)
+      const refusal =
+        refuseBuyer(context.state, book, auction, bidderId) ??
+        refuseOverLimit(book, bidderId, isSameBuyer ? price - old.price : price, 'staff')
+      if (refusal !== undefined) return refusal
+    }
+    const charges = stated
+      ? checkStated(book, old, stated, price)
+      : findCharges(book, old, bidderId, price, chargeClass)
+    if ('ok' in charges) return charges
+    const reply = applyChanges(context, book, [{ old, bidderId, price, charges }], { by, reason })
+    publishStaffAct(context, command, old.auctionId)
+    return reply
+  },
+})
 
-export function cancelPurchase(context: ApplyContext, book: Book, command: CancelPurchase): Reply {
-  const purchase = findLive(book, command.purchaseId)
-  if ('ok' in purchase) return purchase
-  voidPurchase(context, book, purchase, { by: command.subject, reason: command.reason })
-  publishStaffAct(context, command, purchase.auctionId)
-  return { ok: true, type: 'purchases_changed', voided: [purchase.id], created: [] }
-}
+const cancelPurchaseCommand = declareBookCommand('cancel_purchase', 273, {
+  purchaseId: recordId,
+  reason,
+}).inBook(withStaffBook, {
+  feature: 'invoices',
+  run(context, book, command) {
+    const purchase = findLive(book, command.purchaseId)
+    if ('ok' in purchase) return purchase
+    voidPurchase(context, book, purchase, { by: command.subject, reason: command.reason })
+    publishStaffAct(context, command, purchase.auctionId)
+    return { ok: true, type: 'purchases_changed', voided: [purchase.id], created: [] }
+  },
+})
 
 /** Moves up to `purchasesPerStep` purchases. The money follows them, but open bids stay with the paddle that is closed. */
-export function mergePaddles(context: ApplyContext, book: Book, command: MergePaddles): Reply {
-  const { state } = context
-  const [from, into] = [command.from, command.into].map((number) => book.sale?.paddleNumbered(number))
-  if (book.sale === undefined) return refuse('sale_not_found')
-  if (from === undefined || into === undefined) return { ok: false, code: 'not_admitted', field: 'paddle' }
-  if (from === into) return refuseField('into')
-  const { bidderId } = into
-  const all = book.purchasesOf(from.bidderId).filter(isLive)
-  const sum = all.reduce((total, { price }) => addCapped(total, price), 0)
-  const limit = limitOf(into, addCapped(into.deposit, from.deposit))
-  const refusal =
-    refuseBuyer(state, book, undefined, bidderId) ??
-    (sum > 0 && sum > limit - publicExposureOf(into) ? refuse('over_limit') : undefined) ??
-    refuseDepositMove(state, from, into)
-  if (refusal !== undefined) return refusal
-  const changes: Change[] = []
-  for (const old of all.slice(0, purchasesPerStep)) {
-    const charges =
-      refuseBuyer(state, book, state.auctions.get(old.auctionId), bidderId) ??
-      findCharges(book, old, bidderId, old.price)
-    if ('ok' in charges) return charges
-    changes.push({ old, bidderId, price: old.price, charges })
-  }
-  if (from.status !== 'blocked') from.status = 'refused'
-  state.changes.touch(from)
-  const { reason, subject: by } = command
-  const reply = applyChanges(context, book, changes, { by, reason, isMerge: true })
-  moveDeposit(context, from, into, () => `merge-${state.books.newId(book, 'd').slice(book.id.length + 1)}`)
-  movePledges(context, book, from, into, { by, reason })
-  mergeAccounts(context, book, { payerId: from.bidderId, intoId: bidderId, by })
-  publishStaffAct(context, command, `${book.id}/${from.number}`)
-  return reply
-}
+const mergePaddlesCommand = declareBookCommand('merge_paddles', 278, {
+  from: count,
+  into: count,
+  reason,
+}).inBook(withStaffBook, {
+  feature: 'invoices',
+  run(context, book, command) {
+    const { state } = context
+    const [from, into] = [command.from, command.into].map((number) => book.sale?.paddleNumbered(number))
+    if (book.sale === undefined) return refuse('sale_not_found')
+    if (from === undefined || into === undefined) return { ok: false, code: 'not_admitted', field: 'paddle' }
+    if (from === into) return refuseField('into')
+    const { bidderId } = into
+    const all = book.purchasesOf(from.bidderId).filter(isLive)
+    const sum = all.reduce((total, { price }) => addCapped(total, price), 0)
+    const limit = limitOf(into, addCapped(into.deposit, from.deposit))
+    const refusal =
+      refuseBuyer(state, book, undefined, bidderId) ??
+      (sum > 0 && sum > limit - publicExposureOf(into) ? refuse('over_limit') : undefined) ??
+      refuseDepositMove(state, from, into)
+    if (refusal !== undefined) return refusal
+    const changes: Change[] = []
+    for (const old of all.slice(0, purchasesPerStep)) {
+      const charges =
+        refuseBuyer(state, book, state.auctions.get(old.auctionId), bidderId) ??
+        findCharges(book, old, bidderId, old.price)
+      if ('ok' in charges) return charges
+      changes.push({ old, bidderId, price: old.price, charges })
+    }
+    if (from.status !== 'blocked') from.status = 'refused'
+    state.changes.touch(from)
+    const { reason, subject: by } = command
+    const reply = applyChanges(context, book, changes, { by, reason, isMerge: true })
+    moveDeposit(context, from, into, () => `merge-${state.books.newId(book, 'd').slice(book.id.length + 1)}`)
+    movePledges(context, book, from, into, { by, reason })
+    mergeAccounts(context, book, { payerId: from.bidderId, intoId: bidderId, by })
+    publishStaffAct(context, command, `${book.id}/${from.number}`)
+    return reply
+  },
+})
 
 /** Corrects up to `purchasesPerStep` purchases. One whose charges are unknown waits for its own correction. */
-export function setTaxExempt(context: ApplyContext, book: Book, command: SetTaxExempt): Reply {
-  const { isExempt, subject: by } = command
-  const bidderId = findPayerId(book, command.bidderId)
-  const paddle = book.paddleOf(bidderId)
-  if (paddle === undefined) return refuse('not_admitted')
-  const isChanged = isTaxExempt(book, bidderId) !== isExempt
-  if (isChanged) {
-    paddle.isTaxExempt = isExempt || undefined
-    context.state.changes.touch(paddle)
-    book.write(context, taxExemptionSet, { bidderId, isExempt, by })
-    publishStaffAct(context, command, `${book.id}/${paddle.number}`)
-  }
-  const changes = book
-    .purchasesOf(bidderId)
-    .filter(
-      (old) => isLive(old) && !old.hasUnknownCharges && (isExempt ? old.tax > 0 : old.taxBasisPoints === 0),
-    )
-    .flatMap((old): Change[] => {
-      const { chargeClass, price } = old
-      const charges = isExempt
-        ? {
-            ...old,
-            tax: 0,
-            taxBasisPoints: 0,
-            ...(chargeClass && { chargeClass: { ...chargeClass, ...exemptRates } }),
-          }
-        : chargesFor(book, factsOfPurchase(old), bidderId, price)
-      return charges === undefined || charges.tax === old.tax ? [] : [{ old, bidderId, price, charges }]
-    })
-  const reason =
-    command.reason ?? (isExempt ? 'The buyer is exempt from tax' : 'The buyer is not exempt from tax')
-  if (isChanged) retaxOrders(context, book, paddle, { by, reason })
-  return applyChanges(context, book, changes.slice(0, purchasesPerStep), { by, reason })
-}
+const setTaxExemptCommand = declareBookCommand('set_tax_exempt', 279, {
+  bidderId: id<SubjectId>(),
+  isExempt: flag,
+  reason: optional(reason),
+}).inBook(withStaffBook, {
+  feature: 'invoices',
+  run(context, book, command) {
+    const { isExempt, subject: by } = command
+    const bidderId = findPayerId(book, command.bidderId)
+    const paddle = book.paddleOf(bidderId)
+    if (paddle === undefined) return refuse('not_admitted')
+    const isChanged = isTaxExempt(book, bidderId) !== isExempt
+    if (isChanged) {
+      paddle.isTaxExempt = isExempt || undefined
+      context.state.changes.touch(paddle)
+      book.write(context, taxExemptionSet, { bidderId, isExempt, by })
+      publishStaffAct(context, command, `${book.id}/${paddle.number}`)
+    }
+    const changes = book
+      .purchasesOf(bidderId)
+      .filter(
+        (old) => isLive(old) && !old.hasUnknownCharges && (isExempt ? old.tax > 0 : old.taxBasisPoints === 0),
+      )
+      .flatMap((old): Change[] => {
+        const { chargeClass, price } = old
+        const charges = isExempt
+          ? {
+              ...old,
+              tax: 0,
+              taxBasisPoints: 0,
+              ...(chargeClass && { chargeClass: { ...chargeClass, ...exemptRates } }),
+            }
+          : chargesFor(book, factsOfPurchase(old), bidderId, price)
+        return charges === undefined || charges.tax === old.tax ? [] : [{ old, bidderId, price, charges }]
+      })
+    const reason =
+      command.reason ?? (isExempt ? 'The buyer is exempt from tax' : 'The buyer is not exempt from tax')
+    if (isChanged) retaxOrders(context, book, paddle, { by, reason })
+    return applyChanges(context, book, changes.slice(0, purchasesPerStep), { by, reason })
+  },
+})
+
+export const correctionCommands = [
+  correctPurchaseCommand,
+  cancelPurchaseCommand,
+  mergePaddlesCommand,
+  setTaxExemptCommand,
+] as const

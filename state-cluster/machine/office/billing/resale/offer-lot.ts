@@ -11,15 +11,18 @@
  * Source: docs/reference/spec.md RESALE5.
  */
 
+import { count, flag, id, mark, optional } from '../../../../../lib/wire/codec.ts'
 import { offersPerLotMax } from '../../../../../protocol/billing/resale-terms.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
-import type { ApplyContext, DomainState, Rejected, Reply } from '../../../core/domain.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { join } from '../../../engine/auctions/sales/joining.ts'
 import { publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
+import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
+import { recordId } from '../ids.ts'
 import { chargesFor, factsOfEndedLot, type PurchaseCharges } from '../purchases.ts'
 import {
   findBuyer,
@@ -29,11 +32,15 @@ import {
   refuseOffered,
   refuseOverLimit,
 } from './admission.ts'
-import type { AnswerOffer, OfferLot, WithdrawOffer } from './commands.ts'
+import { buyer, reason } from './commands.ts'
 import { queueNotice } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded, offerSent, readResales } from './offers.ts'
 import { findBookOfLot } from './outcome.ts'
 import { findStatus, resell, withdrawOvertaken } from './resell.ts'
+
+type AnswerOffer = CommandOf<'answer_offer'>
+
+type OfferLot = CommandOf<'offer_lot'>
 
 const replyOf = ({ offerId }: LotOffer): Reply => ({ ok: true, type: 'offer', offerId })
 
@@ -60,6 +67,21 @@ function refuseDeal(
     refuseBuyer(state, book, auction, bidderId) ?? refuseOverLimit(book, bidderId, price - released, asker)
   )
 }
+
+const offerLotCommand = declareBookCommand('offer_lot', 274, {
+  auctionId: id<AuctionId>(),
+  ...buyer,
+  price: count,
+  quantity: optional(count),
+  expiresInMs: count,
+  replaces: optional(recordId),
+  /** The bidder agreed in person, so the purchase is recorded immediately. */
+  isAccepted: optional(mark),
+  reason: optional(reason),
+}).inBook(withStaffBook, {
+  feature: 'invoices',
+  run: offerLot,
+})
 
 export function offerLot(
   context: ApplyContext,
@@ -137,30 +159,44 @@ function accept(
   withdrawOvertaken(context, book, auction, by)
 }
 
-export function answerOffer(context: ApplyContext, book: Book, command: AnswerOffer): Reply {
-  const { atMs, state } = context
-  const { offerId, subject: by } = command
-  const offer = readResales(book).offers.get(offerId)
-  if (offer?.bidderId !== by) return refuse('sale_not_found')
-  const status = findStatus(state, book, offer, atMs)
-  if (status === (command.accept ? 'accepted' : 'declined')) return replyOf(offer)
-  if (status !== 'open') return refuseState(status)
-  const auction = state.auctions.get(offer.auctionId) as Auction
-  const refusal = command.accept ? refuseDeal(state, book, auction, offer, 'buyer') : undefined
-  if (refusal !== undefined) return refusal
-  if (command.accept) accept(context, book, auction, offer, command)
-  else book.write(context, offerEnded, { offerId, status: 'declined', by })
-  return replyOf(offer)
-}
+const answerOfferCommand = declareBookCommand('answer_offer', 275, {
+  offerId: recordId,
+  accept: flag,
+}).inBook(withBook, {
+  feature: 'invoices',
+  run(context, book, command) {
+    const { atMs, state } = context
+    const { offerId, subject: by } = command
+    const offer = readResales(book).offers.get(offerId)
+    if (offer?.bidderId !== by) return refuse('sale_not_found')
+    const status = findStatus(state, book, offer, atMs)
+    if (status === (command.accept ? 'accepted' : 'declined')) return replyOf(offer)
+    if (status !== 'open') return refuseState(status)
+    const auction = state.auctions.get(offer.auctionId) as Auction
+    const refusal = command.accept ? refuseDeal(state, book, auction, offer, 'buyer') : undefined
+    if (refusal !== undefined) return refusal
+    if (command.accept) accept(context, book, auction, offer, command)
+    else book.write(context, offerEnded, { offerId, status: 'declined', by })
+    return replyOf(offer)
+  },
+})
 
-export function withdrawOffer(context: ApplyContext, book: Book, command: WithdrawOffer): Reply {
-  const { offerId, subject: by } = command
-  const offer = readResales(book).offers.get(offerId)
-  if (offer === undefined) return refuse('sale_not_found')
-  const status = findStatus(context.state, book, offer, context.atMs)
-  if (status !== 'open' && status !== 'withdrawn') return refuseState(status)
-  if (offer.ended !== undefined) return replyOf(offer)
-  book.write(context, offerEnded, { offerId, status: 'withdrawn', by })
-  publishStaffAct(context, command, offer.auctionId)
-  return replyOf(offer)
-}
+const withdrawOfferCommand = declareBookCommand('withdraw_offer', 276, { offerId: recordId }).inBook(
+  withStaffBook,
+  {
+    feature: 'invoices',
+    run(context, book, command) {
+      const { offerId, subject: by } = command
+      const offer = readResales(book).offers.get(offerId)
+      if (offer === undefined) return refuse('sale_not_found')
+      const status = findStatus(context.state, book, offer, context.atMs)
+      if (status !== 'open' && status !== 'withdrawn') return refuseState(status)
+      if (offer.ended !== undefined) return replyOf(offer)
+      book.write(context, offerEnded, { offerId, status: 'withdrawn', by })
+      publishStaffAct(context, command, offer.auctionId)
+      return replyOf(offer)
+    },
+  },
+)
+
+export const offerLotCommands = [offerLotCommand, answerOfferCommand, withdrawOfferCommand] as const

@@ -16,6 +16,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { ByType } from '../../../core/command.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { appliedClass } from '../../../engine/auctions/sales/charge-classes.ts'
 import { type Book, type BookPart, isLive, type Purchase } from '../book.ts'
@@ -132,11 +133,8 @@ export function isTaxExempt(book: Book, payerId: SubjectId): boolean {
   return paddle === undefined ? readResales(book).taxExempt.has(payerId) : paddle.isTaxExempt === true
 }
 
+export const offerEvents = [offerSent, offerEnded, lotRelisted, taxExemptionSet] as const
+
 declare module '../../../core/domain.ts' {
-  interface BookEventTypes {
-    readonly offer_sent: VariantOf<typeof offerSent>
-    readonly offer_ended: VariantOf<typeof offerEnded>
-    readonly lot_relisted: Relisting
-    readonly tax_exemption_set: VariantOf<typeof taxExemptionSet>
-  }
+  interface BookEventTypes extends ByType<typeof offerEvents> {}
 }

@@ -8,9 +8,11 @@
  *
  * Source: docs/reference/spec.md RESALE6.
  */
-import type { AuctionId } from '../../../../../protocol/ids.ts'
-import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
-import type { ApplyContext, DomainState, Rejected, Reply } from '../../../core/domain.ts'
+
+import { count, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, ServerId } from '../../../../../protocol/ids.ts'
+import { hasLotPrefix, isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
+import type { CommandOf, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { type AuctionTerms, bySchedule } from '../../../engine/auctions/commands.ts'
@@ -22,63 +24,85 @@ import { withSaleDefaults } from '../../../engine/auctions/sales/schedule.ts'
 import { termsFault } from '../../../engine/auctions/terms.ts'
 import { publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
+import { declareBookCommand, withStaffBook } from '../book-commands.ts'
+import { recordId } from '../ids.ts'
 import { voidPurchase } from '../purchases.ts'
 import { withCorrectedClass } from '../tax/classes.ts'
 import { countFreeUnits, refuseField, refuseUnits } from './admission.ts'
-import type { RelistAuction } from './commands.ts'
+import { reason } from './commands.ts'
 import { findLot } from './offer-lot.ts'
 import { listRelistings, lotRelisted } from './offers.ts'
 import { withdrawOvertaken } from './resell.ts'
 
+type RelistAuction = CommandOf<'relist_auction'>
+
 /** For a lot that followed its sale's schedule, and so has no duration of its own. */
 const durationMsDefault = 24 * 3_600_000
 
-export function relistAuction(context: ApplyContext, book: Book, command: RelistAuction): Reply {
-  const { atMs, state } = context
-  const { auctionId: oldId, reason, replaces, serverId, subject: by } = command
-  const old = findLot(state, book, oldId)
-  if (old === undefined) return refuse('auction_not_found')
-  if (!old.hasEnded) return refuseState('not_ended')
-  const earlier = listRelistings(book, old).find((one) => replaces !== undefined && one.replaces === replaces)
-  if (earlier !== undefined) return { ok: true, type: 'auction', auctionId: earlier.newId, seq: 1 }
-  const taken = refuseUnits(book, old, 1, replaces)
-  if (taken !== undefined) return taken
-  const auctionId = chooseId(state, book, old, command)
-  if (typeof auctionId !== 'string') return auctionId
+export const relistAuctionCommand = declareBookCommand('relist_auction', 277, {
+  auctionId: id<AuctionId>(),
+  /** The id for a new standalone auction. It must map to the same group. A lot gets a number in its sale instead. */
+  newId: id<AuctionId>(),
+  serverId: id<ServerId>(),
+  replaces: optional(recordId),
+  lot: optional(text(16)),
+  openingBid: optional(count),
+  reserve: optional(count),
+  dropsReserve: optional(mark),
+  durationMs: optional(count),
+  reason: optional(reason),
+}).inBook(withStaffBook, {
+  feature: ({ lot }) => (hasLotPrefix(lot) ? 'working_lists' : 'invoices'),
+  ignored: ['serverId'],
+  run(context, book, command) {
+    const { atMs, state } = context
+    const { auctionId: oldId, reason, replaces, serverId, subject: by } = command
+    const old = findLot(state, book, oldId)
+    if (old === undefined) return refuse('auction_not_found')
+    if (!old.hasEnded) return refuseState('not_ended')
+    const earlier = listRelistings(book, old).find(
+      (one) => replaces !== undefined && one.replaces === replaces,
+    )
+    if (earlier !== undefined) return { ok: true, type: 'auction', auctionId: earlier.newId, seq: 1 }
+    const taken = refuseUnits(book, old, 1, replaces)
+    if (taken !== undefined) return taken
+    const auctionId = chooseId(state, book, old, command)
+    if (typeof auctionId !== 'string') return auctionId
 
-  const replaced = replaces === undefined ? undefined : book.purchase(replaces)
-  const quantity = countFreeUnits(book, old, replaced)
-  const terms = withSaleDefaults(
-    withCorrectedClass(book, oldId, buildTerms(old, command, quantity, atMs)),
-    book.sale,
-  )
-  const fault = termsFault(terms, state.limits)
-  if (fault !== undefined) return refuseField(/^[\w.]+/.exec(fault)?.[0] ?? 'terms')
-  const fields = state.privates.get(oldId)
-  const creation = {
-    ...command,
-    type: 'create_auction',
-    auctionId,
-    terms,
-    subject: book.header.sellerId,
-  } as const
-  const refusal = refuseLot(state, creation) ?? refusePrivate(state, auctionId, fields)
-  if (refusal !== undefined) return refusal
-  const owner = hasCapacity(state, 1, terms.tags) ? state.servers.ownerFor(serverId, atMs) : undefined
-  if (owner === undefined) return refuse('limit_exceeded')
+    const replaced = replaces === undefined ? undefined : book.purchase(replaces)
+    const quantity = countFreeUnits(book, old, replaced)
+    const terms = withSaleDefaults(
+      withCorrectedClass(book, oldId, buildTerms(old, command, quantity, atMs)),
+      book.sale,
+    )
+    const fault = termsFault(terms, state.limits)
+    if (fault !== undefined) return refuseField(/^[\w.]+/.exec(fault)?.[0] ?? 'terms')
+    const fields = state.privates.get(oldId)
+    const creation = {
+      ...command,
+      type: 'create_auction',
+      auctionId,
+      terms,
+      subject: book.header.sellerId,
+    } as const
+    const refusal = refuseLot(state, creation) ?? refusePrivate(state, auctionId, fields)
+    if (refusal !== undefined) return refusal
+    const owner = hasCapacity(state, 1, terms.tags) ? state.servers.ownerFor(serverId, atMs) : undefined
+    if (owner === undefined) return refuse('limit_exceeded')
 
-  if (replaced !== undefined && isLive(replaced))
-    voidPurchase(context, book, replaced, { by, reason: reason ?? 'Not paid, and listed again' })
-  const { seq } = addAuction(context, creation, owner, () => publishStaffAct(context, command, auctionId))
-  state.privates.set(auctionId, fields)
-  if (owner.id !== serverId) context.gain(owner.id)
-  const relisting = { auctionId: oldId, lotSeq: old.seq, newId: auctionId, quantity, by }
-  book.write(context, lotRelisted, { ...relisting, ...(replaces !== undefined && { replaces }) })
-  // A standalone copy has a book of its own, whose header must wait until the terms can no longer be edited.
-  if (old.lot === undefined) state.books.getAny(auctionId).append(context, lotRelisted, relisting)
-  withdrawOvertaken(context, book, old, by)
-  return { ok: true, type: 'auction', auctionId, seq }
-}
+    if (replaced !== undefined && isLive(replaced))
+      voidPurchase(context, book, replaced, { by, reason: reason ?? 'Not paid, and listed again' })
+    const { seq } = addAuction(context, creation, owner, () => publishStaffAct(context, command, auctionId))
+    state.privates.set(auctionId, fields)
+    if (owner.id !== serverId) context.gain(owner.id)
+    const relisting = { auctionId: oldId, lotSeq: old.seq, newId: auctionId, quantity, by }
+    book.write(context, lotRelisted, { ...relisting, ...(replaces !== undefined && { replaces }) })
+    // A standalone copy has a book of its own, whose header must wait until the terms can no longer be edited.
+    if (old.lot === undefined) state.books.getAny(auctionId).append(context, lotRelisted, relisting)
+    withdrawOvertaken(context, book, old, by)
+    return { ok: true, type: 'auction', auctionId, seq }
+  },
+})
 
 function chooseId(
   { auctions, books }: DomainState,

@@ -6,52 +6,54 @@
  *
  * Source: docs/reference/spec.md TAX1 to TAX8.
  */
-import { optional, text, type VariantOf } from '../../../../../lib/wire/codec.ts'
-import type { ApplyContext, Domain, Reply } from '../../../core/domain.ts'
+import { optional, text } from '../../../../../lib/wire/codec.ts'
+import type { ByType } from '../../../core/command.ts'
+import type { Domain } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { reasonLengthMax } from '../../../engine/house/acts.ts'
-import { bookCommand, defineBookCommand, withStaffBook } from '../book-commands.ts'
+import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { statementNumbered } from '../consignors/accounts.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { replacePurchase } from '../rates/reprice.ts'
 import { buyerPremiumSet, findOwnPremium, ownPremiumShape } from './own-premium.ts'
 
-const command = bookCommand('set_buyer_premium', 736, {
+const setBuyerPremiumCommand = declareBookCommand('set_buyer_premium', 736, {
   ...ownPremiumShape,
   reason: optional(text(reasonLengthMax)),
+}).as({
+  feature: 'customer_accounts',
+  run(context, given) {
+    const { auctionId, basisPoints, bidderId, reason = 'The buyer has another premium', subject: by } = given
+    return withStaffBook(context, given, (book) => {
+      if (book.paddleOf(bidderId) === undefined) return refuse('not_admitted')
+      if (bookIdOfAuction(auctionId) !== book.id || context.state.auctions.get(auctionId) === undefined)
+        return refuse('auction_not_found')
+      if (findOwnPremium(book, auctionId, bidderId) !== basisPoints)
+        book.write(context, buyerPremiumSet, { ...given, by })
+      const known = book.purchases.length
+      for (const old of book.purchasesOfLot(auctionId).filter((one) => one.bidderId === bidderId))
+        replacePurchase(context, book, old, { by, reason })
+      const created = book.purchases.slice(known)
+      return {
+        ok: true,
+        type: 'purchases_changed',
+        voided: created.flatMap(({ replaces }) => replaces ?? []),
+        created: created.map(({ id }) => id),
+      }
+    })
+  },
 })
 
-declare module '../../../core/domain.ts' {
-  interface CommandTypes {
-    readonly set_buyer_premium: VariantOf<typeof command>
-  }
-}
+const commands = [setBuyerPremiumCommand] as const
 
-function setBuyerPremium(context: ApplyContext, given: VariantOf<typeof command>): Reply {
-  const { auctionId, basisPoints, bidderId, reason = 'The buyer has another premium', subject: by } = given
-  return withStaffBook(context, given, (book) => {
-    if (book.paddleOf(bidderId) === undefined) return refuse('not_admitted')
-    if (bookIdOfAuction(auctionId) !== book.id || context.state.auctions.get(auctionId) === undefined)
-      return refuse('auction_not_found')
-    if (findOwnPremium(book, auctionId, bidderId) !== basisPoints)
-      book.write(context, buyerPremiumSet, { ...given, by })
-    const known = book.purchases.length
-    for (const old of book.purchasesOfLot(auctionId).filter((one) => one.bidderId === bidderId))
-      replacePurchase(context, book, old, { by, reason })
-    const created = book.purchases.slice(known)
-    return {
-      ok: true,
-      type: 'purchases_changed',
-      voided: created.flatMap(({ replaces }) => replaces ?? []),
-      created: created.map(({ id }) => id),
-    }
-  })
+declare module '../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
 }
 
 export const tax: Domain = {
   name: 'tax',
   firstCode: 736,
-  commands: [{ ...defineBookCommand(command, setBuyerPremium), feature: () => 'customer_accounts' }],
+  commands,
   events: { billing: [buyerPremiumSet, statementNumbered] },
   loader: () => ({ load: () => true, finish: () => [] }),
 }

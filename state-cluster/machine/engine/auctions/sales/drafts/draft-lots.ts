@@ -8,13 +8,15 @@
  * Source: docs/reference/spec.md DRAFT1, DRAFT2.
  */
 
+import { text } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
-import { isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
+import { hasLotPrefix, isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
-import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
+import { declareCommand } from '../../../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
+import { resent } from '../../../../core/requested.ts'
 import { type AuctionTerms, bySchedule, type CreateAuction } from '../../commands.ts'
-import type { EditAuction } from '../../edits/commands.ts'
 import { changedFields, patchTerms } from '../../edits/patch.ts'
 import { formatOf } from '../../formats/registry.ts'
 import { termsFault } from '../../terms.ts'
@@ -24,8 +26,10 @@ import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { placeFault, saleOfLotId } from '../schedule.ts'
 import { termsOfSection, unknownSectionFault } from '../sections/terms.ts'
-import type { DeleteLot } from './commands.ts'
+import { byStaff } from './commands.ts'
 import { editPrivate, hasPrivate, refusePrivate } from './private-fields.ts'
+
+type EditAuction = CommandOf<'edit_auction'>
 
 /** The sale of an id whose lot is a draft, or would be one if it were created now. */
 export function findDraftSale(state: DomainState, id: AuctionId): Sale | undefined {
@@ -126,31 +130,37 @@ export function editDraftLot(context: ApplyContext, sale: Sale, command: EditAuc
   return replyWith(newId)
 }
 
-export function deleteLot(context: ApplyContext, command: DeleteLot): Reply {
-  const { state } = context
-  const { lot, saleId } = command
-  const sale = state.sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!sale.hasStaff(command)) return refuse('not_the_seller')
-  if (sale.stage !== 'draft') return refuse('state_changed')
-  const id = lotIdOf(saleId, lot)
-  if (state.sales.draftOf(id) === undefined) return refuse('auction_not_found')
-  dropDraft(state, sale, id)
-  state.office.followDraftLot(context, id)
-  publishSaleAct(context, 'delete_draft_lot', command)
-  return { ok: true, type: 'sale', saleId }
-}
+export const deleteLotCommand = declareCommand('delete_lot', 195, {
+  ...byStaff,
+  lot: text(16),
+  ...resent,
+}).as({
+  feature: ({ lot }) => (hasLotPrefix(lot) ? 'working_lists' : 'catalogue'),
+  /** An old retry is never run again, because the number may belong to another lot by then. */
+  request: {
+    content: ({ lot, saleId }) => [saleId, lot],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: () => false,
+  },
+  run(context, command) {
+    const { state } = context
+    const { lot, saleId } = command
+    const sale = state.sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!sale.hasStaff(command)) return refuse('not_the_seller')
+    if (sale.stage !== 'draft') return refuse('state_changed')
+    const id = lotIdOf(saleId, lot)
+    if (state.sales.draftOf(id) === undefined) return refuse('auction_not_found')
+    dropDraft(state, sale, id)
+    state.office.followDraftLot(context, id)
+    publishSaleAct(context, 'delete_draft_lot', command)
+    return { ok: true, type: 'sale', saleId }
+  },
+})
 
 function dropDraft({ privates, sales }: DomainState, sale: Sale, id: AuctionId): void {
   sales.deleteLot(sale, id)
   privates.set(id, [])
-}
-
-/** An old retry is never run again, because the number may belong to another lot by then. */
-export const deleteLotRequest: RequestRules<DeleteLot> = {
-  content: ({ lot, saleId }) => [saleId, lot],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: () => false,
 }

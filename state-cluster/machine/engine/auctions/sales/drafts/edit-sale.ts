@@ -10,10 +10,13 @@
  */
 
 import type { Codec } from '../../../../../../lib/wire/codec.ts'
-import { chargesOn, mayCostMore } from '../../../../../../protocol/charges.ts'
+import { chargesOn, hasFineTaxRate, hasTaxRules, mayCostMore } from '../../../../../../protocol/charges.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
-import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
+import { declareCommand } from '../../../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
+import { resent } from '../../../../core/requested.ts'
+import { reason } from '../../../house/acts.ts'
 import type { Auction } from '../../auction.ts'
 import { applyEdit } from '../../edits/edit-auction.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edits/plan-edit.ts'
@@ -21,9 +24,9 @@ import { isPastClose } from '../../lifecycle.ts'
 import { recordConditions } from '../../versions.ts'
 import { visibleCount } from '../../visibility.ts'
 import { type SaleTerms, saleTermsShape } from '../commands.ts'
-import { saleFault } from '../create-sale.ts'
-import { guestTermsShape } from '../guest-terms.ts'
-import { incrementsOfSale } from '../live/terms.ts'
+import { needsStaffJobs, saleFault } from '../create-sale.ts'
+import { findGuestFeature, guestTermsShape } from '../guest-terms.ts'
+import { incrementsOfSale, namesSaleDayTerms } from '../live/terms.ts'
 import { mostLots } from '../lots.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
@@ -31,7 +34,9 @@ import { followsSchedule, postpones, reschedule } from '../schedule.ts'
 import { refusePastSection, refuseSectionEdit } from '../sections/edit-sections.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { followEdit, isCorrectable } from '../whole-sale/follow-edit.ts'
-import { type EditSale, type SalePatch, salePatch } from './commands.ts'
+import { byStaff, type SalePatch, salePatch, version } from './commands.ts'
+
+type EditSale = CommandOf<'edit_sale'>
 
 /** The fields that concern no bid, so that changing them needs no reason. */
 const harmless: readonly string[] = [
@@ -74,33 +79,59 @@ function listChanges(before: SaleTerms, after: SaleTerms): string[] {
     .sort()
 }
 
-export function editSale(context: ApplyContext, command: EditSale): Reply {
-  const { limits, sales } = context.state
-  const { operator, patch, saleId, subject, version } = command
-  const sale = sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!sale.hasStaff(command)) return refuse('not_the_seller')
-  if (sale.stage === 'publishing') return refuseField('state_changed', 'draft')
-  if (version !== undefined && version !== sale.version) return refuseField('state_changed', 'version')
-  if (sale.isBusy) return refuseField('state_changed', 'busy')
-  const terms = patchSale(sale.terms, patch)
-  const fault = saleFault(terms, limits)
-  if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
-  const fields = listChanges(sale.terms, terms)
-  const done: Reply = { ok: true, type: 'sale', saleId }
-  if (fields.length === 0) return done
-  if (fields.includes('auctioneers') && !operator && subject !== sale.sellerId)
-    return refuseField('not_the_seller', 'auctioneers')
-  if (sale.lots.size > mostLots(terms, limits)) return refuse('limit_exceeded')
-  if (context.state.office.isLocked(context.state, sale, 'classes', terms))
-    return refuseField('terms_locked', 'classes')
-  if (sale.stage === undefined) return editPublished(context, sale, terms, fields, command) ?? done
-  const before = sale.terms
-  replaceTerms(context.state, sale, terms)
-  context.state.office.followSaleEdit(context, sale, { before, fields, by: subject })
-  publishSaleAct(context, 'edit_draft', { subject, requestId: command.requestId, operator, saleId })
-  return done
-}
+export const editSaleCommand = declareCommand('edit_sale', 192, {
+  ...byStaff,
+  patch: salePatch,
+  version,
+  ...resent,
+  reason,
+}).as({
+  feature: ({ patch }) => {
+    if (hasTaxRules(patch.charges)) return 'customer_accounts'
+    const forGuests = findGuestFeature(patch)
+    if (forGuests !== undefined) return forGuests
+    if (patch.sections !== undefined) return 'whole_gala'
+    if (needsStaffJobs(patch)) return 'staff_jobs'
+    if (namesSaleDayTerms(patch)) return 'sale_day'
+    if (patch.requiresCard !== undefined) return 'cards'
+    return hasFineTaxRate(patch.charges) ? 'invoices' : 'catalogue'
+  },
+  request: {
+    content: ({ patch, saleId, version }) => [saleId, salePatch.encode(patch), version ?? null],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
+    wasNeverAccepted: ({ sales }, { saleId, version = 1 }) => sales.get(saleId)?.version === version,
+  },
+  run(context, command) {
+    const { limits, sales } = context.state
+    const { operator, patch, saleId, subject, version } = command
+    const sale = sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!sale.hasStaff(command)) return refuse('not_the_seller')
+    if (sale.stage === 'publishing') return refuseField('state_changed', 'draft')
+    if (version !== undefined && version !== sale.version) return refuseField('state_changed', 'version')
+    if (sale.isBusy) return refuseField('state_changed', 'busy')
+    const terms = patchSale(sale.terms, patch)
+    const fault = saleFault(terms, limits)
+    if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
+    const fields = listChanges(sale.terms, terms)
+    const done: Reply = { ok: true, type: 'sale', saleId }
+    if (fields.length === 0) return done
+    if (fields.includes('auctioneers') && !operator && subject !== sale.sellerId)
+      return refuseField('not_the_seller', 'auctioneers')
+    if (sale.lots.size > mostLots(terms, limits)) return refuse('limit_exceeded')
+    if (context.state.office.isLocked(context.state, sale, 'classes', terms))
+      return refuseField('terms_locked', 'classes')
+    if (sale.stage === undefined) return editPublished(context, sale, terms, fields, command) ?? done
+    const before = sale.terms
+    replaceTerms(context.state, sale, terms)
+    context.state.office.followSaleEdit(context, sale, { before, fields, by: subject })
+    publishSaleAct(context, 'edit_draft', { subject, requestId: command.requestId, operator, saleId })
+    return done
+  },
+})
 
 function replaceTerms({ changes }: DomainState, sale: Sale, terms: SaleTerms): void {
   sale.terms = terms
@@ -237,12 +268,3 @@ function compareTables({ house }: DomainState, before: SaleTerms, after: SaleTer
 
 const isSameTable = (one: IncrementTable, other: IncrementTable): boolean =>
   flattenTable(one).join() === flattenTable(other).join()
-
-export const editSaleRequest: RequestRules<EditSale> = {
-  content: ({ patch, saleId, version }) => [saleId, salePatch.encode(patch), version ?? null],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
-  wasNeverAccepted: ({ sales }, { saleId, version = 1 }) => sales.get(saleId)?.version === version,
-}

@@ -4,56 +4,29 @@
  * Source: docs/reference/spec.md DRAFT1 to DRAFT6.
  */
 
-import { hasFineTaxRate, hasTaxRules } from '../../../../../../protocol/charges.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
-import { hasLotPrefix } from '../../../../../../protocol/lots.ts'
+import type { ByType } from '../../../../core/command.ts'
 import type { Domain, DomainState } from '../../../../core/domain.ts'
-import { needsStaffJobs } from '../create-sale.ts'
-import { findGuestFeature } from '../guest-terms.ts'
-import { namesSaleDayTerms } from '../live/terms.ts'
-import * as commands from './commands.ts'
-import { deleteLot, deleteLotRequest } from './draft-lots.ts'
-import { editSale, editSaleRequest } from './edit-sale.ts'
+import { saleEdited } from './commands.ts'
+import { deleteLotCommand } from './draft-lots.ts'
+import { editSaleCommand } from './edit-sale.ts'
 import { followArchive, PrivateRows, privateKind } from './private-fields.ts'
-import { publishLots, publishSale, publishSaleRequest } from './publish-sale.ts'
+import { publishSaleCommands } from './publish-sale.ts'
 
 declare module '../../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
   interface StateParts {
     readonly privates: PrivateRows
   }
 }
 
-const feature = () => 'catalogue' as const
+const commands = [editSaleCommand, ...publishSaleCommands, deleteLotCommand] as const
 
 export const drafts: Domain = {
   name: 'drafts',
   firstCode: 192,
-  commands: [
-    {
-      ...commands.editSale,
-      run: editSale,
-      request: editSaleRequest,
-      feature: ({ patch }: commands.EditSale) => {
-        if (hasTaxRules(patch.charges)) return 'customer_accounts'
-        const forGuests = findGuestFeature(patch)
-        if (forGuests !== undefined) return forGuests
-        if (patch.sections !== undefined) return 'whole_gala'
-        if (needsStaffJobs(patch)) return 'staff_jobs'
-        if (namesSaleDayTerms(patch)) return 'sale_day'
-        if (patch.requiresCard !== undefined) return 'cards'
-        return hasFineTaxRate(patch.charges) ? 'invoices' : 'catalogue'
-      },
-    },
-    { ...commands.publishSale, run: publishSale, request: publishSaleRequest, feature },
-    { ...commands.publishLots, run: publishLots, mayRepeat: true, feature },
-    {
-      ...commands.deleteLot,
-      run: deleteLot,
-      request: deleteLotRequest,
-      feature: ({ lot }: commands.DeleteLot) => (hasLotPrefix(lot) ? 'working_lists' : 'catalogue'),
-    },
-  ],
-  events: { sale: [commands.saleEdited] },
+  commands,
+  events: { sale: [saleEdited] },
   parts: ({ changes }) => ({ privates: new PrivateRows(changes) }),
   rowKinds: [privateKind],
   rows: ({ privates }) => privates.rows(),

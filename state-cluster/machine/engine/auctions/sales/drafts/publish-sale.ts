@@ -8,11 +8,14 @@
  * Source: docs/reference/spec.md DRAFT3.
  */
 
-import type { AuctionId, ServerId } from '../../../../../../protocol/ids.ts'
+import { id } from '../../../../../../lib/wire/codec.ts'
+import type { AuctionId, SaleId, ServerId } from '../../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../../protocol/lots.ts'
-import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
+import { declareCommand } from '../../../../core/command.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
-import { publishAct } from '../../../house/acts.ts'
+import { resent } from '../../../../core/requested.ts'
+import { publishAct, reason } from '../../../house/acts.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'
 import { addAuction, hasCapacity } from '../../new-auction.ts'
 import { termsFault } from '../../terms.ts'
@@ -24,25 +27,45 @@ import type { Sale } from '../sales.ts'
 import { placeFault } from '../schedule.ts'
 import { refusePastSection } from '../sections/edit-sections.ts'
 import { termsOfSection } from '../sections/terms.ts'
-import type { PublishLots, PublishSale } from './commands.ts'
+import { byStaff, serverId, version } from './commands.ts'
 import { draftTerms } from './draft-lots.ts'
 
-export function publishSale(context: ApplyContext, command: PublishSale): Reply {
-  const { saleId, serverId, version } = command
-  const { sales } = context.state
-  const sale = sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  if (!sale.hasStaff(command)) return refuse('not_the_seller')
-  if (sale.stage === 'draft') {
-    if (version !== undefined && version !== sale.version) return refuse('state_changed')
-    const refusal = refusePublication(context, sale)
-    if (refusal !== undefined) return refusal
-    sales.setStage(sale, 'publishing')
-    publishSaleAct(context, command.type, command)
-    recordConditions(context, sale)
-  }
-  return publishLots(context, { type: 'publish_lots', saleId, serverId })
-}
+type PublishLots = CommandOf<'publish_lots'>
+
+const publishSaleCommand = declareCommand('publish_sale', 193, {
+  ...byStaff,
+  serverId,
+  version,
+  ...resent,
+  reason,
+}).as({
+  feature: 'catalogue',
+  /** Publishing a published sale changes nothing, so a retry is harmless. */
+  request: {
+    content: ({ saleId, version }) => [saleId, version ?? null],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
+    isMade: ({ sales }, { saleId }) => (sales.get(saleId) ?? { stage: 'draft' }).stage !== 'draft',
+  },
+  run(context, command) {
+    const { saleId, serverId, version } = command
+    const { sales } = context.state
+    const sale = sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    if (!sale.hasStaff(command)) return refuse('not_the_seller')
+    if (sale.stage === 'draft') {
+      if (version !== undefined && version !== sale.version) return refuse('state_changed')
+      const refusal = refusePublication(context, sale)
+      if (refusal !== undefined) return refusal
+      sales.setStage(sale, 'publishing')
+      publishSaleAct(context, command.type, command)
+      recordConditions(context, sale)
+    }
+    return publishLots(context, { type: 'publish_lots', saleId, serverId })
+  },
+})
 
 function readDrafts(
   { sales }: DomainState,
@@ -78,6 +101,13 @@ function refusePublication(context: ApplyContext, sale: Sale): Rejected | undefi
   const tags = new Set(drafts.flatMap(([, terms]) => terms.tags))
   return hasCapacity(state, drafts.length, [...tags]) ? undefined : refuse('limit_exceeded')
 }
+
+/** Publishes the next lots of a sale that is being published. */
+const publishLotsCommand = declareCommand('publish_lots', 194, { saleId: id<SaleId>(), serverId }).as({
+  feature: 'catalogue',
+  mayRepeat: true,
+  run: publishLots,
+})
 
 /** Rejects with `limit_exceeded` if others have used up the capacity meanwhile. Heartbeats resume when there is room. */
 export function publishLots(context: ApplyContext, { saleId, serverId }: PublishLots): Reply {
@@ -126,12 +156,4 @@ function publishStep(context: ApplyContext, sale: Sale, serverId: ServerId): boo
   return true
 }
 
-/** Publishing a published sale changes nothing, so a retry is harmless. */
-export const publishSaleRequest: RequestRules<PublishSale> = {
-  content: ({ saleId, version }) => [saleId, version ?? null],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
-  isMade: ({ sales }, { saleId }) => (sales.get(saleId) ?? { stage: 'draft' }).stage !== 'draft',
-}
+export const publishSaleCommands = [publishSaleCommand, publishLotsCommand] as const

@@ -8,53 +8,71 @@
  * Invariant: no reply depends on a maximum that the bidder left online.
  * Source: docs/reference/spec.md LIVE14.
  */
+
+import { count, flag, number, optional } from '../../../../../../lib/wire/codec.ts'
 import type { RequestId, SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
-import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
+import type { ApplyContext, Rejected } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
 import type { Auction, Bidder } from '../../auction.ts'
 import type { BidKind } from '../../commands.ts'
-import type { ExecuteWrittenBid } from '../../corrections/commands.ts'
 import { forgetLastRequest } from '../../corrections/strike-bids.ts'
 import { manage } from '../../managed.ts'
 import { placeBid } from '../../place-bid.ts'
 import { publishPrivate } from '../../publish.ts'
 import { askingBidAt } from '../../visibility.ts'
 import { refuseBeyondLimit } from '../admission.ts'
+import { conditions, managed } from '../commands.ts'
 import { findOwnRow, findWrittenRow } from '../party.ts'
+import { declareStaffCommand } from '../staff-command.ts'
 import { findHolder } from './named-buyer.ts'
 import { unnamedIds } from './names.ts'
 
-export function executeWrittenBid(context: ApplyContext, command: ExecuteWrittenBid): Reply {
-  const { state } = context
-  return manage(context, command, (auction) => {
-    if (auction.lot === undefined) return refuse('not_a_lot')
-    const bidderId = findHolder(state, auction, command.paddle)
-    if (typeof bidderId !== 'string') return bidderId
-    const { highBidder, lot, price = 0, terms } = auction
-    const { amount: maximum, kind } = findWrittenRow(state, auction, bidderId)?.onLot?.written ?? {}
-    if (maximum === undefined) return refuse('no_bid')
-    const bid = (amount: Amount, as: BidKind) => bidFromBook(context, auction, bidderId, amount, as)
-    const isRunning = highBidder?.id === bidderId && lot.source === 'absentee'
-    const most = Math.min(maximum, terms.reserve ?? 0)
-    const { amount = most } = command
-    if (command.amount !== undefined && !(isRunning && isAmount(amount) && amount > price && amount <= most))
-      return refuse('amount_invalid')
-    if (isRunning && amount > price)
-      return bid(amount, 'exact') ?? (amount === most && maximum > most ? bid(maximum, 'max') : undefined)
-    if (highBidder?.id === bidderId && maximum <= price) return refuse('already_leading')
-    if (kind !== 'telephone' || highBidder?.id !== unnamedIds.telephone) return bid(maximum, 'max')
-    const lines = auction.bidders.filter(({ onLot }) => onLot?.written?.kind === 'telephone')
-    if (command.holdsBid === undefined && lines.length > 1) return refuse('paddle_needed')
-    if (command.holdsBid === false) return bid(maximum, 'max')
-    // The bidder first takes over her own telephone bid, so that the cover bid does not outbid it.
-    return (
-      refuseBeyondLimit(state, auction, bidderId, maximum, true) ??
-      bid(price, 'exact') ??
-      (maximum > price ? bid(maximum, 'max') : undefined)
-    )
-  })
-}
+export const executeWrittenBidCommand = declareStaffCommand('execute_written_bid', 403, {
+  ...managed,
+  paddle: count,
+  /** How far to bid against the reserve. */
+  amount: optional(number),
+  /** Whether the leading telephone bid, which has no paddle, is this bidder's. */
+  holdsBid: optional(flag),
+  ...conditions,
+}).as({
+  feature: 'corrections',
+  identity: ['auctionId', 'paddle', 'amount', 'holdsBid'],
+  run(context, command) {
+    const { state } = context
+    return manage(context, command, (auction) => {
+      if (auction.lot === undefined) return refuse('not_a_lot')
+      const bidderId = findHolder(state, auction, command.paddle)
+      if (typeof bidderId !== 'string') return bidderId
+      const { highBidder, lot, price = 0, terms } = auction
+      const { amount: maximum, kind } = findWrittenRow(state, auction, bidderId)?.onLot?.written ?? {}
+      if (maximum === undefined) return refuse('no_bid')
+      const bid = (amount: Amount, as: BidKind) => bidFromBook(context, auction, bidderId, amount, as)
+      const isRunning = highBidder?.id === bidderId && lot.source === 'absentee'
+      const most = Math.min(maximum, terms.reserve ?? 0)
+      const { amount = most } = command
+      if (
+        command.amount !== undefined &&
+        !(isRunning && isAmount(amount) && amount > price && amount <= most)
+      )
+        return refuse('amount_invalid')
+      if (isRunning && amount > price)
+        return bid(amount, 'exact') ?? (amount === most && maximum > most ? bid(maximum, 'max') : undefined)
+      if (highBidder?.id === bidderId && maximum <= price) return refuse('already_leading')
+      if (kind !== 'telephone' || highBidder?.id !== unnamedIds.telephone) return bid(maximum, 'max')
+      const lines = auction.bidders.filter(({ onLot }) => onLot?.written?.kind === 'telephone')
+      if (command.holdsBid === undefined && lines.length > 1) return refuse('paddle_needed')
+      if (command.holdsBid === false) return bid(maximum, 'max')
+      // The bidder first takes over her own telephone bid, so that the cover bid does not outbid it.
+      return (
+        refuseBeyondLimit(state, auction, bidderId, maximum, true) ??
+        bid(price, 'exact') ??
+        (maximum > price ? bid(maximum, 'max') : undefined)
+      )
+    })
+  },
+})
 
 export function bidFromBook(
   context: ApplyContext,

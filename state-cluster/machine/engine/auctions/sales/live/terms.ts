@@ -7,7 +7,6 @@
 import { type IncrementTable, incrementTableFault } from '../../../../../../protocol/money.ts'
 import { incrementsForMode, uncalledAtMs } from '../../../../../../protocol/sale-modes.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'
-import type { TermsPatch } from '../../edits/patch.ts'
 import type { SaleTerms } from '../commands.ts'
 
 /** Returns a validation error if the sale's mode or increments are not valid. */
@@ -48,11 +47,4 @@ export function withMode(given: AuctionTerms, sale: SaleTerms | undefined): Auct
     durationMs: bySchedule,
     opensAtMs: uncalledAtMs,
   }
-}
-
-/** Removes the fields that an edit cannot change: `isLive`, and the times of a live lot. */
-export function fitPatch({ isLive: _, ...patch }: TermsPatch, isLive: true | undefined): TermsPatch {
-  if (isLive === undefined) return patch
-  const { durationMs, opensAtMs, softClose, ...untimed } = patch
-  return untimed
 }

@@ -9,24 +9,31 @@
  * Source: docs/reference/spec.md LIVE8.
  */
 
+import { count, mark, number, optional } from '../../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
-import type { ApplyContext, Rejected, Reply } from '../../../../core/domain.ts'
+import type { ApplyContext, CommandOf, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse, refuseByTime, refuseMissing } from '../../../../core/refuse.ts'
-import { publishStaffAct } from '../../../house/acts.ts'
+import { resent } from '../../../../core/requested.ts'
+import { publishStaffAct, reason } from '../../../house/acts.ts'
 import type { Auction, Bidder } from '../../auction.ts'
 import { currentVersions } from '../../binding.ts'
 import { hasBid } from '../../last-bid.ts'
-import type { LotState } from '../../lot-state.ts'
+import { type LotState, writtenKind } from '../../lot-state.ts'
 import { mayManage } from '../../managed.ts'
 import { askingBidAt, refuseBid } from '../../visibility.ts'
 import { noteClaims, refuseBeyondLimit } from '../admission.ts'
+import { managed } from '../commands.ts'
 import { findWrittenRow } from '../party.ts'
 import type { Sale } from '../sales.ts'
-import type { EnterWrittenBid, WithdrawWrittenBid } from './commands.ts'
+import { declareStaffCommand } from '../staff-command.ts'
 import { bidFromBook } from './execute-written-bid.ts'
 import { findHolder } from './named-buyer.ts'
 import { findOrAddBidder } from './names.ts'
+
+type WithdrawWrittenBid = CommandOf<'withdraw_written_bid'>
+
+type EnterWrittenBid = CommandOf<'enter_written_bid'>
 
 /**
  * Runs the steps shared by entering and withdrawing a written bid: checks the caller and the lot, calls `change`,
@@ -61,52 +68,66 @@ function changeWritten(
  * Enters or replaces a paddle's written bid. Besides the codes of `changeWritten` and
  * `findHolder`, rejects with amount_invalid, bid_too_low, would_lower, limit_exceeded or over_limit.
  */
-export function enterWrittenBid(context: ApplyContext, command: EnterWrittenBid): Reply {
-  const { atMs, state } = context
-  const { amount, kind, mayLower, paddle, subject: by } = command
-  return changeWritten(context, command, (auction) => {
-    const bidderId = findHolder(state, auction, paddle)
-    if (typeof bidderId !== 'string') return bidderId
-    if (amount === undefined ? kind === 'written' : !isAmount(amount)) return refuse('amount_invalid')
-    // Only an auctioneer can start below the opening bid.
-    const least =
-      auction.terms.isLive && state.group.has('corrections')
-        ? Math.min(1, auction.terms.openingBid)
-        : auction.terms.openingBid
-    if (amount !== undefined && amount < least) return refuseBid('bid_too_low', auction, atMs)
-    const row = findWrittenRow(state, auction, bidderId)
-    const old = row?.onLot?.written
-    const isLower = (amount ?? 0) < (old?.amount ?? 0)
-    if (isLower && isPlaced(auction.bidderOf(bidderId))) return refuse('state_changed')
-    if (isLower && !mayLower) return refuse('would_lower')
-    const written = auction.bidders.filter(({ onLot }) => onLot?.written !== undefined)
-    const isFull =
-      written.length >= state.limits.absenteeBidsMax || auction.bidders.length >= state.limits.biddersMax
-    if (old === undefined && isFull) return refuse('limit_exceeded')
-    const beyond =
-      amount === undefined ? undefined : refuseBeyondLimit(state, auction, bidderId, amount, true)
-    if (beyond !== undefined) return beyond
-    const hasOpened = auction.status !== 'scheduled'
-    const refusal =
-      hasOpened && kind === 'written' ? placeNow(context, auction, bidderId, amount ?? 0) : undefined
-    if (refusal !== undefined) return refusal
-    const lot = auction.lot as LotState
-    // A lot that has a count of `left` places its absentee bids when it is reopened.
-    const left =
-      1 + (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (hasOpened && onLot?.written?.order) || 0)))
-    if (!hasOpened) auction.lot = { ...lot, left }
-    const bidder = row ?? findOrAddBidder(state, auction, bidderId)
-    const order = old !== undefined && old.amount === amount ? old.order : left
-    bidder.onLot = {
-      ...bidder.onLot,
-      written: { kind, ...(amount !== undefined && { amount }), order, by, atMs },
-    }
-    // The bidder's own maximum stays bound to the versions that the bidder saw.
-    if (bidder.order === 0 && !(hasOpened && hasBid(bidder))) bidder.binding = currentVersions(state, auction)
-    state.buyers.noteBid(bidderId)
-    return bidder
-  })
-}
+const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
+  ...managed,
+  paddle: count,
+  kind: writtenKind,
+  amount: optional(number),
+  mayLower: optional(mark),
+  ...resent,
+  reason,
+}).as({
+  feature: 'sale_day',
+  identity: ['auctionId', 'paddle', 'kind', 'amount', 'mayLower'],
+  run(context, command) {
+    const { atMs, state } = context
+    const { amount, kind, mayLower, paddle, subject: by } = command
+    return changeWritten(context, command, (auction) => {
+      const bidderId = findHolder(state, auction, paddle)
+      if (typeof bidderId !== 'string') return bidderId
+      if (amount === undefined ? kind === 'written' : !isAmount(amount)) return refuse('amount_invalid')
+      // Only an auctioneer can start below the opening bid.
+      const least =
+        auction.terms.isLive && state.group.has('corrections')
+          ? Math.min(1, auction.terms.openingBid)
+          : auction.terms.openingBid
+      if (amount !== undefined && amount < least) return refuseBid('bid_too_low', auction, atMs)
+      const row = findWrittenRow(state, auction, bidderId)
+      const old = row?.onLot?.written
+      const isLower = (amount ?? 0) < (old?.amount ?? 0)
+      if (isLower && isPlaced(auction.bidderOf(bidderId))) return refuse('state_changed')
+      if (isLower && !mayLower) return refuse('would_lower')
+      const written = auction.bidders.filter(({ onLot }) => onLot?.written !== undefined)
+      const isFull =
+        written.length >= state.limits.absenteeBidsMax || auction.bidders.length >= state.limits.biddersMax
+      if (old === undefined && isFull) return refuse('limit_exceeded')
+      const beyond =
+        amount === undefined ? undefined : refuseBeyondLimit(state, auction, bidderId, amount, true)
+      if (beyond !== undefined) return beyond
+      const hasOpened = auction.status !== 'scheduled'
+      const refusal =
+        hasOpened && kind === 'written' ? placeNow(context, auction, bidderId, amount ?? 0) : undefined
+      if (refusal !== undefined) return refusal
+      const lot = auction.lot as LotState
+      // A lot that has a count of `left` places its absentee bids when it is reopened.
+      const left =
+        1 +
+        (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (hasOpened && onLot?.written?.order) || 0)))
+      if (!hasOpened) auction.lot = { ...lot, left }
+      const bidder = row ?? findOrAddBidder(state, auction, bidderId)
+      const order = old !== undefined && old.amount === amount ? old.order : left
+      bidder.onLot = {
+        ...bidder.onLot,
+        written: { kind, ...(amount !== undefined && { amount }), order, by, atMs },
+      }
+      // The bidder's own maximum stays bound to the versions that the bidder saw.
+      if (bidder.order === 0 && !(hasOpened && hasBid(bidder)))
+        bidder.binding = currentVersions(state, auction)
+      state.buyers.noteBid(bidderId)
+      return bidder
+    })
+  },
+})
 
 /** Whether a bidder leads by a bid that was placed for them. Only removing their bids takes that back. */
 function isPlaced(bidder: Bidder | undefined): boolean {
@@ -129,14 +150,25 @@ function placeNow(
 }
 
 /** Removes a paddle's written bid from a lot. Rejects with `no_bid` if there is none. */
-export function withdrawWrittenBid(context: ApplyContext, command: WithdrawWrittenBid): Reply {
-  return changeWritten(context, command, (auction, sale) => {
-    const paddle = sale.paddleNumbered(command.paddle)
-    const bidder = paddle && findWrittenRow(context.state, auction, paddle.bidderId)
-    if (bidder?.onLot?.written === undefined) return refuse('no_bid')
-    if (isPlaced(bidder)) return refuse('state_changed')
-    const { written: _, ...rest } = bidder.onLot
-    bidder.onLot = rest
-    return bidder
-  })
-}
+const withdrawWrittenBidCommand = declareStaffCommand('withdraw_written_bid', 323, {
+  ...managed,
+  paddle: count,
+  ...resent,
+  reason,
+}).as({
+  feature: 'sale_day',
+  identity: ['auctionId', 'paddle'],
+  run(context, command) {
+    return changeWritten(context, command, (auction, sale) => {
+      const paddle = sale.paddleNumbered(command.paddle)
+      const bidder = paddle && findWrittenRow(context.state, auction, paddle.bidderId)
+      if (bidder?.onLot?.written === undefined) return refuse('no_bid')
+      if (isPlaced(bidder)) return refuse('state_changed')
+      const { written: _, ...rest } = bidder.onLot
+      bidder.onLot = rest
+      return bidder
+    })
+  },
+})
+
+export const writtenBidCommands = [enterWrittenBidCommand, withdrawWrittenBidCommand] as const

@@ -4,7 +4,8 @@ import { uncalledAtMs } from '../../../../../../protocol/sale-modes.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'
 import type { TermsPatch } from '../../edits/patch.ts'
 import type { SaleTerms } from '../commands.ts'
-import { fitPatch, incrementsOfSale, isCalled } from '../live/terms.ts'
+import { fitPatch } from '../live/fit-patch.ts'
+import { incrementsOfSale, isCalled } from '../live/terms.ts'
 import { termsOfSection } from './terms.ts'
 
 /** Completes a patch that changes the section of a lot without a public bid. Terms that the patch names are kept. */

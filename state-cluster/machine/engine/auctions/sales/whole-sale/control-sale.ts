@@ -6,32 +6,72 @@
  *
  * Source: docs/reference/spec.md WHOLE1 to WHOLE5.
  */
-import type { ApplyContext, Rejected, Reply, RequestRules } from '../../../../core/domain.ts'
+
+import { added, count, flag, id, optional, text, word } from '../../../../../../lib/wire/codec.ts'
+import type { SaleId } from '../../../../../../protocol/ids.ts'
+import { declareCommand } from '../../../../core/command.ts'
+import type { ApplyContext, Rejected } from '../../../../core/domain.ts'
 import { isWithin } from '../../../../core/limits.ts'
 import { refuse, refuseState } from '../../../../core/refuse.ts'
+import { requested, resent } from '../../../../core/requested.ts'
+import { reason } from '../../../house/acts.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { findSection, noSection, termsOfSection } from '../sections/terms.ts'
 import type { ControlSale } from './commands.ts'
 import { startTask } from './run-task.ts'
+import { controlCodes } from './task.ts'
 
-export function controlSale(context: ApplyContext, command: ControlSale): Reply {
-  const { atMs, state } = context
-  const { action, endedWithinMs = 0, saleId, section, spanMs = 0 } = command
-  const sale = state.sales.getFor(saleId, command)
-  if (sale === undefined) return refuse('sale_not_found')
-  const refusal = refuseControl(context, sale, command)
-  if (refusal !== undefined) return refusal
-  const { pausedAtMs = atMs } = sale
-  sale.version++
-  if (action !== 'extend' && section === undefined) sale.pausedAtMs = action === 'pause' ? atMs : undefined
-  publishSaleAct(context, `${action}_sale`, command)
-  const times =
-    action === 'resume'
-      ? { spanMs: Math.max(0, atMs - pausedAtMs), sinceMs: pausedAtMs }
-      : { spanMs, sinceMs: Math.max(0, atMs - endedWithinMs) }
-  return startTask(context, sale, action, command, { ...times, ...(section !== undefined && { section }) })
-}
+export const controlSaleCommand = declareCommand('control_sale', 432, {
+  ...requested,
+  operator: flag,
+  saleId: id<SaleId>(),
+  action: word(controlCodes),
+  /** The extension, or the time for which lots reopen. */
+  spanMs: optional(count),
+  /** Only lots that ended at most this long ago reopen. */
+  endedWithinMs: optional(count),
+  /** The version of the sale that the sender has seen. */
+  version: optional(count),
+  ...resent,
+  reason,
+  /** Limits the change to one section, or to `noSection`. A pause always concerns the whole sale. */
+  section: added(text()),
+}).as({
+  feature: ({ section }) => (section === undefined ? 'corrections' : 'whole_gala'),
+  request: {
+    content: ({ action, endedWithinMs, saleId, section, spanMs, version }) => [
+      saleId,
+      action,
+      spanMs ?? null,
+      endedWithinMs ?? null,
+      version ?? null,
+      ...(section === undefined ? [] : [section]),
+    ],
+    isOwnRow: false,
+    lastReply: () => undefined,
+    noteLast: () => undefined,
+    // Every accepted command raises the version.
+    wasNeverAccepted: ({ sales }, { saleId, version = 1 }) => sales.get(saleId)?.version === version,
+  },
+  run(context, command) {
+    const { atMs, state } = context
+    const { action, endedWithinMs = 0, saleId, section, spanMs = 0 } = command
+    const sale = state.sales.getFor(saleId, command)
+    if (sale === undefined) return refuse('sale_not_found')
+    const refusal = refuseControl(context, sale, command)
+    if (refusal !== undefined) return refusal
+    const { pausedAtMs = atMs } = sale
+    sale.version++
+    if (action !== 'extend' && section === undefined) sale.pausedAtMs = action === 'pause' ? atMs : undefined
+    publishSaleAct(context, `${action}_sale`, command)
+    const times =
+      action === 'resume'
+        ? { spanMs: Math.max(0, atMs - pausedAtMs), sinceMs: pausedAtMs }
+        : { spanMs, sinceMs: Math.max(0, atMs - endedWithinMs) }
+    return startTask(context, sale, action, command, { ...times, ...(section !== undefined && { section }) })
+  },
+})
 
 function refuseControl(
   { atMs, state: { limits } }: ApplyContext,
@@ -53,20 +93,4 @@ function refuseControl(
   if (!isWithin(spanMs, 1, limits.extendMsMax)) return refuse('terms_invalid')
   const latestMs = Math.max(atMs, termsOfSection(sale.terms, section).closesAtMs ?? 0) + spanMs
   return latestMs > limits.opensAtMsMax ? refuse('limit_exceeded') : undefined
-}
-
-export const controlSaleRequest: RequestRules<ControlSale> = {
-  content: ({ action, endedWithinMs, saleId, section, spanMs, version }) => [
-    saleId,
-    action,
-    spanMs ?? null,
-    endedWithinMs ?? null,
-    version ?? null,
-    ...(section === undefined ? [] : [section]),
-  ],
-  isOwnRow: false,
-  lastReply: () => undefined,
-  noteLast: () => undefined,
-  // Every accepted command raises the version.
-  wasNeverAccepted: ({ sales }, { saleId, version = 1 }) => sales.get(saleId)?.version === version,
 }

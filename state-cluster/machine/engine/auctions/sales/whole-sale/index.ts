@@ -3,24 +3,22 @@
  *
  * Source: docs/reference/spec.md WHOLE1 to WHOLE5, RATES1 to RATES3.
  */
-import type { Domain } from '../../../../core/domain.ts'
-import * as commands from './commands.ts'
-import { controlSale, controlSaleRequest } from './control-sale.ts'
-import { continueSaleTask } from './run-task.ts'
 
-const feature = () => 'corrections' as const
+import type { ByType } from '../../../../core/command.ts'
+import type { Domain } from '../../../../core/domain.ts'
+import { saleProgress } from './commands.ts'
+import { controlSaleCommand } from './control-sale.ts'
+import { continueSaleTaskCommand } from './run-task.ts'
+
+const commands = [controlSaleCommand, continueSaleTaskCommand] as const
+
+declare module '../../../../core/domain.ts' {
+  interface CommandTypes extends ByType<typeof commands> {}
+}
 
 export const wholeSales: Domain = {
   name: 'whole sales',
   firstCode: 432,
-  commands: [
-    {
-      ...commands.controlSale,
-      run: controlSale,
-      request: controlSaleRequest,
-      feature: ({ section }: commands.ControlSale) => (section === undefined ? 'corrections' : 'whole_gala'),
-    },
-    { ...commands.continueSaleTask, run: continueSaleTask, mayRepeat: true, feature },
-  ],
-  replies: [commands.saleProgress],
+  commands,
+  replies: [saleProgress],
 }

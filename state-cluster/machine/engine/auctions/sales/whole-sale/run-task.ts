@@ -4,11 +4,14 @@
  *
  * Source: docs/reference/spec.md WHOLE1.
  */
+
+import { id } from '../../../../../../lib/wire/codec.ts'
+import type { SaleId } from '../../../../../../protocol/ids.ts'
+import { declareCommand } from '../../../../core/command.ts'
 import type { ApplyContext, DomainState, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
 import type { Sale } from '../sales.ts'
 import { changeSomeLots } from './change-lots.ts'
-import type { ContinueSaleTask } from './commands.ts'
 import type { SaleTask } from './task.ts'
 
 const noProgress = { changed: 0, skippedCount: 0, skipped: [] }
@@ -27,10 +30,17 @@ export function startTask(
   return takeStep(context, sale)
 }
 
-export function continueSaleTask(context: ApplyContext, { saleId }: ContinueSaleTask): Reply {
-  const sale = context.state.sales.get(saleId)
-  return sale === undefined ? refuse('sale_not_found') : takeStep(context, sale)
-}
+/** Takes the next step of the sale's task, if it is unfinished. */
+export const continueSaleTaskCommand = declareCommand('continue_sale_task', 433, { saleId: id<SaleId>() }).as(
+  {
+    feature: 'corrections',
+    mayRepeat: true,
+    run(context, { saleId }) {
+      const sale = context.state.sales.get(saleId)
+      return sale === undefined ? refuse('sale_not_found') : takeStep(context, sale)
+    },
+  },
+)
 
 /** For a heartbeat. Returns the tasks that need further steps. */
 export function continueTasks(context: ApplyContext): SaleTask[] {
