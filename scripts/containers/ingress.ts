@@ -1,33 +1,28 @@
 /**
- * A local nginx that stands in for ingress-nginx, with the limits from the Ingress annotations.
+ * A local nginx that stands in for the ingress controller.
  *
- * New requests go only to ready servers, and open sockets stay with their server. Source:
- * k8s/components/ingress/ingress.yaml; ingress-nginx, "Annotations".
+ * New requests go only to ready servers, and open sockets stay with their server.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort, until } from '../../tests/support/processes.ts'
-import type { K8sObject } from '../k8s/objects.ts'
 
 export class Ingress {
   readonly url: string
   readonly #port: number
   readonly #folder: string
-  readonly #annotations: Readonly<Record<string, string>>
   #child: ChildProcess | undefined
 
-  private constructor(port: number, folder: string, annotations: Readonly<Record<string, string>>) {
+  private constructor(port: number, folder: string) {
     this.#port = port
     this.url = `http://127.0.0.1:${port}`
     this.#folder = folder
-    this.#annotations = annotations
   }
 
-  static async open(folder: string, objects: readonly K8sObject[]): Promise<Ingress> {
-    const found = objects.find(({ kind }) => kind === 'Ingress')
-    const ingress = new Ingress(await freePort(), folder, found?.metadata.annotations ?? {})
+  static async open(folder: string): Promise<Ingress> {
+    const ingress = new Ingress(await freePort(), folder)
     mkdirSync(folder)
     ingress.#write([])
     const args = ['-p', folder, '-e', 'stderr', '-c', join(folder, 'nginx.conf')]
@@ -44,12 +39,6 @@ export class Ingress {
     return ingress
   }
 
-  #setting(name: string): string {
-    const value = this.#annotations[`nginx.ingress.kubernetes.io/${name}`]
-    if (value === undefined) throw new Error(`the Ingress does not say ${name}`)
-    return value
-  }
-
   #write(servers: readonly string[]): void {
     const upstream = servers.map((server) => `server ${server} max_fails=0;`).join(' ')
     const own = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
@@ -62,7 +51,7 @@ http {
   ${servers.length === 0 ? '' : `upstream servers { ${upstream} keepalive 320; }`}
   server {
     listen 127.0.0.1:${this.#port};
-    client_max_body_size ${this.#setting('proxy-body-size')};
+    client_max_body_size 2m;
     location / {
       ${servers.length === 0 ? 'return 503;' : 'proxy_pass http://servers;'}
       proxy_http_version 1.1;
@@ -71,9 +60,9 @@ http {
       proxy_set_header Host $http_host;
       proxy_set_header X-Forwarded-For $remote_addr;
       proxy_set_header X-Forwarded-Proto $scheme;
-      proxy_connect_timeout ${this.#setting('proxy-connect-timeout')}s;
-      proxy_read_timeout ${this.#setting('proxy-read-timeout')}s;
-      proxy_send_timeout ${this.#setting('proxy-send-timeout')}s;
+      proxy_connect_timeout 2s;
+      proxy_read_timeout 3600s;
+      proxy_send_timeout 3600s;
       proxy_next_upstream error timeout;
     }
   }

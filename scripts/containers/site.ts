@@ -60,7 +60,7 @@ export class RunningSite {
       await podman('network', 'inspect', '--format', format, network),
       objects,
     )
-    site.ingress = await Ingress.open(join(site.folder, 'ingress'), objects)
+    site.ingress = await Ingress.open(join(site.folder, 'ingress'))
     return site
   }
 

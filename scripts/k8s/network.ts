@@ -37,6 +37,16 @@ interface Other {
   readonly address?: string
 }
 
+/** The proxies through which the components route clients. */
+const proxies: readonly Other[] = [
+  { namespace: { 'kubernetes.io/metadata.name': 'ingress-nginx' } },
+  { namespace: { 'kubernetes.io/metadata.name': 'envoy-gateway-system' } },
+  {
+    namespace: { 'kubernetes.io/metadata.name': 'kube-system' },
+    labels: { 'app.kubernetes.io/name': 'traefik' },
+  },
+]
+
 /** A typical pod address. */
 const podAddress = '10.244.3.7'
 const publicAddress = '198.51.100.7'
@@ -187,9 +197,9 @@ function outsideFaults(
   const isPublished = objects.some(({ kind }) => kind === 'Ingress' || kind === 'HTTPRoute')
   const http = portOf(container, 'http')
   if (role === 'server' && isPublished && http !== undefined) {
-    const proxy = ['ingress-nginx', 'envoy-gateway-system']
-      .map((name) => ({ namespace: { 'kubernetes.io/metadata.name': name } }))
-      .find((other) => policies.allows('Ingress', labels, other, { number: http, name: 'http' }))
+    const proxy = proxies.find((other) =>
+      policies.allows('Ingress', labels, other, { number: http, name: 'http' }),
+    )
     const usesCertManager = objects.some(({ metadata }) =>
       Object.keys(metadata.annotations ?? {}).some((key) => key.startsWith('cert-manager.io/')),
     )

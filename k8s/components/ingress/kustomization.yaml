@@ -1,4 +1,4 @@
-# Routes clients through ingress-nginx, for minikube. That controller is retired, so use the component `gateway` elsewhere.
+# Routes clients through ingress-nginx, for clusters that still run it. That controller is retired, so prefer `gateway` or `traefik`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

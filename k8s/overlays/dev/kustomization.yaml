@@ -6,7 +6,7 @@ kind: Kustomization
 namespace: martillo-dev
 resources: [../../base]
 components:
-  - ../../components/ingress
+  - ../../components/traefik
   - ../../components/local-queue
   - ../../components/pictures-volume
   - ../../components/otlp
