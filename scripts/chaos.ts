@@ -2,10 +2,10 @@
  * `npm run --silent chaos -- DRILL …`: runs chaos tests ("drills"). Needs `npm run build`.
  *
  * A drill starts a deployment of real processes, breaks it under load, and audits it from outside. All
- * processes are killed on exit or Ctrl-C. Exit codes: 0 passed, 1 a drill failed, 2 wrong usage.
+ * processes are killed on exit or Ctrl-C. The help lists the exit codes.
  */
 import { parseArgs } from 'node:util'
-import { type DrillOptions, summaryOf } from '../tests/chaos/drill.ts'
+import { type DrillOptions, splitMisses, summaryOf } from '../tests/chaos/drill.ts'
 import { drills } from '../tests/chaos/index.ts'
 
 const help = `Usage: npm run --silent chaos -- DRILL… [--runs N | --minutes M] [--seed S] [--json]
@@ -26,8 +26,10 @@ Options:
   --events N    how long their history is; lag at full size: --auctions 100000 --events 10000000
   --past DIR    where what they need of that is kept, for the next run: 10 million events take minutes to make
   --seed S      of all chance; default: drawn and printed
-  --json        one line of JSON a drill: counts, what clients saw in ms, bounds that were missed, findings
+  --json        one line of JSON a drill: counts, what clients saw in ms, limits that were missed, findings
   --help        this text
+
+Exit codes: 0 passed, 1 something was lost or wrong, 2 wrong usage, 3 all was correct but too slow.
 `
 
 const stopping = new AbortController()
@@ -107,16 +109,17 @@ async function main(): Promise<number> {
     process.stderr.write(`${(error as Error).message}\n\n${help}`)
     return 2
   }
-  let isGood = true
+  let exitCode = 0
   for (const drill of chosen) {
     if (stopping.signal.aborted) return 1
     const note = (text: string): void => void process.stderr.write(`${drill.name}: ${text}\n`)
     note(`seed ${seed}`)
     const report = await drill.run({ ...past, runs, minutes, seed, note, signal: stopping.signal })
-    process.stdout.write(`${isJson ? JSON.stringify(report) : summaryOf(report)}\n`)
-    isGood &&= report.passed
+    const { isOnlySlow, slow } = splitMisses(report)
+    process.stdout.write(`${isJson ? JSON.stringify({ ...report, slow }) : summaryOf(report)}\n`)
+    if (!report.passed && exitCode !== 1) exitCode = isOnlySlow ? 3 : 1
   }
-  return isGood ? 0 : 1
+  return exitCode
 }
 
 try {

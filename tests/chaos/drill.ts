@@ -7,6 +7,7 @@
  */
 
 import { cpus, loadavg } from 'node:os'
+import { partition } from 'es-toolkit'
 import type { Random } from '../../lib/runtime/random.ts'
 import { type ClusterOptions, TestCluster } from '../support/cluster.ts'
 import { audit, type Verdict } from './audit.ts'
@@ -265,9 +266,34 @@ export function describeReport(report: DrillReport): string {
   return JSON.stringify(report, null, 1)
 }
 
-/** Formats a report as readable text. */
+/** Marks an entry of `missed` as a limit on time, which says nothing about correctness. */
+export const tooSlow = 'too slow: '
+
+/** Separates slowness from everything else that went wrong. */
+export function splitMisses({ findings, missed, passed }: DrillReport) {
+  const [slow, faults] = partition(missed, (text) => text.includes(tooSlow))
+  const isOnlySlow = !passed && slow.length > 0 && faults.length + findings.length === 0
+  return { slow, faults, isOnlySlow }
+}
+
+/** Orders and notifications have no count of their own, so their losses are among the faults. */
+function describeLoss(report: DrillReport): string {
+  const { bidsAcknowledged, lost } = report.counts
+  if (bidsAcknowledged !== undefined && lost !== undefined)
+    return `lost ${lost} of ${bidsAcknowledged} acknowledged bids`
+  return report.passed || splitMisses(report).isOnlySlow ? 'found nothing lost' : 'loss is not ruled out'
+}
+
+/** Formats a report as readable text. It starts with what was lost. */
 export function summaryOf(report: DrillReport): string {
-  const lines = [`${report.drill}: ${report.passed ? 'passed' : 'FAILED'} (seed ${report.seed})`]
+  const { faults, isOnlySlow, slow } = splitMisses(report)
+  const failure = isOnlySlow ? 'correct, but TOO SLOW' : 'FAILED'
+  const lines = [
+    `${report.drill}: ${describeLoss(report)}; ${report.passed ? 'passed' : failure} (seed ${report.seed})`,
+    ...report.findings.map(({ rule, auctionId, facts }) => `  ${rule}: ${auctionId}: ${facts}`),
+    ...faults.map((text) => `  fault: ${text}`),
+    ...slow.map((text) => `  ${text}`),
+  ]
   for (const [name, count] of Object.entries(report.counts)) lines.push(`  ${name.padEnd(28)}${count}`)
   for (const [name, count] of Object.entries(report.rare ?? {})) lines.push(`  ${name.padEnd(28)}${count}`)
   for (const [name, { count, p50, p99, max }] of Object.entries(report.gapsMs ?? {}))
@@ -275,8 +301,6 @@ export function summaryOf(report: DrillReport): string {
   if (report.machine !== undefined)
     lines.push(`  load average ${report.machine.loadAverage} on ${report.machine.cpus} processors`)
   for (const text of report.leftOut ?? []) lines.push(`  left out: ${text}`)
-  for (const text of report.missed) lines.push(`  missed: ${text}`)
-  for (const { rule, auctionId, facts } of report.findings) lines.push(`  ${rule}: ${auctionId}: ${facts}`)
   if (report.folder !== undefined) lines.push(`  logs: ${report.folder}`)
   return lines.join('\n')
 }
@@ -317,7 +341,8 @@ export function fieldOf(load: Load, { note, signal }: Pick<DrillOptions, 'note' 
       return values === undefined ? undefined : spreadOf(values)
     },
     atMost(what, value, bound) {
-      if (value === undefined || value > bound) missed.push(`${what}: ${value} ms, at most ${bound} ms`)
+      if (value === undefined) missed.push(`${what}: not measured`)
+      else if (value > bound) missed.push(`${tooSlow}${what}: ${value} ms, at most ${bound} ms`)
     },
   }
 }

@@ -5,7 +5,7 @@
  * longer, and may need one. With a large state, which is slow to load, the log is retained for both.
  */
 import type { Station } from '../support/station.ts'
-import { type Drill, rareCounts, type Scene } from './drill.ts'
+import { type Drill, rareCounts, type Scene, tooSlow } from './drill.ts'
 import type { FullLoad } from './full-load.ts'
 import { pause } from './load.ts'
 import { playSeeded } from './seeded.ts'
@@ -75,7 +75,7 @@ async function goAway(scene: Scene, full: FullLoad, { name, awayMs, snapshotsMax
     `${name}: in step after ${tookMs === undefined ? 'never' : Math.round(tookMs)} ms, ${snapshots} snapshots`,
   )
   if (tookMs === undefined)
-    scene.missed.push(`${name}: not in step again within ${inStepMsMax} ms under load`)
+    scene.missed.push(`${tooSlow}${name}: not in step again within ${inStepMsMax} ms under load`)
   else scene.gap(`${name}ToInStep`, tookMs)
   scene.count(`${name}Snapshots`, snapshots)
   scene.count(`${name}PerSecondMeanwhile`, acknowledged)

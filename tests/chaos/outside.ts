@@ -14,7 +14,7 @@ import { houseHttp, openSession } from '../support/bidder.ts'
 import { startLocalQueue, variablesOf } from '../support/local-queue.ts'
 import { collect, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { Door, passingOn, taking } from './door.ts'
-import { type Drill, type DrillReport, openLimits, type Spread, spreadOf } from './drill.ts'
+import { type Drill, type DrillReport, openLimits, type Spread, spreadOf, tooSlow } from './drill.ts'
 import { pause } from './load.ts'
 
 const bidders = 40
@@ -166,7 +166,7 @@ function reportOf({ beside, missed, seed, stderr, well }: Measured): DrillReport
     // As a percentage, because counts are integers.
     counts[`${name}, p99 in % of that without`] = Math.round((100 * spread.p99) / without.p99)
     if (spread.p99 > ratioMax * without.p99 + slackMs)
-      missed.push(`${name}: p99 of bids ${spread.p99} ms, without it ${without.p99} ms`)
+      missed.push(`${tooSlow}${name}: p99 of bids ${spread.p99} ms, without it ${without.p99} ms`)
   }
   return {
     drill: 'outside',

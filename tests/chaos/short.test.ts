@@ -4,7 +4,7 @@
  * versions: `npm run --silent chaos`.
  */
 import { expect, test } from 'vitest'
-import { describeReport, optionsOfTest, play } from './drill.ts'
+import { describeReport, optionsOfTest, play, summaryOf, tooSlow } from './drill.ts'
 import { killLeader, killServer } from './faults.ts'
 import { holdSale } from './sale.ts'
 
@@ -16,6 +16,16 @@ test('a report that failed is shown as a whole, findings and folder included', (
   const text = describeReport({ ...report, folder: 'logs-of-this-run' })
   for (const { detail } of findings as readonly { readonly detail: string }[]) expect(text).toContain(detail)
   for (const part of ['too late', 'logs-of-this-run', '"seed": 7']) expect(text).toContain(part)
+})
+
+test('a verdict starts with what was lost, and tells slowness from loss', () => {
+  const counts = { bidsAcknowledged: 925, lost: 0 }
+  const slow = { drill: 'x', passed: false, seed: 7, counts, missed: [`${tooSlow}failover`], findings: [] }
+  expect(summaryOf(slow)).toMatch(/^x: lost 0 of 925 acknowledged bids; correct, but TOO SLOW/)
+  const findings = [{ rule: 'acknowledged bid lost', auctionId: 'a', facts: 'bid 1' } as const]
+  expect(summaryOf({ ...slow, counts: { ...counts, lost: 1 }, findings })).toMatch(
+    /^x: lost 1 of 925 .*FAILED/,
+  )
 })
 
 test(`SALE9 a killed leader and a killed server lose nothing, what closed meanwhile was made good, and a sale keeps its limits (seed ${seed})`, async () => {
