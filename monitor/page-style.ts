@@ -6,25 +6,26 @@ export const style = `
 body { font: 15px/1.45 system-ui, sans-serif; max-width: 68rem; margin: 1.5rem auto; padding: 0 1rem;
   background: light-dark(#f6f3ee, #151412); overflow-wrap: anywhere }
 h1 { font-size: 1.4rem } h2 { font-size: 1.15rem; margin: 2rem 0 .5rem } h3 { font-size: 1rem }
-.quiet, small, .link { color: var(--soft) } .bad { color: var(--bad); font-weight: 600 }
-ol, ul { list-style: none; margin: 0; padding: 0 } ol span { display: inline-block; min-width: 6rem }
+.quiet, small, .link { color: var(--soft) } section p { font-size: .85rem } .bad { color: var(--bad); font-weight: 600 }
+ol, ul { list-style: none; margin: 0; padding: 0 } ol li { display: grid; grid-template-columns: 6rem 1fr }
 header { --tone: var(--good); padding: .8rem 1rem; border-left: 5px solid var(--tone); border-radius: 9px;
   background: color-mix(in srgb, var(--tone) 10%, transparent) }
 header[data-status=degraded] { --tone: var(--warn) } header[data-status=stopped] { --tone: var(--bad) }
 header h2 { color: var(--tone) } header *, main p, main h3 { margin: 0 }
 main { display: grid; margin-top: 1rem }
 section { display: grid; gap: .4rem; padding: .9rem; border: 1px solid var(--line); border-radius: 14px; background: var(--surface) }
-section ul { display: grid; grid-template-columns: repeat(auto-fit, minmax(7.5rem, 1fr)); gap: .5rem }
-section li { --tone: var(--good); display: grid; align-content: start; padding: .5rem .7rem; border: 2px solid var(--line); border-radius: 9px }
+section ul { display: grid; grid-template-columns: repeat(auto-fit, minmax(6.1rem, 1fr)); gap: .5rem }
+section li { --tone: var(--good); display: grid; align-content: start; padding: .5rem; border: 2px solid var(--line); border-radius: 9px }
 section li span { color: var(--tone); font-weight: 600 } section li span::before { content: '● ' }
 [data-tone=leading], [data-tone=down] { border-color: var(--tone); background: color-mix(in srgb, var(--tone) 10%, transparent) }
 section [data-tone=down] { --tone: var(--bad); border-color: var(--tone); border-style: dashed }
 section [data-tone=leading] { border-color: var(--tone) } section [data-tone=down] span::before { content: '✕ ' }
 .link { padding: .4rem; text-align: center; font-size: .85rem }
 .link::after { content: '↓'; display: block; font-size: 1.4rem; line-height: 1 }
+@media (width < 60rem) { .monitors, .queue { margin-top: 1rem } .monitors .link, .queue .link { display: none } }
 @media (min-width: 60rem) {
-  main { grid-template: 'monitors servers queue' 'nodes nodes nodes' / 1fr 1fr 1fr }
-  .servers { grid-area: servers } .nodes { grid-area: nodes; width: 70%; justify-self: center }
+  main { grid-template: 'monitors servers queue' 'nodes nodes nodes' / 1.1fr 1fr 1.1fr }
+  .servers { grid-area: servers; align-self: end } .nodes { grid-area: nodes; width: 70%; justify-self: center }
   .monitors, .queue { display: flex; align-items: center; align-self: end }
   .monitors { grid-area: monitors; flex-direction: row-reverse } .queue { grid-area: queue }
   .monitors section, .queue section { flex: 1 } .monitors .link, .queue .link { flex: none }

@@ -4,7 +4,7 @@
  * To add a frame, add an entry here. The server's `ClientFrameHandlers` table then fails to compile until it
  * has a handler. A `ClientFrame` has only validated fields: unknown fields are dropped, and unknown types are
  * refused. `json.ts` and `msgpack.ts` decode the bytes.
- * Source: docs/reference/protocol.md, "WebSocket", spec WIRE1 to WIRE9.
+ * Source: docs/reference/websocket.md, spec WIRE1 to WIRE9.
  */
 import { z } from 'zod'
 import { bookDepth, bookId, marketId, orderRequests } from './exchange.ts'

@@ -1,6 +1,6 @@
 /**
  * The WebSocket close codes, and what a client should do after each. Invariant: 4xxx codes are Martillo's own
- * and keep their meaning; `retry` is what clients/core obeys. Source: docs/reference/protocol.md, "WebSocket"; RFC 6455 §7.4.
+ * and keep their meaning; `retry` is what clients/core obeys. Source: docs/reference/websocket.md; RFC 6455 §7.4.
  */
 
 export interface CloseMeaning {

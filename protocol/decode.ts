@@ -2,7 +2,7 @@
  * Decodes a client's WebSocket message into a validated frame, for both subprotocols.
  *
  * Decoding never throws. It checks the size first, then the encoding and nesting depth, and then the fields.
- * Source: docs/reference/protocol.md, "WebSocket", spec WIRE1 to WIRE4.
+ * Source: docs/reference/websocket.md, spec WIRE1 to WIRE4.
  */
 import { type FrameRead, readClientFrame } from './client-frames.ts'
 import { readJson } from './json.ts'

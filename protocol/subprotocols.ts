@@ -2,7 +2,7 @@
  * Negotiates the subprotocol from a client's `Sec-WebSocket-Protocol` header.
  *
  * A token that is offered as `bearer.<token>` is never selected, so it is never echoed in the response.
- * Source: docs/reference/protocol.md, "WebSocket"; RFC 6455 §4.2.2.
+ * Source: docs/reference/websocket.md; RFC 6455 §4.2.2.
  */
 import { tokenLengthMax } from './limits.ts'
 

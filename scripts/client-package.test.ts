@@ -2,7 +2,7 @@
  * Tests the client's npm package as users get it: with package linters, and by running the examples in its
  * README.
  */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { builtinModules } from 'node:module'
 import { join } from 'node:path'
@@ -40,10 +40,26 @@ describe('CLIENT30 the package of the client', () => {
     expect(problems.filter(({ kind }) => kind !== 'CJSResolvesToESM')).toEqual([])
   })
 
+  test('the examples of its README pass a strict type check', () => {
+    const files = readExamples().map((code, at) => {
+      writeFileSync(join(folder, `example-${at}.mts`), code)
+      return `example-${at}.mts`
+    })
+    const compilerOptions = {
+      strict: true,
+      noEmit: true,
+      skipLibCheck: true,
+      module: 'nodenext',
+      types: ['node'],
+    }
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }))
+    const tsc = fileURLToPath(new URL('../node_modules/.bin/tsc', import.meta.url))
+    expect(spawnSync(tsc, ['-p', folder], { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 })
+  })
+
   test('the examples of its README run as written', async () => {
     const house = await TestHouse.open()
-    const readme = readFileSync(join(own, 'README.md'), 'utf8')
-    const examples = [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) => code)
+    const examples = readExamples()
     expect(examples).toHaveLength(4)
     const auctionId = await house.createAuction()
     const outcomes = ['open null 100', 'winning', "[ 'A clock' ]", 'A clock']
@@ -55,6 +71,11 @@ describe('CLIENT30 the package of the client', () => {
     await house.close()
   })
 })
+
+function readExamples(): string[] {
+  const readme = readFileSync(join(own, 'README.md'), 'utf8')
+  return [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) => code)
+}
 
 /** Runs a program and returns its first line of output. */
 function firstLineOf(...args: string[]): Promise<string> {

@@ -2,7 +2,7 @@
  * Generates bids from any number of WebSocket bidders. Every bid is counted once, as committed, refused or
  * unanswered.
  *
- * Source: docs/reference/protocol.md, "WebSocket".
+ * Source: docs/reference/websocket.md.
  */
 import { spreadOf } from '../report.ts'
 import { type FrameSocket, openSocket } from './frame-socket.ts'

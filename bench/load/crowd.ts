@@ -2,7 +2,7 @@
  * Many sessions that watch auctions and only count the events they receive. A session starts counting once
  * all its subscriptions are confirmed.
  *
- * Source: docs/reference/protocol.md, "Events".
+ * Source: docs/reference/websocket.md, "Events".
  */
 import { openSocket } from './frame-socket.ts'
 import type { CountReport, GatherOrder } from './orders.ts'

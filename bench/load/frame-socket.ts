@@ -2,7 +2,7 @@
  * Sends and receives Martillo's frames over a plain WebSocket or over Socket.IO.
  *
  * The load generator does the same work for both, apart from a few more bytes per frame for Socket.IO.
- * Source: docs/reference/protocol.md, "WebSocket"; the protocols of Engine.IO 4 and Socket.IO 5.
+ * Source: docs/reference/websocket.md; the protocols of Engine.IO 4 and Socket.IO 5.
  */
 import { RawSocket, type RawSocketEvents } from './raw-socket.ts'
 

@@ -2,7 +2,7 @@
  * One session that watches auctions and measures when events arrive.
  *
  * Each bid with both a response and an event gives one lag, which is 0 if the event came first. Source:
- * docs/reference/protocol.md, "Events".
+ * docs/reference/websocket.md, "Events".
  */
 import { spreadOf } from '../report.ts'
 import { openSocket } from './frame-socket.ts'

@@ -2,7 +2,7 @@
  * The responses and events of a server without auction rules, so that only fan-out is compared. Its frames
  * are as long as Martillo's.
  *
- * Source: docs/reference/protocol.md, "WebSocket".
+ * Source: docs/reference/websocket.md.
  */
 export interface ClientFrame {
   readonly type: 'subscribe' | 'place_bid'

@@ -3,7 +3,7 @@
  * logic.
  *
  * Client frames are queued in order. If an expected frame does not arrive, the error lists the last ones that
- * did. Source: docs/reference/protocol.md, "WebSocket".
+ * did. Source: docs/reference/websocket.md.
  */
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -96,7 +96,7 @@ export interface SeenVersions {
 }
 
 export interface BidRequest extends SeenVersions {
-  readonly auctionId: AuctionId
+  readonly auctionId: string
   readonly amount: Amount
   /** Default: `max`. */
   readonly kind?: BidKind

@@ -8,7 +8,7 @@
  *   connecting ──hello──▶ open ──lost, drain, heartbeat──▶ reconnecting ──hello──▶ open
  *        └────── close(), token, unreachable ──▶ closed (permanently)
  *
- * Source: docs/reference/protocol.md, "WebSocket", spec CLIENT1 to CLIENT20.
+ * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import { type CloseMeaning, meaningOfClose } from '../../protocol/close-codes.ts'
@@ -216,12 +216,12 @@ export class Session {
    * With `fresh`, the first view comes from the server even if the auction is already watched, so its `you` is current.
    */
   watch(
-    auctionId: AuctionId,
+    auctionId: string,
     listener: WatchListener,
     onCurrent?: CurrentListener,
     { fresh = false } = {},
   ): () => void {
-    return this.#subscriptions.watch(auctionId, listener, onCurrent, fresh)
+    return this.#subscriptions.watch(auctionId as AuctionId, listener, onCurrent, fresh)
   }
 
   /**
@@ -251,7 +251,8 @@ export class Session {
    * Places a bid. It is resent after reconnects until the server responds, and counts at most once. Rejects
    * with `ClientError`.
    */
-  placeBid({ requestId, ...bid }: BidRequest): Promise<BidOutcome> {
+  placeBid({ requestId, ...given }: BidRequest): Promise<BidOutcome> {
+    const bid = { ...given, auctionId: given.auctionId as AuctionId }
     return this.#place(requestId, (base) => ({ type: 'place_bid', ...base, ...bid }))
   }
 

@@ -3,7 +3,7 @@
  * (tests/e2e/python_client.py), and our own Python client runs a sale. Skipped if python3-websockets is not installed.
  */
 import { execFile, spawn } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { extractText } from 'unpdf'
@@ -12,6 +12,7 @@ import { type House, hasTool, removeFolder, root, startHouse, temporaryFolder } 
 
 const python = '/usr/bin/python3'
 const here = hasTool('python3-websockets', python, ['-c', 'import websockets'])
+const hasMypy = hasTool('mypy', python, ['-c', 'import mypy'])
 const dataDir = temporaryFolder()
 let house: House | undefined
 
@@ -55,4 +56,16 @@ test.runIf(here)('whole_sale.py gets from catalogue to statement with generated 
   const { text } = await extractText(new Uint8Array(readFileSync(file)), { mergePages: true })
   expect(text).toContain('Station clock')
   expect(text).toContain('170.00')
+})
+
+test.runIf(hasMypy)("the examples of the client's README pass a strict type check", async () => {
+  const readme = readFileSync(join(root, 'clients/python/README.md'), 'utf8')
+  const files = [...readme.matchAll(/```python\n([^`]*)```/g)].map(([, code = ''], at) => {
+    writeFileSync(join(dataDir, `example_${at}.py`), code)
+    return `example_${at}.py`
+  })
+  const args = ['-m', 'mypy', '--strict', '--follow-imports=silent', '--cache-dir=/dev/null', ...files]
+  const options = { cwd: dataDir, env: { MYPYPATH: join(root, 'clients/python/src') } }
+  const { stdout } = await promisify(execFile)(python, args, options).catch((failure) => failure)
+  expect(stdout).toBe('Success: no issues found in 3 source files\n')
 })

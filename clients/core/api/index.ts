@@ -55,9 +55,10 @@ async function send(http: Http, [method, pattern, result]: Route, input: AnyInpu
 
 /** Yields each page of a list, such as `pages(api.listLots, { id })`. A stream is read up to its current end. */
 export async function* pages<
-  Given extends { readonly query?: { readonly after?: unknown } },
+  // A list without a required argument also takes `undefined`.
+  Given extends { readonly query?: { readonly after?: unknown } } | undefined,
   Page extends { readonly next?: unknown; readonly isEnd?: boolean },
->(list: (input: Given) => Promise<Page>, input: NoInfer<Given>): AsyncGenerator<Page> {
+>(list: (input: Given) => Promise<Page>, input: NoInfer<NonNullable<Given>>): AsyncGenerator<Page> {
   let page = await list(input)
   yield page
   while (page.next !== undefined && page.isEnd !== true) {

@@ -2,7 +2,7 @@
  * Builds the response to a bid frame from the outcome of its command.
  *
  * A rejected bid gets `bid_rejected`. An `error` frame means that no decision is known.
- * Source: docs/reference/protocol.md, "WebSocket".
+ * Source: docs/reference/websocket.md.
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'

@@ -1,7 +1,7 @@
 /**
  * Answers a frame with an error; the socket stays open.
  *
- * Invariant: the answer repeats the id of the frame, where it has one. Source: docs/reference/protocol.md, "WebSocket".
+ * Invariant: the answer repeats the id of the frame, where it has one. Source: docs/reference/websocket.md.
  */
 import type { ClientFrame, FrameId } from '../../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../../protocol/encode.ts'
