@@ -16,6 +16,7 @@ import { fail } from './core/assert.ts'
 import type {
   Command,
   CommandDefinition,
+  Rejected,
   Reply,
   RequestedCommand,
   RequestRules,
@@ -154,11 +155,17 @@ function answerOnce(
   if (reply.ok) {
     rules.noteLast(state, command, key, reply)
     requests.remember({ subject, requestId, digest, atMs, reply })
-  }
-  // Whether a field of an edit is valid depends on the other terms, which may change.
-  else if (mayTurn(reply.code, state.group) || reply.field !== undefined)
+  } else if (mayBeAcceptedLater(state, rules, reply))
     refusals.remember({ subject, requestId, digest, atMs, reply })
   return reply
+}
+
+/** Whether a late copy of a refused request could be accepted, so that its refusal must be remembered. */
+function mayBeAcceptedLater({ group }: State, { isOwnRow }: RequestRules<Command>, reply: Rejected): boolean {
+  // Whether a field of an edit is valid depends on the other terms, which may change.
+  if (mayTurn(reply.code, group) || reply.field !== undefined) return true
+  // Any obstacle to a bid can go: a draft is published, or a bidder is no longer related to the seller.
+  return isOwnRow && reply.code !== 'terms_invalid' && group.has('final_refusals')
 }
 
 /**
@@ -176,9 +183,8 @@ function keyOf(
 
 /**
  * Whether an unknown request may have been answered and then forgotten. That holds for a retry that is old
- * enough to have been evicted, unless the rows prove that it was never accepted. Past the deduplication
- * window that proof is not enough, because rejections are forgotten too, and a rejected request must not
- * succeed later.
+ * enough to have been evicted, unless the rows prove that it was never accepted. That proof is not enough
+ * where a rejection may have been forgotten, because a rejected request must not succeed later.
  */
 function mayBeForgotten(
   { atMs, state }: EntryContext,
@@ -187,14 +193,13 @@ function mayBeForgotten(
 ): boolean {
   const { ageMs = 0, subject } = command
   if (ageMs === 0) return false
-  const { requests, limits } = state
+  const { group, refusals, requests } = state
   const sentMs = atMs - ageMs
-  if (sentMs - limits.requestTransitMs <= requests.expiredUntilMs(atMs))
-    return rules.isMade?.(state, command) !== true
-  const isOld =
-    sentMs - limits.requestTransitMs <= requests.forgottenUntilMs(atMs) ||
-    sentMs - limits.requestOwnTransitMs <= requests.ownForgottenUntilMs(subject)
-  return isOld && !rules.wasNeverAccepted(state, command)
+  const mayHaveBeenRefused =
+    refusals.mayHaveExpired(sentMs, atMs) ||
+    (group.has('final_refusals') && refusals.mayHaveEvicted(subject, sentMs))
+  if (mayHaveBeenRefused) return rules.isMade?.(state, command) !== true
+  return requests.mayHaveEvicted(subject, sentMs) && !rules.wasNeverAccepted(state, command)
 }
 
 /** The result of applying one entry. */

@@ -1,7 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import type { Command } from './core/domain.ts'
+import type { Command, Reply } from './core/domain.ts'
+import { featureNumbers } from './core/feature-numbers.ts'
+import { knownFeatures } from './core/features.ts'
 import { limits } from './core/limits.ts'
 import { stateHash } from './state.ts'
 import { Sale } from './testing/sale.ts'
@@ -12,6 +14,15 @@ const extension = {
   auctionId: 'a1' as AuctionId,
   operator: false,
   byMs: 3_600_000,
+} as const
+
+const bobsBid = {
+  type: 'place_bid',
+  subject: 'bob' as SubjectId,
+  requestId: 'first' as RequestId,
+  auctionId: 'a1' as AuctionId,
+  amount: 500,
+  kind: 'max',
 } as const
 
 function sale(few = limits): Sale {
@@ -77,6 +88,52 @@ describe('request ids', () => {
     expect(one.view().extensions).toBe(2)
     expect(stateHash(one.state)).toBe(stateHash(one.restart().state))
     expect([limits.refusalsPerSubjectMax, limits.refusalsMax]).toEqual([16, 50_000])
+  })
+
+  describe('REQUEST9: the retry of a refused bid', () => {
+    /** Bob's bid is refused during a pause. Others are refused after it, and he sends it again 20 s later. */
+    function retryAfter(one: Sale, others: readonly string[]): Reply {
+      one.manage('pause_auction')
+      one.bid('bob', 500, 'max', 'a1', 'first')
+      for (const [at, bidder] of others.entries()) one.pass(1).bid(bidder, 200, 'max', 'a1', `other-${at}`)
+      one.manage('resume_auction')
+      return one
+        .pass(20_000)
+        .restart()
+        .ask({ ...bobsBid, ageMs: 20_000 + others.length })
+    }
+
+    it.each([
+      ['is refused again after 20 of his own', limits, Array(20).fill('bob'), 'auction_not_open'],
+      ['is unknown after 1,024 of his own', limits, Array(1_024).fill('bob'), 'outcome_unknown'],
+      [
+        'is unknown when others have displaced it',
+        { ...limits, refusalsMax: 2 },
+        ['eve', 'kim'],
+        'outcome_unknown',
+      ],
+    ])('%s', (_, few, others, code) => {
+      const one = sale(few)
+      expect(retryAfter(one, others)).toMatchObject({ ok: false, code })
+      expect(one.view().bidCount).toBe(0)
+      expect(one.pass(10_000).ask({ ...bobsBid, requestId: 'new' as RequestId, ageMs: 1_000 })).toMatchObject(
+        { ok: true },
+      )
+    })
+
+    it('counts as before while the feature is off', () => {
+      const one = sale()
+      one.state.group.features = knownFeatures.filter((feature) => feature !== featureNumbers.final_refusals)
+      expect(retryAfter(one, Array(20).fill('bob'))).toMatchObject({ ok: true })
+    })
+
+    it('is refused again when its auction has been created since', () => {
+      const one = sale()
+      const early = one.bid('bob', 500, 'max', 'a2', 'early')
+      one.auction('a2')
+      expect(early).toMatchObject({ code: 'auction_not_found' })
+      expect(one.bid('bob', 500, 'max', 'a2', 'early')).toEqual(early)
+    })
   })
 
   it('REQUEST1: a restart keeps them', () => {

@@ -67,8 +67,8 @@ export class RequestMemory {
   private readonly lastFind: { hash: number; stale: number | undefined } = { hash: 0, stale: undefined }
   private readonly group: Group
   private readonly kind: RequestKind
+  private readonly limits: Limits
   private readonly windowMs: number
-  private readonly perSubjectMax: number
   private readonly max: number
 
   constructor(changes: Changes, group: Group, limits: Limits, kind: RequestKind = 'requests') {
@@ -76,7 +76,7 @@ export class RequestMemory {
     this.group = group
     this.kind = kind
     this.windowMs = limits.requestWindowMs
-    this.perSubjectMax = kind === 'requests' ? limits.requestsPerSubjectMax : limits.refusalsPerSubjectMax
+    this.limits = limits
     this.max = kind === 'requests' ? limits.requestsMax : limits.refusalsMax
   }
 
@@ -100,20 +100,18 @@ export class RequestMemory {
     if (own.length > 2 * this.perSubjectMax) this.forget(own[0] as number, subject)
   }
 
-  /** The newest timestamp that has left the time window. */
-  expiredUntilMs(atMs: number): number {
-    return atMs - this.windowMs - 1
+  /** Whether a request that was first sent at `sentMs` may have left the time window by `atMs`. */
+  mayHaveExpired(sentMs: number, atMs: number): boolean {
+    return this.isExpired(sentMs - this.limits.requestTransitMs, atMs)
   }
 
-  /** The newest timestamp of a request that may have expired or been evicted by the group's limit. */
-  forgottenUntilMs(atMs: number): number {
-    return Math.max(this.expiredUntilMs(atMs), this.group.requestsForgottenMs)
-  }
-
-  /** The newest timestamp of a request that the subject's own limit may have evicted; 0 if none. */
-  ownForgottenUntilMs(subject: SubjectId): number {
+  /** Whether a request that was first sent at `sentMs` may have been evicted by the group's limit or by its subject's. */
+  mayHaveEvicted(subject: SubjectId, sentMs: number): boolean {
+    const { group, limits } = this
     const own = this.bySubject.get(subject) ?? none
-    return own.length >= 2 * this.perSubjectMax ? atMsOf(this.log.get(own[0] as number)) : 0
+    const ownUntilMs = own.length >= 2 * this.perSubjectMax ? atMsOf(this.log.get(own[0] as number)) : 0
+    const untilMs = this.kind === 'requests' ? group.requestsForgottenMs : group.refusalsForgottenMs
+    return sentMs - limits.requestTransitMs <= untilMs || sentMs - limits.requestOwnTransitMs <= ownUntilMs
   }
 
   /** Adjusts timestamps when cluster time jumps from `fromMs` to `toMs`, so that requests keep their age. */
@@ -122,6 +120,8 @@ export class RequestMemory {
     const shifted = (atMs: number): number => Math.max(0, toMs - Math.min(ageMax, Math.max(0, fromMs - atMs)))
     this.log.restamp(shifted)
     if (this.kind === 'requests') this.group.requestsForgottenMs = shifted(this.group.requestsForgottenMs)
+    else if (this.group.refusalsForgottenMs > 0)
+      this.group.refusalsForgottenMs = shifted(this.group.refusalsForgottenMs)
   }
 
   /** Forgets expired requests, oldest first, at most `count` of them. */
@@ -152,6 +152,15 @@ export class RequestMemory {
     return this.log.sorted()
   }
 
+  /** A retry is not run while its subject's list is full of younger requests, so a busy bidder needs a long list of each kind. */
+  private get perSubjectMax(): number {
+    const { refusalsPerSubjectMax, requestsPerSubjectMax } = this.limits
+    if (this.kind === 'requests') return requestsPerSubjectMax
+    return this.group.has('final_refusals')
+      ? Math.max(refusalsPerSubjectMax, requestsPerSubjectMax)
+      : refusalsPerSubjectMax
+  }
+
   /** The subject's request with this id, expired or not. Notes in `lastFind` what `remember` needs. */
   private lookUp(subject: SubjectId, requestId: RequestId, hash: number): RequestRecord | undefined {
     this.lastFind.hash = hash
@@ -179,6 +188,7 @@ export class RequestMemory {
   private makeRoom(): void {
     const oldest = this.log.first() as RequestTuple
     if (this.kind === 'requests') this.group.requestsForgottenMs = atMsOf(oldest)
+    else if (this.group.has('final_refusals')) this.group.refusalsForgottenMs = atMsOf(oldest)
     this.forgetTuple(oldest)
   }
 

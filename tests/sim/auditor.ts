@@ -330,8 +330,8 @@ export class Auditor {
     const reply = this.#run(command)
     this.#checkRepeat(command, reply)
     // An auction's row records no request until its first event. A bidder's row always does.
-    const isNamed = !reply.ok || reply.type !== 'auction' || reply.seq > 0
-    requests.note(request, reply, this.#atMs, isNamed ? place : undefined)
+    const isNamed = reply.ok && (reply.type !== 'auction' || reply.seq > 0)
+    requests.note(request, reply, this.#atMs, isNamed ? place : reply.ok ? undefined : placeOf(command))
     return reply
   }
 
@@ -540,6 +540,7 @@ export class Auditor {
     this.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
     this.#requests.hasCorrections ||= command.features.includes(featureNumbers.catalogue)
     this.#requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)
+    this.#requests.hasFinalRefusals ||= command.features.includes(featureNumbers.final_refusals)
     this.#actOfOperator({ act: command.type }, command.by)
     return { ok: true, type: 'done' }
   }

@@ -85,12 +85,14 @@ export class RememberedRequests {
   hasLastingRefusals = false
   /** With corrections, a request refused as `bid_binding` could be accepted later. */
   hasCorrections = false
+  hasFinalRefusals = false
   readonly #accepted = new Map<string, Entry>()
   #recent: Entry[] = []
   #refused: Entry[] = []
   /** The last accepted request in each row: a bidder in an auction, a managed auction, or a buyer. */
   readonly #last = new Map<string, Entry>()
   #forgottenMs = 0
+  #refusalForgottenMs = 0
 
   /** Finds a remembered request, with the reply that a retry must get. */
   find({ subject, requestId }: RequestOf, atMs: number): Entry | undefined {
@@ -119,14 +121,21 @@ export class RememberedRequests {
     return this.#accepted.get(keyOf(request))?.reply
   }
 
-  /** Whether an accepted request that was first sent `ageMs` ago may be forgotten by now. */
+  /** Whether the reply to a request that was first sent `ageMs` ago may be forgotten by now. */
   mayBeForgotten(subject: string, ageMs: number, atMs: number): boolean {
-    const own = this.#recent.filter((one) => one.subject === subject)
-    const oldestMs = own.length >= simLimits.requestsPerSubjectMax ? (own[0] as Entry).atMs : 0
-    const untilMs = Math.max(this.#forgottenMs, atMs - simLimits.requestWindowMs - 1)
-    const sentMs = atMs - ageMs
+    const isLost = (entries: readonly Entry[], perSubjectMax: number, forgottenMs: number): boolean => {
+      const own = entries.filter((one) => one.subject === subject)
+      const oldestMs = own.length >= perSubjectMax ? (own[0] as Entry).atMs : 0
+      const untilMs = Math.max(forgottenMs, atMs - simLimits.requestWindowMs - 1)
+      const sentMs = atMs - ageMs
+      return (
+        sentMs - simLimits.requestTransitMs <= untilMs || sentMs - simLimits.requestOwnTransitMs <= oldestMs
+      )
+    }
     return (
-      sentMs - simLimits.requestTransitMs <= untilMs || sentMs - simLimits.requestOwnTransitMs <= oldestMs
+      isLost(this.#recent, simLimits.requestsPerSubjectMax, this.#forgottenMs) ||
+      (this.hasFinalRefusals &&
+        isLost(this.#refused, simLimits.refusalsPerSubjectMax, this.#refusalForgottenMs))
     )
   }
 
@@ -138,7 +147,11 @@ export class RememberedRequests {
         ...(this.hasCorrections ? ['bid_binding'] : []),
       ]
       const codes = [...remembered, ...later]
-      if (request.content !== undefined && !codes.includes(reply.code) && reply.field === undefined) return
+      const isOfBid = this.hasFinalRefusals && place?.startsWith('bidder ') && reply.code !== 'terms_invalid'
+      const mayTurn = codes.includes(reply.code) || reply.field !== undefined || isOfBid
+      if (request.content !== undefined && !mayTurn) return
+      if (this.hasFinalRefusals && this.#refused.length >= simLimits.refusalsMax)
+        this.#refusalForgottenMs = (this.#refused[0] as Entry).atMs
       this.#refused = withinBounds([...this.#refused, entry], simLimits.refusalsPerSubjectMax)
       this.#refused = this.#refused.slice(-simLimits.refusalsMax)
       return

@@ -62,4 +62,6 @@ export const featureNumbers = {
   customer_accounts: 25,
   /** Imported wins are announced when staff confirm them, and staff see failed payment pages and disputes of unknown outcome. */
   outside_checks: 26,
+  /** Every refusal of a bid is remembered, and a retry whose refusal may be forgotten is not run. */
+  final_refusals: 27,
 } as const satisfies Readonly<Record<string, number>>

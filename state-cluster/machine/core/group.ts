@@ -28,6 +28,7 @@ const row = record('group', {
   features: list(count),
   cuts: added(list(count)),
   archiveBusyUntilMs: added(count),
+  refusalsForgottenMs: added(count),
 })
 
 export class Group extends Stored {
@@ -39,6 +40,8 @@ export class Group extends Stored {
   /** The timestamp of the newest accepted request that was evicted before its window was over. */
   requestsForgottenMs = 0
   refusalsMade = 0
+  /** The same for refused requests. It stays 0 without the feature `final_refusals`. */
+  refusalsForgottenMs = 0
   outboxEntriesMade = 0
   /** Entries that found the outbox full. */
   outboxEntriesDropped = 0
@@ -86,7 +89,8 @@ export class Group extends Stored {
       this.shifts,
       this.features,
     ]
-    if (this.archiveBusyUntilMs > 0) value.push(this.cuts, this.archiveBusyUntilMs)
+    if (this.refusalsForgottenMs > 0) value.push(this.cuts, this.archiveBusyUntilMs, this.refusalsForgottenMs)
+    else if (this.archiveBusyUntilMs > 0) value.push(this.cuts, this.archiveBusyUntilMs)
     else if (this.cuts.length > 0) value.push(this.cuts)
     return value
   }

@@ -237,6 +237,7 @@ export interface Limits {
   readonly requestsMax: number
   /**
    * Refused requests remembered per subject, separately from accepted ones. The subject's own oldest one is forgotten.
+   * With the feature `final_refusals`, as many are remembered as accepted ones.
    */
   readonly refusalsPerSubjectMax: number
   /** Refused requests remembered per group. The oldest is forgotten. */
