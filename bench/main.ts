@@ -23,6 +23,12 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./commit.ts')).commit(options),
   },
   {
+    name: 'barrier',
+    description:
+      'the rate of reads with and without the read barrier, on three nodes and on one (needs a build)',
+    run: async (options) => (await import('./barrier.ts')).barrier(options),
+  },
+  {
     name: 'guard',
     description:
       'under a minute: fails where a bid costs much more processor time than was recorded (needs a build)',

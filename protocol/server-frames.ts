@@ -380,6 +380,13 @@ export type StreamEventBody = z.infer<typeof streamEvent>
 
 export const streamEventTypes = Object.keys(streamEvents) as readonly StreamEventBody['type'][]
 
+const possiblyStale = z
+  .literal(true)
+  .exactOptional()
+  .describe(
+    'No leader has confirmed the snapshot, so it may lack acknowledged changes. They follow as events',
+  )
+
 export const serverFrames = {
   hello: z
     .strictObject({
@@ -399,6 +406,7 @@ export const serverFrames = {
       auction: auctionView,
       epoch: count,
       seq: count,
+      possiblyStale,
     })
     .describe('A snapshot: events from `seq + 1` on follow'),
   resumed: z
@@ -543,6 +551,7 @@ export const serverFrames = {
       replyTo,
       bookId: z.string(),
       depth: count,
+      possiblyStale,
     })
     .describe('A `book_snapshot` follows, then `book_changed`'),
   book_unsubscribed: z.strictObject({ type: z.literal('book_unsubscribed'), replyTo, bookId: z.string() }),

@@ -27,6 +27,7 @@ export const unitFolders = [
 const peers = [
   'services/after-sale/bus/pulsar.test.ts',
   'tests/browser/other-browsers.test.ts',
+  'tests/chaos/linearizability/',
   'tests/e2e/install-from-git.test.ts',
   'tests/e2e/proxies.test.ts',
   'tests/e2e/quickfix-sessions.test.ts',

@@ -177,6 +177,11 @@ export interface Cluster {
   read<Args, Answer>(this: object, read: Read<Args, Answer>, args: Args): Promise<Answer>
   /** Makes later reads of a group show all that is committed now. Absent where they always do. */
   readBarrier?(this: object, groupId: GroupId): Promise<void>
+  /**
+   * The read barrier of clients' requests, for all groups by default. Concurrent callers share it. It never rejects, but
+   * resolves with false if no leader confirms in time: later reads may then be stale. Absent where reads are always current.
+   */
+  confirmReads?(this: object, groups?: readonly GroupId[]): Promise<boolean>
   /** Absent where the replicas are in this process. */
   readonly presence?: Presence
   /** The state nodes, and the servers, monitors and tools that are connected to them. Rejects with `ClusterError`. */

@@ -291,6 +291,7 @@ export const auctionOperations = {
     permission: 'bids.place',
     link: 'body.auctionId',
     audit: 'none',
+    skipsBarrier: true,
   },
   buyNow: {
     ...bid('/auctions/:id/buy-now', 'buyNow', 'Buys at the buy-now price'),
@@ -298,6 +299,7 @@ export const auctionOperations = {
     permission: 'bids.place',
     link: 'path.id',
     audit: 'none',
+    skipsBarrier: true,
   },
   withdrawBid: {
     ...bid(
@@ -309,6 +311,7 @@ export const auctionOperations = {
     permission: 'bids.place',
     link: 'path.id',
     audit: 'none',
+    skipsBarrier: true,
   },
   commitBid: {
     ...bid('/auctions/:id/commit-bid', 'commitBid', 'Commits to a sealed bid'),
@@ -316,6 +319,7 @@ export const auctionOperations = {
     permission: 'bids.place',
     link: 'path.id',
     audit: 'none',
+    skipsBarrier: true,
   },
   revealBid: {
     ...bid('/auctions/:id/reveal-bid', 'revealBid', 'Reveals the bid behind a commitment'),
@@ -323,5 +327,6 @@ export const auctionOperations = {
     permission: 'bids.place',
     link: 'path.id',
     audit: 'none',
+    skipsBarrier: true,
   },
 } as const satisfies Readonly<Record<string, Operation>>

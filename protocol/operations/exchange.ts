@@ -202,6 +202,7 @@ export const exchangeOperations = {
     permission: 'bids.place',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
   },
   replaceOrder: {
     ...order('/orders/replace', 'replaceOrder', orderPlaced, 'Changes price or quantity of an order'),
@@ -209,6 +210,7 @@ export const exchangeOperations = {
     permission: 'bids.place',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
   },
   cancelOrder: {
     ...order('/orders/cancel', 'cancelOrder', ordersCancelled, 'Cancels an order'),
@@ -216,6 +218,7 @@ export const exchangeOperations = {
     permission: 'bids.place',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
   },
   cancelOrders: {
     ...order('/orders/cancel-all', 'cancelOrders', ordersCancelled, 'Cancels all orders of a session'),
@@ -223,6 +226,7 @@ export const exchangeOperations = {
     permission: 'bids.place',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
   },
   batchOrders: {
     ...order(
@@ -235,5 +239,6 @@ export const exchangeOperations = {
     permission: 'bids.place',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
   },
 } as const satisfies Readonly<Record<string, Operation>>

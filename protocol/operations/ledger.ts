@@ -48,6 +48,7 @@ export const ledgerOperations = {
     permission: 'public',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
     status: 200,
     isBinary: true,
   },

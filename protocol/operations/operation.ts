@@ -90,6 +90,11 @@ interface Definition {
   readonly isConditional?: true
   /** The operation's own problem codes, in addition to those that any request can get. */
   readonly refusals?: readonly ProblemCode[]
+  /**
+   * Skips the read barrier, because the operation reads no replicated state before its command, or only content that is
+   * addressed by version. Health probes skip it too.
+   */
+  readonly skipsBarrier?: true
   /** Not rate limited: a health probe. */
   readonly isProbe?: true
   /** The operation is an older alias of another one. */

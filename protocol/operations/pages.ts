@@ -47,6 +47,7 @@ export const pageOperations = {
     permission: 'public',
     link: 'none',
     audit: 'none',
+    skipsBarrier: true,
     query: 'picture',
     status: 200,
     mediaTypes: pictureTypes,

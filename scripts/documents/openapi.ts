@@ -17,6 +17,7 @@ import * as purchaseAnswers from '../../protocol/billing/purchases.ts'
 import * as resaleAnswers from '../../protocol/billing/resale.ts'
 import { watchListBody } from '../../protocol/buyers.ts'
 import * as catalogueAnswers from '../../protocol/catalogue-answers.ts'
+import { staleHeader } from '../../protocol/consistency.ts'
 import * as exchangeAnswers from '../../protocol/exchange-answers.ts'
 import { peopleBody, peopleImportedBody, personAddedBody } from '../../protocol/guests.ts'
 import * as httpAnswers from '../../protocol/http-answers.ts'
@@ -161,6 +162,11 @@ function withIgnoredFields(schemas: Record<string, Json>): Record<string, Json> 
   return schemas
 }
 
+const staleMark = {
+  description: 'No leader has confirmed the response, so it may lack acknowledged changes',
+  schema: { type: 'string', enum: ['true'] },
+}
+
 const ignoredHeader = {
   description:
     'Fields of the request that the server does not know: percent-encoded paths, separated by commas',
@@ -237,11 +243,24 @@ function requestOf(body: HttpBodyName): Json {
 const filesOf = (types: readonly string[]): Json =>
   Object.fromEntries(types.map((type) => [type, { schema: { type: 'string', format: 'binary' } }]))
 
-function answerOf({ answer, body, headers = [], isBinary, mediaTypes, status, summary }: Operation): Json {
+function answerOf(operation: Operation): Json {
+  const {
+    answer,
+    body,
+    headers = [],
+    isBinary,
+    isProbe,
+    mediaTypes,
+    method,
+    skipsBarrier,
+    status,
+    summary,
+  } = operation
   const description = status === 101 ? 'The connection is a WebSocket from now on' : summary
   const all = {
     ...Object.fromEntries(headers.map((name) => [name, { schema: { type: 'string' } }])),
     ...(body !== undefined && { [ignoredFieldsHeader]: ignoredHeader }),
+    ...(method === 'GET' && !isProbe && !skipsBarrier && { [staleHeader]: staleMark }),
   }
   const given = Object.keys(all).length > 0 && { headers: all }
   if (mediaTypes !== undefined) return { description, ...given, content: filesOf(mediaTypes) }

@@ -57,6 +57,8 @@ export interface ClusterOptions {
   /** Extra environment variables for all processes. */
   readonly env?: NodeJS.ProcessEnv
   readonly network?: Network
+  /** The port through which the other nodes reach a founding node, such as that of a proxy. Called in the nodes' order. */
+  readonly advertise?: (port: number) => Promise<number>
   /** Overrides a process's data folder, which by default is inside the cluster's folder. */
   readonly dataDirOf?: (name: string) => string | undefined
   /** Path of the `main.js` that a process runs. Default: the current build. */
@@ -108,7 +110,11 @@ export class TestCluster {
     const { nodes = 3, servers = 2, monitors = 0, hasNotifier = false } = this.#options
     const names = Array.from({ length: nodes }, (_, at) => `node-${at + 1}`)
     const ports = await Promise.all(names.map(() => freePort()))
-    const members = names.map((name, at) => `${at + 1}=${this.#network.addressOf(name)}:${ports[at]}`)
+    const members: string[] = []
+    for (const [at, port] of ports.entries()) {
+      const advertised = (await this.#options.advertise?.(port)) ?? port
+      members.push(`${at + 1}=${this.#network.addressOf(`node-${at + 1}`)}:${advertised}`)
+    }
     for (const [at, port] of ports.entries())
       await this.#addNode(at + 1, ['--members', members.join(',')], port)
     await Promise.all(this.nodes.map((node) => node.start()))

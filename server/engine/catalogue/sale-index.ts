@@ -4,6 +4,7 @@
  * Events only mark a lot as outdated, and the next reader has it read again, so no rule of the state machine is repeated here.
  */
 import { createHash } from 'node:crypto'
+import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { CardPrices, CardTexts, CatalogueSummary } from '../../../protocol/browsing.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
@@ -15,7 +16,6 @@ import { addCapped } from '../../../protocol/money.ts'
 import { matchWords, type SearchText, searchTextOf } from '../../../protocol/search.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { wireView } from '../frames/frames.ts'
-import { SharedRead } from '../ws/shared-read.ts'
 import { findSectionId, summariseSections } from './section-summaries.ts'
 
 const lotsPerRead = 100

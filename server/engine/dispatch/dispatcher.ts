@@ -1,7 +1,7 @@
 /**
  * Runs an operation as its entry in `protocol/operations` declares:
  *
- *   link scope ──► guard (loads the resource) ──► rules ──► handler ──► audit event
+ *   read barrier ──► link scope ──► guard (loads the resource) ──► rules ──► handler ──► audit event
  *
  * An operation without a resource, such as a bid, costs no read here.
  */
@@ -14,6 +14,7 @@ import type { AnyRule, Policy } from '../access/rules.ts'
 import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { AuditLog } from './audit.ts'
+import { withReadBarrier } from './barrier.ts'
 
 type Handler = (call: Call, body: unknown, resource: unknown) => Outcome
 
@@ -66,7 +67,7 @@ function buildRoute(
       ? decision.then((later) => proceed(call, body, later))
       : proceed(call, body, decision)
   }
-  return routeOf(id, operation, (call, body) =>
-    call.identity?.link === undefined ? dispatch(call, body) : confineToSale(operation, call, body, dispatch),
-  )
+  const confine = (call: Call, body: unknown): Outcome =>
+    call.identity?.link === undefined ? dispatch(call, body) : confineToSale(operation, call, body, dispatch)
+  return routeOf(id, operation, withReadBarrier(operation, confine))
 }

@@ -346,10 +346,12 @@ export class Http {
     // Set `Vary` even without an Origin header, or a cache could serve this response to a page of an allowed
     // origin.
     if (!isForAll) headers['Vary'] = [answer.headers['Vary'], 'Origin'].filter(Boolean).join(', ')
-    if (origin !== '' && (isForAll || config.corsOrigins.includes(origin))) {
+    // Without `Vary`, a response that a cache may keep needs the header whoever requested it first.
+    const isCacheable = headers['Cache-Control'] !== 'no-store'
+    if (isForAll ? origin !== '' || isCacheable : config.corsOrigins.includes(origin)) {
       headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
       headers['Access-Control-Expose-Headers'] =
-        'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs'
+        'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs, Possibly-Stale'
     }
     return { ...answer, headers, isLast }
   }

@@ -75,6 +75,7 @@ export class ReadQueue {
       ...(presence && { presence }),
       ...(survey && { survey }),
       ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
+      ...(cluster.confirmReads && { confirmReads: cluster.confirmReads.bind(cluster) }),
       read: this.#reading('oldest', client && `requests ${client}`),
       groupOf: (auctionId) => cluster.groupOf(auctionId),
       add: (groupId, command, followers, lane) => cluster.add(groupId, command, followers, lane),

@@ -13,6 +13,7 @@
  * latest levels in place of the updates that it missed.
  * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER4, FLOW14.
  */
+import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { FrameId } from '../../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
 import type { BookEvent, Levels, Side } from '../../../protocol/exchange.ts'
@@ -48,7 +49,7 @@ const changesPerChecksum = 100
 const flushedBytes = 4 * 1024
 
 export interface BooksContext {
-  readonly cluster: Pick<Cluster, 'groupOf' | 'read'>
+  readonly cluster: Pick<Cluster, 'confirmReads' | 'groupOf' | 'read'>
   /** Calls `work` when this turn of the event loop is over. */
   readonly afterTurn: (work: () => void) => void
   readonly sweeps: TaskScheduler
@@ -63,6 +64,8 @@ interface Watcher {
   depth: number
   /** The `subscribe_book` frames that have no response yet. */
   asked: FrameId[]
+  /** False if the read barrier found no leader. */
+  readonly isConfirmed: boolean
   /** The client is not reading. It gets the latest levels once it does. */
   isBehind: boolean
   /** The `Shown.changes` count that this watcher has received, or -1 if it needs a snapshot. */
@@ -104,20 +107,56 @@ export class Books {
   readonly #books = new Map<string, Watched>()
   /** Position of the last event of each group that the feed has brought. */
   readonly #fed = new Map<GroupId, number>()
+  readonly #catchUps = new Map<GroupId, SharedRead<boolean>>()
 
   constructor(context: BooksContext) {
     this.#context = context
   }
 
+  /**
+   * Passes the read barrier for a book that is kept from the feed. Resolves with false if the book may be stale.
+   * Returns `undefined` where the feed is always current.
+   */
+  catchUp(bookId: string): Promise<boolean> | undefined {
+    const { cluster } = this.#context
+    if (cluster.confirmReads === undefined) return undefined
+    const groupId = cluster.groupOf(bookId as AuctionId)
+    const shared = this.#catchUps.get(groupId) ?? new SharedRead(() => this.#catchUp(groupId))
+    this.#catchUps.set(groupId, shared)
+    return shared.ask()
+  }
+
+  /** The feed has delivered all that a read shows (LINK9), so any read will do. */
+  async #catchUp(groupId: GroupId): Promise<boolean> {
+    const { cluster } = this.#context
+    if (!(await cluster.confirmReads?.([groupId]))) return false
+    return cluster.read(reads.house, { groupId }).then(
+      () => true,
+      () => false,
+    )
+  }
+
   /** Subscribes a session to a book, or changes its depth. The response is sent once the book has loaded. */
-  subscribe(session: SocketSession, replyTo: FrameId, bookId: string, depth: number): void {
+  subscribe(
+    session: SocketSession,
+    replyTo: FrameId,
+    bookId: string,
+    depth: number,
+    isConfirmed = true,
+  ): void {
     const known = this.#books.get(bookId)
     const watched = known ?? this.#begin(bookId)
     // Send pending changes to the existing watchers first.
     this.#publish(watched)
     const before = watched.watchers.get(session)
     if (before !== undefined) forgetDepth(watched, before.depth)
-    const watcher = { depth, asked: [...(before?.asked ?? []), replyTo], isBehind: false, changes: -1 }
+    const watcher = {
+      depth,
+      asked: [...(before?.asked ?? []), replyTo],
+      isConfirmed,
+      isBehind: false,
+      changes: -1,
+    }
     watched.watchers.set(session, watcher)
     session.books.add(bookId)
     const shown = watched.shown.get(depth)
@@ -313,8 +352,9 @@ export class Books {
   /** Sends any pending responses, then a snapshot of the levels as of the last sweep. */
   #show({ id: bookId, shown }: Watched, session: SocketSession, watcher: Watcher): void {
     const { asked, depth } = watcher
+    const mark = watcher.isConfirmed ? {} : ({ possiblyStale: true } as const)
     for (const replyTo of asked)
-      session.send(encodeServerFrame({ type: 'book_subscribed', replyTo, bookId, depth }))
+      session.send(encodeServerFrame({ type: 'book_subscribed', replyTo, bookId, depth, ...mark }))
     watcher.asked = []
     watcher.isBehind = false
     const { asks, bids, changes, lastPrice, phase, seq } = shown.get(depth) as Shown

@@ -11,6 +11,7 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { FrameId } from '../../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
@@ -39,9 +40,8 @@ import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
 import { buildPrompt } from './older-clients.ts'
 import { OwnReads } from './own-reads.ts'
 import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
-import { SharedRead } from './shared-read.ts'
 import type { SocketSession } from './socket-session.ts'
-import type { Audience, SubscriptionOf, TopicOf } from './subscription.ts'
+import type { Audience, Snapshot, SubscriptionOf, TopicOf } from './subscription.ts'
 
 type Subscription = SubscriptionOf<SocketSession>
 type Topic = TopicOf<SocketSession>
@@ -162,7 +162,7 @@ export class FanOut {
         this.#replay(subscription, page)
         see(subscription, missed.at(-1))
       } else {
-        const view = await this.#readFor(topic, topic.snapshot.ask())
+        const { isConfirmed, view } = await this.#readFor(topic, topic.snapshot.ask())
         const you = view === undefined ? undefined : await this.#standing(session, auctionId)
         if (hasEnded(subscription)) return
         if (view === undefined) {
@@ -173,7 +173,7 @@ export class FanOut {
           return
         }
         this.#owe(subscription, undefined)
-        session.send(snapshotFrame(replyTo, view, you))
+        session.send(snapshotFrame(replyTo, view, you, isConfirmed))
         subscription.fromSeq = view.seq
       }
     } catch (error) {
@@ -283,10 +283,12 @@ export class FanOut {
     return missed
   }
 
-  async #snapshot(auctionId: AuctionId, tail: EventTail): Promise<AuctionView | undefined> {
-    const view = await this.#context.cluster.read(reads.auction, { auctionId })
+  async #snapshot(auctionId: AuctionId, tail: EventTail): Promise<Snapshot> {
+    const { cluster } = this.#context
+    const isConfirmed = !cluster.confirmReads || (await cluster.confirmReads([cluster.groupOf(auctionId)]))
+    const view = await cluster.read(reads.auction, { auctionId })
     if (view !== undefined) tail.read(view, [])
-    return view
+    return { view, isConfirmed }
   }
 
   /** Ends a session's subscription to an auction. Returns false if it had none. */
@@ -603,12 +605,18 @@ function resumedFrame(
   return encodeServerFrame({ type: 'resumed', replyTo, auctionId, epoch, seq, ...yours })
 }
 
-function snapshotFrame(replyTo: FrameId, view: AuctionView, you: Standing | undefined): EncodedFrame {
+function snapshotFrame(
+  replyTo: FrameId,
+  view: AuctionView,
+  you: Standing | undefined,
+  isConfirmed: boolean,
+): EncodedFrame {
   return encodeServerFrame({
     type: 'subscribed',
     replyTo,
     auction: wireView(view, you),
     epoch: view.epoch,
     seq: view.seq,
+    ...(!isConfirmed && { possiblyStale: true }),
   })
 }

@@ -171,7 +171,7 @@ type ExchangeFrameType =
 
 function exchangeHandlers(
   context: FrameContext,
-): Pick<ClientFrameHandlers<SocketSession, void>, ExchangeFrameType> {
+): Pick<ClientFrameHandlers<SocketSession, void | Promise<void>>, ExchangeFrameType> {
   const { books, orders } = context
   const order = (session: SocketSession, frame: OrderRequest): void =>
     asTrader(context, session, frame.id, 1, (subject) => orders.ask(session, subject, frame))
@@ -193,23 +193,34 @@ function exchangeHandlers(
     },
 
     subscribe_book(session, { bookId, depth, id }) {
-      if (!session.books.has(bookId) && session.books.size >= booksPerSocketMax) {
-        const message = `a socket watches at most ${booksPerSocketMax} books`
-        return refuse(session, id, { code: 'limit_exceeded', message })
+      const subscribe = (isConfirmed: boolean): void => {
+        if (!session.books.has(bookId) && session.books.size >= booksPerSocketMax) {
+          const message = `a socket watches at most ${booksPerSocketMax} books`
+          return refuse(session, id, { code: 'limit_exceeded', message })
+        }
+        if (session.isOpen) books.subscribe(session, id, bookId, depth, isConfirmed)
       }
-      books.subscribe(session, id, bookId, depth)
+      return inTurn(
+        session,
+        turnOfBook(bookId),
+        () => books.catchUp(bookId)?.then(subscribe) ?? subscribe(true),
+      )
     },
 
     unsubscribe_book(session, { bookId, id }) {
-      if (!books.unsubscribe(session, bookId))
-        return refuse(session, id, {
-          code: 'not_subscribed',
-          message: 'this session does not watch that book',
-        })
-      session.send(encodeServerFrame({ type: 'book_unsubscribed', replyTo: id, bookId }))
+      return inTurn(session, turnOfBook(bookId), () => {
+        if (!books.unsubscribe(session, bookId))
+          return refuse(session, id, {
+            code: 'not_subscribed',
+            message: 'this session does not watch that book',
+          })
+        session.send(encodeServerFrame({ type: 'book_unsubscribed', replyTo: id, bookId }))
+      })
     },
   }
 }
+
+const turnOfBook = (bookId: string): string => `#${bookId}`
 
 /** A stream's key for `inTurn`. The slash keeps it apart from auction ids. */
 const turnOf = (stream: string): string => `/${stream}`

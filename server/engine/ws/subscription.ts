@@ -4,11 +4,12 @@
  * The session is a type parameter, so that sessions can hold their subscriptions and fan-out.ts can use sessions.
  * Invariant: only fan-out.ts changes what is here. Source: docs/reference/spec.md FLOW.
  */
+
+import type { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { AuctionView, OwnSince, Position, PrivateEvent } from '../../../state-cluster/index.ts'
 import type { EventTail } from './event-tail.ts'
 import type { Section } from './sections.ts'
-import type { SharedRead } from './shared-read.ts'
 
 /**
  * ```
@@ -46,6 +47,12 @@ export interface Audience {
   count: number
 }
 
+export interface Snapshot {
+  readonly view: AuctionView | undefined
+  /** False if the read barrier found no leader. */
+  readonly isConfirmed: boolean
+}
+
 /** An auction that at least one session is subscribed to. */
 export interface TopicOf<Session> {
   readonly auctionId: AuctionId
@@ -59,7 +66,7 @@ export interface TopicOf<Session> {
   lastEpoch: number
   readonly tail: EventTail
   /** The shared read of the auction's current view, for new subscribers. */
-  readonly snapshot: SharedRead<AuctionView | undefined>
+  readonly snapshot: SharedRead<Snapshot>
   /** A read in progress that will fill the tail. */
   reading: Promise<unknown> | undefined
 }

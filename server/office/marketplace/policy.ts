@@ -73,8 +73,6 @@ async function refusePaidChange(voids: PurchaseReach, call: Call, body: unknown)
   if (voids === 'exempted-purchases' && change.taxExempt === undefined) return undefined
   const book = await findBook(call)
   if ('headers' in book || !book.isMarketplace) return undefined
-  // The payment may have been recorded through another node.
-  await cluster.readBarrier?.(cluster.groupOf(book.id as AuctionId))
   const purchases = await readPurchases(cluster, { bookId: book.id })
   const reached = purchases.filter(
     (one) => one.voided === undefined && !isPledge && reaches[voids](one, change, book),

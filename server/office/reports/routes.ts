@@ -108,7 +108,6 @@ async function exportPage(
   const { group, ...start } = readCursor(cursor)
   const groupId = cluster.groups[group]
   if (groupId === undefined) return problemAnswer('cursor_unknown')
-  if (start.after === undefined) await cluster.readBarrier?.(groupId)
   const page = await cluster.read(reads.exportPage, { groupId, table, fromMs, toMs, limit, ...start })
   if (page === undefined) return problemAnswer('cursor_unknown')
   if (page.removedUntilMs !== undefined) {

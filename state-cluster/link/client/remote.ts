@@ -50,6 +50,7 @@ import {
 import { Feeds } from './feeds.ts'
 import { Leaders } from './leaders.ts'
 import { NodeLink, type NodeLinkOwner } from './node-link.ts'
+import { ReadBarrier } from './read-barrier.ts'
 import { type ReadRequest, type ReadRequestLimits, ReadRequests } from './read-requests.ts'
 import { collectReports } from './reports.ts'
 import { type CountLink, type ProposalLimits, RetryQueue } from './retry-queue.ts'
@@ -128,6 +129,7 @@ export interface RemoteCluster extends Cluster {
   readonly survey: () => Promise<Survey>
   /** Tells every connected node, for the view of the cluster. Delivery is not guaranteed. */
   announce(announcement: Announcement): void
+  confirmReads(groups?: readonly GroupId[]): Promise<boolean>
   /** The members of a group, as its leader knows them. */
   members(groupId: GroupId): Promise<readonly MemberRow[]>
   /** Asks a group's leader to change its members. Only `tool:NAME` principals are allowed to. */
@@ -161,6 +163,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   readonly #proposals: RetryQueue
   readonly #reads: ReadRequests
   readonly #feeds: Feeds
+  readonly #barriers = new Map<GroupId, ReadBarrier>()
   /** For each group, the newest index that an answer or a feed has shown to this process. */
   readonly #shown = new Map<GroupId, number>()
   #preferred: NodeLink | undefined
@@ -338,6 +341,23 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     this.#note(groupId, index)
   }
 
+  async confirmReads(groups = this.groups): Promise<boolean> {
+    return (await Promise.all(groups.map((groupId) => this.#barrierOf(groupId).pass()))).every(Boolean)
+  }
+
+  #barrierOf(groupId: GroupId): ReadBarrier {
+    const barrier =
+      this.#barriers.get(groupId) ??
+      new ReadBarrier({
+        clock: this.#options.timing.clock,
+        timeoutMs: this.#limits.attemptTimeoutMs,
+        findLeader: () => this.#leaders.of(groupId),
+        askLeader: () => this.readBarrier(groupId),
+      })
+    this.#barriers.set(groupId, barrier)
+    return barrier
+  }
+
   members(groupId: GroupId): Promise<readonly MemberRow[]> {
     return this.#reads.request({
       target: () => this.#leaders.of(groupId),
@@ -382,6 +402,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     this.#leaders.set(node, groupId, view)
     this.#choosePreferred()
     this.#proposals.leaderChanged(groupId)
+    this.#barriers.get(groupId)?.leaderChanged()
     this.#reads.flush()
   }
 

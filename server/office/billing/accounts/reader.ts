@@ -86,7 +86,6 @@ export class AccountsReader {
     const register = { groupId: firstGroup(this.#cluster), limit: 0 }
     const hasConsignors = (await this.#cluster.read(reads.consignorPage, register)).revision > 0
     for (const groupId of this.#cluster.groups) {
-      await this.#cluster.readBarrier?.(groupId)
       found.push(await this.#readDeposits(groupId, isInPeriod))
       // A derived purchase, or a payment with a date of receipt, is dated before its event, so the feed is read to its end.
       const isWanted = (event: BookEvent): boolean =>
@@ -110,7 +109,6 @@ export class AccountsReader {
     const isWanted = (event: BookEvent): boolean =>
       isInPeriod(event.type === 'purchase_recorded' ? event.soldAtMs : event.atMs)
     for (const groupId of this.#cluster.groups) {
-      await this.#cluster.readBarrier?.(groupId)
       for (const bookId of await this.#findBooks(groupId, fromMs, isWanted)) {
         await this.step(() => linkConsignors(this.#cluster, bookId))
         await this.readBook(

@@ -59,12 +59,10 @@ export async function readItems(
   cluster: Cluster,
   wanted: { readonly personIds?: readonly SubjectId[]; readonly except?: string } = {},
 ): Promise<Item[]> {
-  const readGroup = async (groupId: GroupId) => {
-    await cluster.readBarrier?.(groupId)
-    return readPages((after?: string) =>
+  const readGroup = (groupId: GroupId) =>
+    readPages((after?: string) =>
       cluster.read(reads.openPositions, { groupId, ...wanted, after: after ?? '' }),
     )
-  }
   const pages = (await Promise.all(cluster.groups.map(readGroup))).flat()
   if (pages.some(({ isReady }) => !isReady))
     throw new ClusterError('unavailable', 'earlier sales are still being entered in the accounts')

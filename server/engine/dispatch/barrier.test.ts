@@ -1,0 +1,78 @@
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
+import { staleHeader } from '../../../protocol/consistency.ts'
+import { openMarket } from '../../testing/market.ts'
+import { MemoryCluster } from '../../testing/memory-cluster.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+
+let house: TestHouse
+let auctionId: string
+let bookId: string
+let token: string
+let confirm = async (): Promise<boolean> => true
+
+beforeAll(async () => {
+  house = await TestHouse.openOn(
+    Object.assign(new MemoryCluster(systemClock), { confirmReads: () => confirm() }),
+  )
+  auctionId = await house.createAuction()
+  bookId = await openMarket(house)
+  token = await house.tokenFor('ann', 'bidder')
+})
+beforeEach(() => {
+  confirm = async () => true
+})
+afterAll(() => house.close())
+
+let amount = 1_000_000
+const bid = async (bidder: string) => {
+  amount *= 2
+  return house.ask('/bids', { token: bidder, body: { auctionId, amount, kind: 'exact' } })
+}
+
+test('READ1 a read and a snapshot wait for the barrier, and a bid and a probe do not', async () => {
+  const [client, other] = [await house.client(), await house.tokenFor('bob', 'bidder')]
+  const bidInBarrier = (bidder: string) => async (): Promise<boolean> => {
+    confirm = () => Promise.reject(new Error('only one barrier is expected'))
+    expect((await bid(bidder)).status).toBeLessThan(300)
+    expect((await house.ask('/readyz')).status).toBe(200)
+    return true
+  }
+  confirm = bidInBarrier(token)
+  const read = await house.ask(`/auctions/${auctionId}`)
+  expect([read.body['price'], read.headers.has(staleHeader)]).toEqual([amount, false])
+  confirm = bidInBarrier(other)
+  const snapshot = await client.ask({ type: 'subscribe', auctionId })
+  expect(snapshot).toMatchObject({ auction: { price: amount, bidCount: 2 } })
+  expect(snapshot).not.toHaveProperty('possiblyStale')
+  confirm = async () => true
+  expect(await client.ask({ type: 'subscribe_book', bookId })).not.toHaveProperty('possiblyStale')
+})
+
+test('READ3 without a leader, reads and snapshots are marked, and a staff act is refused', async () => {
+  const client = await house.client()
+  confirm = async () => false
+  const read = await house.ask(`/auctions/${auctionId}`)
+  expect([read.status, read.headers.get(staleHeader)]).toEqual([200, 'true'])
+  expect(await client.ask({ type: 'subscribe', auctionId })).toMatchObject({
+    type: 'subscribed',
+    possiblyStale: true,
+  })
+  expect(await client.ask({ type: 'subscribe_book', bookId })).toMatchObject({
+    type: 'book_subscribed',
+    possiblyStale: true,
+  })
+  const paused = await house.ask(`/auctions/${auctionId}/pause`, { token: house.operatorToken, body: {} })
+  expect([paused.status, paused.body['code']]).toEqual([503, 'unavailable'])
+  expect((await house.ask(`/auctions/${auctionId}`)).body['status']).toBe('open')
+})
+
+test('READ3 content that is addressed by version is not marked, and any cached copy works for another site', async () => {
+  const sale = await house.ask('/sales', { token: house.operatorToken, body: { title: 'A gala' } })
+  const index = `/sales/${sale.body['id']}/index`
+  const { version } = Object((await house.ask(index)).body['summary'])
+  confirm = async () => false
+  const { headers } = await house.ask(`${index}/texts?lots=1&version=${version}`)
+  expect(headers.get('cache-control')).toContain('immutable')
+  expect([headers.has(staleHeader), headers.get('access-control-allow-origin')]).toEqual([false, '*'])
+})

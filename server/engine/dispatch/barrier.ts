@@ -1,0 +1,32 @@
+/** Passes the read barrier before an operation, so that no handler needs one. Source: docs/internals/consistency.md. */
+import { staleHeader } from '../../../protocol/consistency.ts'
+import { isLaterPage } from '../../../protocol/operations/effects.ts'
+import type { Operation } from '../../../protocol/operations/operation.ts'
+import { ClusterError } from '../../../state-cluster/index.ts'
+import type { Call, Outcome } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+
+type Serve = (call: Call, body: unknown) => Outcome
+
+/** A staff act or the start of an export must not rest on stale state. Its audit event needs a leader anyway. */
+const needsLeader = ({ allowsOwn, audit, method }: Operation, { query }: Call): boolean =>
+  audit !== 'none' && (method !== 'GET' || !(allowsOwn || isLaterPage(query)))
+
+export function withReadBarrier(operation: Operation, serve: Serve): Serve {
+  if (operation.skipsBarrier || operation.isProbe) return serve
+  async function serveAfterBarrier(call: Call, body: unknown): Promise<HttpAnswer> {
+    const { cluster } = call
+    if (await cluster.confirmReads?.()) return serve(call, body)
+    if (!needsLeader(operation, call)) return markStale(await serve(call, body))
+    // A leader that is known by now may have been elected a moment ago.
+    if (cluster.status().ready && (await cluster.confirmReads?.())) return serve(call, body)
+    throw new ClusterError('unavailable', 'no leader confirmed the read barrier')
+  }
+  return (call, body) => (call.cluster.confirmReads === undefined ? serve : serveAfterBarrier)(call, body)
+}
+
+/** Content that is addressed by version is never stale, and a cache would keep the mark. */
+function markStale(answer: HttpAnswer): HttpAnswer {
+  if (answer.status >= 500 || answer.headers['Cache-Control']?.includes('immutable')) return answer
+  return { ...answer, headers: { ...answer.headers, [staleHeader]: 'true' } }
+}

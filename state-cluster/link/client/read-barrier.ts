@@ -1,0 +1,72 @@
+/**
+ * Asks one group's leader for its commit index, on behalf of all concurrent readers.
+ *
+ * One round is in flight at a time. It may have begun before a write that a later reader must see, so that reader joins the
+ * next round. Source: docs/reference/spec.md LINK9; Raft dissertation §6.4.
+ */
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import { SharedRead } from '../../../lib/runtime/shared-read.ts'
+import type { NodeLink } from './node-link.ts'
+
+interface ReadBarrierContext {
+  readonly clock: Clock
+  readonly timeoutMs: number
+  readonly findLeader: () => NodeLink | undefined
+  /** Resolves once later reads show all that the leader has committed. Waits for a leader if there is none. */
+  readonly askLeader: () => Promise<void>
+}
+
+interface Round {
+  readonly end: (isConfirmed: boolean) => void
+  asked: NodeLink | undefined
+}
+
+export class ReadBarrier {
+  readonly #context: ReadBarrierContext
+  readonly #rounds = new SharedRead(() => this.#runRound())
+  #round: Round | undefined
+  #hasFailed = false
+
+  constructor(context: ReadBarrierContext) {
+    this.#context = context
+  }
+
+  /** Resolves with false if no leader confirms in time. Never rejects. */
+  async pass(): Promise<boolean> {
+    return !this.#isLeaderless() && (await this.#rounds.ask())
+  }
+
+  /** A paused leader keeps its connection, so its successor is asked without waiting for it. */
+  leaderChanged(): void {
+    const [round, leader] = [this.#round, this.#context.findLeader()]
+    if (round?.asked !== undefined && leader !== undefined && leader !== round.asked) this.#ask(round)
+  }
+
+  /** Readers wait for one election, but not again and again through an outage. */
+  #isLeaderless(): boolean {
+    return this.#hasFailed && this.#context.findLeader() === undefined
+  }
+
+  async #runRound(): Promise<boolean> {
+    if (this.#isLeaderless()) return false
+    const { clock, timeoutMs } = this.#context
+    let cancelTimer = (): void => {}
+    const isConfirmed = await new Promise<boolean>((end) => {
+      cancelTimer = clock.setTimer(timeoutMs, () => end(false))
+      this.#round = { end, asked: undefined }
+      this.#ask(this.#round)
+    })
+    cancelTimer()
+    this.#round = undefined
+    this.#hasFailed = !isConfirmed
+    return isConfirmed
+  }
+
+  #ask(round: Round): void {
+    round.asked = this.#context.findLeader()
+    this.#context.askLeader().then(
+      () => round.end(true),
+      () => round.end(false),
+    )
+  }
+}

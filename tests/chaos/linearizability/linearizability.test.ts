@@ -1,0 +1,156 @@
+/**
+ * Records clients' bids and reads while nodes and servers are killed, paused and cut off, and has Porcupine check the history.
+ *
+ * Nodes reach each other through proxies, so a partition needs no root. Servers reach the nodes directly, and so can still read
+ * from a node that is cut off. Skipped if Go is not installed.
+ */
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { TestCluster } from '../../support/cluster.ts'
+import { builtMain, call, hasTool, removeFolder, temporaryFolder, until } from '../../support/processes.ts'
+import type { Station } from '../../support/station.ts'
+import { TcpProxy } from '../../support/tcp-proxy.ts'
+import { buildWithoutBarrier } from '../../support/without-barrier.ts'
+import { History, type Recorded } from './history.ts'
+
+/** Long enough for an election, and for the barrier's timeout. */
+const faultMs = 2_000
+const env = Object.fromEntries(
+  ['REQUESTS', 'BIDS'].flatMap((what) =>
+    ['PER_SECOND', 'BURST'].map((limit) => [`MARTILLO_${what}_${limit}`, '10000']),
+  ),
+)
+
+type Fault = (cluster: TestCluster, proxies: readonly TcpProxy[]) => unknown
+
+const cutOff =
+  (...nodes: readonly number[]): Fault =>
+  (_, proxies) => {
+    for (const at of nodes) (proxies[at] as TcpProxy).stuck = true
+  }
+
+const faults: readonly Fault[] = [
+  async (cluster) => (await cluster.untilLed()).kill(),
+  async (cluster) => (await cluster.untilLed()).pause(),
+  async (cluster) => {
+    const leader = await cluster.untilLed()
+    cluster.nodes.find((node) => node !== leader)?.pause()
+  },
+  (cluster) => (cluster.servers[0] as Station).kill(),
+  (cluster) => (cluster.servers[1] as Station).pause(),
+  cutOff(0),
+  cutOff(1),
+  cutOff(2),
+  async (cluster, proxies) => {
+    cutOff(0, 1, 2)(cluster, proxies)
+    await until('no node leads', async () => (await cluster.leader()) === undefined)
+  },
+]
+
+async function openHistory(cluster: TestCluster): Promise<History> {
+  const body = { title: 'A clock', openingBid: 1, durationMs: 3_600_000, increments: [{ from: 0, step: 1 }] }
+  const request = { token: cluster.operatorToken(), body }
+  const created = await Promise.all(cluster.serverUrls.map((url) => call(url, 'POST', '/auctions', request)))
+  expect(created.map(({ status }) => status)).toEqual([201, 201, 201])
+  return new History(
+    cluster.serverUrls,
+    created.map(({ body }) => String(body['id'])),
+  )
+}
+
+async function injectFaults(
+  cluster: TestCluster,
+  proxies: readonly TcpProxy[],
+  { counts }: History,
+): Promise<void> {
+  for (const fault of faults) {
+    await fault(cluster, proxies)
+    await sleep(faultMs)
+    for (const proxy of proxies) if (proxy.stuck) proxy.heal()
+    await cluster.heal()
+    for (const node of cluster.nodes) await cluster.untilCaughtUp(node)
+    const { accepted, reads } = counts
+    await until('bids and reads go on', () => counts.accepted > accepted + 20 && counts.reads > reads + 20)
+  }
+}
+
+async function recordHistory(main: string): Promise<History> {
+  const proxies: TcpProxy[] = []
+  const cluster = await TestCluster.open({
+    servers: 3,
+    env,
+    mainOf: () => main,
+    async advertise(port) {
+      const proxy = await TcpProxy.open({ host: '127.0.0.1', port })
+      proxies.push(proxy)
+      return proxy.address.port
+    },
+  })
+  const end = new AbortController()
+  try {
+    const history = await openHistory(cluster)
+    const clients = [0, 1, 2, 3].flatMap((at) => [
+      call(cluster.serverUrls[0] as string, 'POST', '/buyers', { body: { name: `Bidder ${at}` } }).then(
+        ({ body }) => history.keepBidding(at, String(body['token']), end.signal),
+      ),
+      history.keepReading(at === 0 ? 'snapshots' : 'reads', end.signal),
+    ])
+    await until('bidding has begun', () => history.counts.accepted > 20)
+    await injectFaults(cluster, proxies, history)
+    end.abort()
+    await Promise.all(clients)
+    return history
+  } finally {
+    end.abort()
+    await cluster.close()
+    await Promise.all(proxies.map((proxy) => proxy.close()))
+  }
+}
+
+describe.skipIf(!hasTool('go', 'go', ['version']))('READ4 linearizability', { timeout: 600_000 }, () => {
+  let folder: string
+  const check = (operations: readonly Recorded[]): string =>
+    execFileSync(join(folder, 'check'), { input: JSON.stringify(operations), encoding: 'utf8' }).trim()
+
+  beforeAll(() => {
+    folder = temporaryFolder()
+    execFileSync('go', ['build', '-o', join(folder, 'check')], {
+      cwd: fileURLToPath(new URL('.', import.meta.url)),
+    })
+  }, 300_000)
+  afterAll(() => removeFolder(folder))
+
+  test('the checker allows an old price only while the bid is in flight', () => {
+    const auctionId = 'clock'
+    const bid = {
+      kind: 'bid',
+      auctionId,
+      bidder: 0,
+      amount: 5,
+      outcome: 'accepted',
+      callUs: 0,
+      returnUs: 10,
+    } as const
+    const read = { kind: 'read', auctionId, amount: 0, bidCount: 0, returnUs: 20 } as const
+    expect(check([bid, { ...read, callUs: 9 }])).toBe('Ok')
+    expect(check([bid, { ...read, callUs: 11 }])).toBe('Illegal')
+  })
+
+  test('bids, reads and snapshots are linearizable under kills, pauses and partitions', async () => {
+    const { counts, operations } = await recordHistory(builtMain())
+    console.log('with the barrier', counts)
+    expect(check(operations)).toBe('Ok')
+    expect(counts.snapshots).toBeGreaterThan(20)
+    expect(counts.marked).toBeGreaterThan(0)
+  })
+
+  test('without the read barrier, the bids are linearizable and the reads are not', async () => {
+    const { counts, operations } = await recordHistory(buildWithoutBarrier(folder))
+    console.log('without the barrier', counts)
+    expect(check(operations.filter(({ kind }) => kind === 'bid'))).toBe('Ok')
+    expect(check(operations)).toBe('Illegal')
+  })
+})
