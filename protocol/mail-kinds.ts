@@ -46,3 +46,5 @@ export function mayReceiveMail(
   if (person.mailOptOut === true && !isAlwaysSent(kind)) return false
   return kind === 'INVITATION' || person.emailStatus !== 'unverified'
 }
+
+export const isMailKind = (kind: string): kind is MailKind => (mailKinds as readonly string[]).includes(kind)

@@ -74,7 +74,7 @@ function isAllowed(file: string, target: string) {
 }
 
 it('every import follows the table', () => {
-  expect(importsOf.get('server/server.ts')).toContain('state-cluster/index.ts')
+  expect(importsOf.get('server/engine/server.ts')).toContain('state-cluster/index.ts')
   expect(isAllowed('state-cluster/raft/log.ts', 'lib/runtime/clock.ts')).toBe(false)
   const wrong = [...importsOf].flatMap(([file, targets]) =>
     targets.filter((target) => !isAllowed(file, target)).map((target) => `${file} imports ${target}`),

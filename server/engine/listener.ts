@@ -3,16 +3,16 @@
 import { followChanges } from '../../lib/runtime/changes.ts'
 import { isLoopback } from '../../lib/runtime/networks.ts'
 import { messageBytesMax } from '../../protocol/limits.ts'
-import type { ServerOptions } from '../server-options.ts'
 import type { Admission } from './auth/admission.ts'
 import type { Http } from './http/http.ts'
+import type { EngineOptions } from './server-options.ts'
 import { openEdge } from './transport/open-edge.ts'
 import type { Edge, EdgeHandlers } from './transport/socket.ts'
 import { readTls, type TlsPair } from './transport/tls-files.ts'
 import type { Gateway } from './ws/gateway.ts'
 import type { SocketSession } from './ws/socket-session.ts'
 
-type ListenerOptions = Pick<ServerOptions, 'config' | 'clock' | 'logger'>
+type ListenerOptions = Pick<EngineOptions, 'config' | 'clock' | 'logger'>
 
 interface Receivers {
   readonly gateway: Gateway

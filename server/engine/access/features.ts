@@ -1,5 +1,5 @@
 /** The check for routes that need the `people` feature, which is off in an upgraded deployment until the operator switches it on. */
-import { type Cluster, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/index.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { firstGroup } from './revoked.ts'
@@ -20,3 +20,13 @@ export const featureOffAnswer = (name: ReturnType<typeof featureNameOf>): HttpAn
   })
 
 export const peopleOffAnswer = (): HttpAnswer => featureOffAnswer('people')
+
+/** A state node of an earlier release does not know the reads of people. Requests must still work then, without names. */
+export async function readUnlessUnsupported<T>(read: Promise<readonly T[]>): Promise<readonly T[]> {
+  try {
+    return await read
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'unsupported') return []
+    throw error
+  }
+}

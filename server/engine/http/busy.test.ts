@@ -2,8 +2,10 @@ import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import type { Reply } from '../../../state-cluster/index.ts'
-import { type RouteContext, routes } from '../../routes.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
+import { buildRoutes } from '../dispatch/dispatcher.ts'
+import { type Engine, openFeatures } from '../feature.ts'
+import { engineFeatures } from '../features.ts'
 import { Backlog } from '../limits/backlog.ts'
 import type { Call } from './route.ts'
 
@@ -29,14 +31,14 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     const context = {
       arrivals: { of: () => undefined },
       config: {},
-      intents: { define: () => {} },
       admission: { bid: () => 0, worked: () => {} },
       backlog,
       clock,
       cluster,
       metrics: { bids: counter, bidSeconds: counter, orders: counter, orderSeconds: counter },
-    } as unknown as RouteContext
-    const route = routes(context).find(
+    } as unknown as Engine
+    const { handlers, policies } = openFeatures<Engine>(engineFeatures, context)
+    const route = buildRoutes(handlers, policies).find(
       ({ operation }) => operation.method === 'POST' && operation.path === wanted,
     )
     const answers: unknown[] = []

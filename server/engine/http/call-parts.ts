@@ -9,11 +9,12 @@ import type { Span } from '../../../lib/runtime/traces.ts'
 import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
 import { followNext } from '../following.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { causeOf } from '../rejections/rejection-causes.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
+import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { type Explained, problemAnswer, rateAnswer } from './answers.ts'
 import type { Call } from './route.ts'
 
@@ -101,4 +102,12 @@ export function senderOf(call: Call, reason: string | undefined): Sender {
 
 export function invalid(detail: string): HttpAnswer {
   return problemAnswer('field_invalid', { detail })
+}
+
+/** Only staff get here, so the headers of their request can be trusted. */
+export function findSiteUrl({ publicUrl, serverTlsCert }: ServerConfig, request: HttpRequest): string {
+  if (publicUrl !== undefined) return publicUrl
+  const origin = request.header('origin')
+  if (/^https?:\/\/[^/]+$/.test(origin)) return origin
+  return `${serverTlsCert === undefined ? 'http' : 'https'}://${request.header('host')}`
 }

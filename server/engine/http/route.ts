@@ -46,7 +46,7 @@ export type Outcome = HttpAnswer | Promise<HttpAnswer>
 type QueryOf<Id extends OperationId> =
   OperationOf<Id> extends { readonly query: infer Name extends HttpQueryName } ? HttpQueryOf<Name> : undefined
 
-type BodyOf<Id extends OperationId> =
+export type BodyOf<Id extends OperationId> =
   OperationOf<Id> extends { readonly body: infer Name extends HttpBodyName }
     ? HttpBodyOf<Name>
     : OperationOf<Id> extends { readonly upload: unknown }

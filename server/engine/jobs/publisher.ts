@@ -13,7 +13,7 @@ import { type CancelTimer, sleep } from '../../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../../protocol/auction-view.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../../protocol/ids.ts'
 import { type MailMessage, mailEndpoint } from '../../../protocol/mail.ts'
-import { billingMailKinds, type MailKind } from '../../../protocol/mail-kinds.ts'
+import { billingMailKinds, isMailKind, type MailKind } from '../../../protocol/mail-kinds.ts'
 import {
   lineOf,
   matchingAuctionsMax,
@@ -25,17 +25,17 @@ import {
 } from '../../../protocol/notifications.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
-import {
-  isMailKind,
-  type MailContext,
-  prefetchRecipients,
-  prepareMail,
-} from '../../office/mail/outbox-mail.ts'
 import { wireView } from '../frames/frames.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { BidPace } from './bid-pace.ts'
 import { OutboxFacts } from './outbox-facts.ts'
-import { idleMs, type Publication, PublishedEntries, retryLimits } from './published-entries.ts'
+import {
+  idleMs,
+  type OutboxContext,
+  type Publication,
+  PublishedEntries,
+  retryLimits,
+} from './published-entries.ts'
 
 /** Receives notifications: the queue, or the notifier in the same process. */
 export interface NotificationSink {
@@ -55,7 +55,21 @@ export interface NotificationSink {
 
 type Message = NotificationMessage | MailMessage
 
-export interface PublisherContext extends MailContext {
+/** Turns outbox entries into e-mail notices. The office supplies it. */
+export interface OutboxMail {
+  /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
+  prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
+  /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
+  prepare(
+    context: OutboxContext,
+    entry: OutboxEntry,
+    timeline: number,
+    facts: OutboxFacts,
+  ): AsyncIterable<MailMessage>
+}
+
+export interface PublisherContext extends OutboxContext {
+  readonly mail?: OutboxMail | undefined
   readonly metrics: Pick<ServerMetrics, 'notifications' | 'notificationFailures' | 'notificationsDropped'>
   readonly sink: NotificationSink
   readonly windowMax: number
@@ -280,7 +294,7 @@ export class Publisher {
     })
     const fresh = page.filter(({ position }) => !entries.has(position))
     const facts = new OutboxFacts(cluster, fresh)
-    prefetchRecipients(this.#context, fresh, facts)
+    this.#context.mail?.prefetch(fresh, facts)
     for (const entry of page) {
       const { position } = entry
       if (!entries.has(position)) {
@@ -362,7 +376,7 @@ export class Publisher {
   }
 
   async #handMail({ entry, publication, timeline }: Published<MailKind>, facts: OutboxFacts): Promise<void> {
-    for await (const message of prepareMail(this.#context, entry, timeline, facts))
+    for await (const message of this.#context.mail?.prepare(this.#context, entry, timeline, facts) ?? [])
       if ((await this.#hasRoomFor(message.line, entry.kind)) && !this.#isStopped)
         this.#enqueue(message.line, message, entry, publication)
   }

@@ -15,12 +15,12 @@ import { tileWidth } from '../../../protocol/ledger/merkle.ts'
 import { attachVersions } from '../../../protocol/ledger/promised.ts'
 import type { ledgerOperations } from '../../../protocol/operations/ledger.ts'
 import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/index.ts'
-import type { OrderDesk } from '../../office/after-sale/routes.ts'
 import { may } from '../access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { PacedReads } from '../limits/paced-reads.ts'
+import type { FindOrderDesk } from '../server-options.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
 import { notFound, type Prover } from './prover.ts'
@@ -28,7 +28,7 @@ import { findBoundVersions, readConditions, readLotVersions } from './version-pa
 
 export interface LedgerContext {
   readonly cluster: Cluster
-  readonly orderDesk?: () => OrderDesk | undefined
+  readonly orderDesk?: FindOrderDesk
 }
 
 export function ledgerHandlers(

@@ -4,7 +4,7 @@ import type { ConditionsBody, VersionsBody } from '../../../protocol/ledger/answ
 import { readBinding } from '../../../protocol/ledger/promised.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/index.ts'
-import { readUnlessUnsupported } from '../../office/directory/contacts.ts'
+import { readUnlessUnsupported } from '../access/features.ts'
 
 type Reader = Pick<Cluster, 'read'>
 

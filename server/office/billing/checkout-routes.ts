@@ -26,18 +26,17 @@ import {
   reads,
   type TakingView,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
+import { isFeatureOn, readUnlessUnsupported } from '../../engine/access/features.ts'
 import { readStaffNames } from '../../engine/access/staff-names.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { readUnlessUnsupported } from '../directory/contacts.ts'
 import { entriesPerRead } from '../directory/directory.ts'
 import { parseQuery } from '../directory/search.ts'
 import { capSum, markCapped } from './capped-sums.ts'
 import { addOtherDebts } from './customers/debtors.ts'
-import { onBook, proposeToBook } from './find-book.ts'
+import { sendToBook } from './find-book.ts'
 import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
 
 /** Buyers in the result of one search. */
@@ -185,7 +184,7 @@ async function addLine(
     ...(lotId && { lineId: lotId }),
     ...(part && { part }),
   }
-  const reply = await proposeToBook(call, { type: 'add_invoice_line', ...onBook(call, book), ...line })
+  const reply = await sendToBook(call, book, 'add_invoice_line', { ...line })
   if (!reply.ok)
     return rejectionAnswer(reply, {
       details: {
@@ -217,7 +216,7 @@ async function removeLine(call: Call, book: BillingBookView): Promise<HttpAnswer
     (await call.cluster.read(reads.invoiceLine, { bookId: book.id, lineId }))
   if (!line || line.kind === 'lot')
     return problemAnswer('not_found', { detail: 'this sale has no such extra line' })
-  const reply = await proposeToBook(call, { type: 'remove_invoice_line', ...onBook(call, book), lineId })
+  const reply = await sendToBook(call, book, 'remove_invoice_line', { lineId })
   if (reply.ok) return { status: 204, headers: {}, body: '' }
   return rejectionAnswer(reply, {
     details: { state_changed: 'the line is on an invoice: cancel it with a credit note' },

@@ -44,7 +44,7 @@ import { findScope, type RegisterScope } from './consignor-scope.ts'
 import { invoicesOffAnswer } from './find-book.ts'
 import { linkConsignors } from './statements.ts'
 
-type ChangePerson = Handlers['changeBuyer']
+export type ChangePerson = Handlers['changeBuyer']
 
 /** `changePerson` decides who may change a person's details, because an e-mail address is a key to their account. */
 export function consignorHandlers(context: PeopleContext, changePerson: ChangePerson) {

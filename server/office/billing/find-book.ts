@@ -90,3 +90,21 @@ export async function readPurchases(
     after = page.next
   }
 }
+
+type BookCommand = Extract<Command, Pick<ReturnType<typeof onBook>, 'bookId' | 'requestId'>>
+export type BookCommandType = BookCommand['type']
+/** A command's own fields, without those that say who sends it to which book. */
+export type FieldsOf<Type extends BookCommandType> = Omit<
+  Extract<BookCommand, { readonly type: Type }>,
+  'type' | keyof ReturnType<typeof onBook>
+>
+
+/** Sends a command to a book as the caller. */
+export function sendToBook<Type extends BookCommandType>(
+  call: Call,
+  book: Parameters<typeof onBook>[1],
+  type: Type,
+  fields: NoInfer<FieldsOf<Type>>,
+): Promise<Reply> {
+  return proposeToBook(call, { type, ...onBook(call, book), ...fields } as unknown as BookCommand)
+}

@@ -9,7 +9,6 @@ import type { InvoiceStatus } from '../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/billing/invoices.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { isPractice } from '../../../protocol/practice.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,
@@ -120,7 +119,7 @@ export async function describeInvoices(
   const [issuer, staffNames, takesCards] = await Promise.all([
     readIssuer(cluster),
     isStaff ? readStaffNames(cluster) : undefined,
-    reader.buildPayUrl !== undefined && !isPractice(book.id) && isFeatureOn(cluster, 'cards'),
+    reader.buildPayUrl !== undefined && isFeatureOn(cluster, 'cards'),
   ])
   const howToPay = omit(issuer, ['name', 'address', 'taxId'])
   // The recipient's details are gone after the legal period, or were never known. The person may still have a record.

@@ -31,7 +31,7 @@ import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPaddleHolders } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
-import { findBook, onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
+import { findBook, onBook, proposeToBook, readBookIdsOf, sendToBook } from './find-book.ts'
 import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
 import { joinWithBids } from './paddle-links.ts'
 import { readPages } from './read-pages.ts'
@@ -104,9 +104,7 @@ export function resaleHandlers(context: ResaleContext) {
       return reply.ok ? offerAnswer(context, call, reply, 'buyer') : resaleRefusal(reply, true)
     },
     withdrawOffer: async (call, _, book) => {
-      const reply = await proposeToBook(call, {
-        type: 'withdraw_offer',
-        ...onBook(call, book),
+      const reply = await sendToBook(call, book, 'withdraw_offer', {
         offerId: idOf(call),
       })
       return reply.ok ? offerAnswer(context, call, reply, 'staff') : resaleRefusal(reply, true)

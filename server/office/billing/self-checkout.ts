@@ -7,7 +7,6 @@ import type { BillBody, BillsBody, CheckedOutBody } from '../../../protocol/door
 import { computeFeeCover, findCardFee } from '../../../protocol/guest-terms.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
 import { type BillingBookView, type PayerAccountView, reads } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -15,9 +14,9 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { capSum } from './capped-sums.ts'
-import type { Cards } from './cards/cards.ts'
+import { type Cards, findCards } from './cards/cards.ts'
 import { sumAccount } from './checkout-routes.ts'
-import { onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
+import { readBookIdsOf, sendToBook } from './find-book.ts'
 import { readIssuer } from './invoice-reader.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
 
@@ -55,7 +54,7 @@ async function readBill(
   const sums = sumAccount(account)
   const balance = sums.balance - unpaidCover
   const takesCard =
-    cards !== undefined && !isPractice(id) && balance > 0 && !findChargeFault(balance, currency)
+    findCards({ cards }, id) !== undefined && balance > 0 && !findChargeFault(balance, currency)
   const isPending = account.invoices.some((one) => one.balance > 0 && one.card?.status === 'pending')
   const { cardFee, collection } = sale?.terms ?? {}
   const feeCover =
@@ -118,7 +117,7 @@ async function checkOut(
     })
   const amount = coverFee ? (before.feeCover ?? 0) : 0
   if (amount !== before.unpaidCover) {
-    const covered = await proposeToBook(call, { type: 'cover_card_fee', ...onBook(call, book), amount })
+    const covered = await sendToBook(call, book, 'cover_card_fee', { amount })
     if (!covered.ok) return rejectionAnswer(covered)
   }
   const issued = await issueInvoices({ cluster, config: context.config }, book.id, { payerId })

@@ -8,18 +8,19 @@ import { randomBytes } from 'node:crypto'
 import pLimit from 'p-limit'
 import type { PayoutRecordedBody, StatementBody } from '../../../protocol/billing/consignors.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { formatMoney } from '../../../protocol/local-formats.ts'
-import { type BillingBookView, bookIdOfRecord, limits, type Reply } from '../../../state-cluster/index.ts'
+import { type OperationId, operations } from '../../../protocol/operations/index.ts'
+import { type BillingBookView, bookIdOfRecord, limits, type Rejected } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { theServer } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
-import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { BodyOf, Call, Handlers } from '../../engine/http/route.ts'
 import type { Prover } from '../../engine/ledger/prover.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { addOtherDebts } from './customers/debtors.ts'
-import { onBook, proposeToBook } from './find-book.ts'
+import { type BookCommandType, type FieldsOf, proposeToBook, sendToBook } from './find-book.ts'
 import { buildStatementProof } from './statement-proof.ts'
 import { readStatement, readStatements } from './statements.ts'
 
@@ -38,33 +39,24 @@ export function statementHandlers(prover: Prover) {
       withStatement(call, book, async (statement) =>
         jsonAnswer(200, (await addOtherDebts(call, book, [statement]))[0] as StatementBody),
       ),
-    addExpense: (call, expense, book) =>
-      withStatement(call, book, async ({ consignorId }) => {
-        const reply = await proposeToBook(call, {
-          type: 'add_expense',
-          ...onBook(call, book),
-          consignorId,
-          ...expense,
-        })
-        return respondWithChanged(call, book, reply, 201)
-      }),
-    removeExpense: (call, _, book) =>
-      withStatement(call, book, async ({ consignorId }) => {
-        const expenseId = call.params['expenseId'] ?? ''
-        if (bookIdOfRecord(expenseId) !== book.id)
-          return problemAnswer('not_found', { detail: 'there is no such expense' })
-        const reply = await proposeToBook(call, {
-          type: 'remove_expense',
-          ...onBook(call, book),
-          consignorId,
-          expenseId,
-        })
-        return respondWithChanged(call, book, reply, 200)
-      }),
+    addExpense: bindToStatement('addExpense', 'add_expense', {
+      fields: (expense, { consignorId }) => ({ consignorId, ...expense }),
+      refusals: details,
+    }),
+    removeExpense: bindToStatement('removeExpense', 'remove_expense', {
+      record: 'expense',
+      fields: (_, { consignorId, recordId }) => ({ consignorId, expenseId: recordId }),
+    }),
     recordPayout: (call, body, book) =>
       withStatement(call, book, (statement) => recordPayout(call, book, statement, body)),
-    undoPayout: (call, { reason }, book) =>
-      withStatement(call, book, (statement) => undoPayout(call, book, statement, reason)),
+    undoPayout: bindToStatement('undoPayout', 'undo_payout', {
+      record: 'payout',
+      fields: ({ reason }, { consignorId, recordId }) => ({ consignorId, payoutId: recordId, reason }),
+      refusals: {
+        state_changed: 'this payout is no longer on the statement',
+        terms_invalid: "this was entered on the customer's account, and may cover other sales: undo it there",
+      },
+    }),
     settleSale: (call, _, book) => settle(call, book),
     showStatementProof: (call, _, book) =>
       prover.admitted(() => withStatement(call, book, (statement) => prove(prover, call, book, statement)))(
@@ -97,15 +89,32 @@ const details = {
   reference_used: 'this consignor already has a payout with this reference, and another amount or method',
 }
 
-function respondWithChanged(
-  call: Call,
-  book: BillingBookView,
-  reply: Reply,
-  status: 200 | 201,
-): HttpAnswer | Promise<HttpAnswer> {
-  return reply.ok
-    ? withStatement(call, book, (statement) => jsonAnswer(status, statement))
-    : rejectionAnswer(reply, { details })
+interface Binding<Id extends OperationId, Type extends BookCommandType> {
+  /** The kind of record that the path names besides the consignor, as in `:payoutId`. */
+  readonly record?: string
+  /** The compiler checks that the operation's body gives the command's fields. */
+  fields(
+    body: BodyOf<Id>,
+    path: { readonly consignorId: SubjectId; readonly recordId: string },
+  ): FieldsOf<Type>
+  readonly refusals?: { readonly [Code in Rejected['code']]?: string }
+}
+
+/** Creates the handler of an operation that sends one command, and responds with the changed statement. */
+function bindToStatement<Id extends OperationId, Type extends BookCommandType>(
+  id: Id,
+  type: Type,
+  { fields, record, refusals = {} }: NoInfer<Binding<Id, Type>>,
+) {
+  return (call: Call, body: BodyOf<Id>, book: BillingBookView): Promise<HttpAnswer> =>
+    withStatement(call, book, async ({ consignorId }) => {
+      const recordId = call.params[`${record}Id`] ?? ''
+      if (record !== undefined && bookIdOfRecord(recordId) !== book.id)
+        return problemAnswer('not_found', { detail: `there is no such ${record}` })
+      const reply = await sendToBook(call, book, type, fields(body, { consignorId, recordId }))
+      if (!reply.ok) return rejectionAnswer(reply, { details: refusals })
+      return withStatement(call, book, (statement) => jsonAnswer(operations[id].status, statement))
+    })
 }
 
 async function recordPayout(
@@ -115,7 +124,7 @@ async function recordPayout(
   { again, amount, kind = 'payout', method, reference = '' }: HttpBodyOf<'recordPayout'>,
 ): Promise<HttpAnswer> {
   const payment = { consignorId, kind, amount, method, reference, ...(again && { again }) }
-  const reply = await proposeToBook(call, { type: 'record_payout', ...onBook(call, book), ...payment })
+  const reply = await sendToBook(call, book, 'record_payout', { ...payment })
   return withStatement(call, book, (statement) => {
     const { balance, currency, payouts } = statement
     if (!reply.ok) {
@@ -133,31 +142,6 @@ async function recordPayout(
       payout,
       ...(repeated && { repeated }),
     } satisfies PayoutRecordedBody)
-  })
-}
-
-async function undoPayout(
-  call: Call,
-  book: BillingBookView,
-  { consignorId }: StatementBody,
-  reason: string,
-): Promise<HttpAnswer> {
-  const payoutId = call.params['payoutId'] ?? ''
-  if (bookIdOfRecord(payoutId) !== book.id)
-    return problemAnswer('not_found', { detail: 'there is no such payout' })
-  const reply = await proposeToBook(call, {
-    type: 'undo_payout',
-    ...onBook(call, book),
-    consignorId,
-    payoutId,
-    reason,
-  })
-  if (reply.ok) return respondWithChanged(call, book, reply, 200)
-  return rejectionAnswer(reply, {
-    details: {
-      state_changed: 'this payout is no longer on the statement',
-      terms_invalid: "this was entered on the customer's account, and may cover other sales: undo it there",
-    },
   })
 }
 

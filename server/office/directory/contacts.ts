@@ -6,13 +6,8 @@
  */
 
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
-import {
-  type Cluster,
-  ClusterError,
-  type PaddleView,
-  type PersonView,
-  reads,
-} from '../../../state-cluster/index.ts'
+import { type Cluster, type PaddleView, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { seesAllPayers } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
@@ -33,16 +28,6 @@ export function pickContact({ email, name, phone }: Contact = {}): Contact {
 export function pickDetails(person: Details = {}): Details {
   const { postalAddress } = person
   return { ...pickContact(person), ...(postalAddress !== undefined && { postalAddress }) }
-}
-
-/** A state node of an earlier release does not know the reads of people. Requests must still work then, without names. */
-export async function readUnlessUnsupported<T>(read: Promise<readonly T[]>): Promise<readonly T[]> {
-  try {
-    return await read
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'unsupported') return []
-    throw error
-  }
 }
 
 /** Unknown and erased people are left out. `withRetained` adds those whose erasure is not finished. */

@@ -10,6 +10,7 @@ import { type Cluster, type Command, type PersonView, reads } from '../../../sta
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Directory, Person } from './directory.ts'
 import { refuseStep, type Step } from './import-plan.ts'
+import { findDetailsLock } from './person-access.ts'
 
 /** The rule of `PATCH /buyers/:id`. It gives `undefined` if this seller may change the person's details. */
 export type RefuseEdit = (
@@ -61,6 +62,11 @@ async function planContact(
   const { details, guest } = step
   let changes = listChanges(contactFields, person, guest)
   if (changes.length === 0) return []
+  const lock = findDetailsLock(directory.sale?.id)
+  if (lock !== undefined) {
+    details.push(`${lock}: ${listFields(changes)}`)
+    return []
+  }
   if (step.isOneOfSeveral && update) {
     refuseStep(step, 'several guests have this name: add the paddle number to say who this is')
     return []

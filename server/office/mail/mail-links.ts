@@ -4,6 +4,7 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import { listLanAddresses } from '../../../lib/runtime/lan-addresses.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import { type Invitation, writeInvitationKey } from '../../engine/auth/invitation-key.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 
@@ -47,9 +48,11 @@ export class MailLinks {
     return this.#isKey(`/unsubscribe/${buyerId}`, key)
   }
 
-  /** Returns `undefined` without a Stripe key. */
+  /** Returns `undefined` without a Stripe key, and for a practice sale. */
   readonly buildPayUrl = (invoiceId: string): string | undefined =>
-    this.#config.stripeKey === undefined ? undefined : this.baseUrl + this.buildPayPath(invoiceId)
+    this.#config.stripeKey === undefined || isPractice(invoiceId)
+      ? undefined
+      : this.baseUrl + this.buildPayPath(invoiceId)
 
   buildPayPath(invoiceId: string): string {
     return `/pay/${encodeURIComponent(invoiceId)}.${this.computeKey(`/pay/${invoiceId}`)}`

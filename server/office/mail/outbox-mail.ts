@@ -2,53 +2,41 @@
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { buildMailMessage, type MailMessage } from '../../../protocol/mail.ts'
-import { isLetterMail, type MailKind, mailKinds, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+import { isLetterMail, isMailKind, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
 import { type OutboxEntry, reads } from '../../../state-cluster/index.ts'
 import { listEarlierBidders } from '../../engine/jobs/corrections.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
+import type { OutboxMail } from '../../engine/jobs/publisher.ts'
 import type { MailLinks } from './mail-links.ts'
-import { isRehearsingStaff } from './practice-mail.ts'
+import { mayLeaveSale } from './practice-mail.ts'
 
-export interface MailContext extends OutboxContext {
-  /** Returns nothing while no mail server is configured. No e-mail is published then. */
-  readonly findMailLinks?: () => Pick<MailLinks, 'buildFor' | 'buildPayUrl' | 'signInvitation'> | undefined
+/** `findLinks` returns nothing while no mail server is configured. No e-mail is published then. */
+export function createOutboxMail(findLinks: () => MailLinks | undefined): OutboxMail {
+  return {
+    prefetch(entries, facts) {
+      if (findLinks() === undefined) return
+      for (const { kind, recipient } of entries)
+        if (recipient !== undefined && isMailKind(kind)) void facts.person(recipient)
+    },
+    prepare: (context, ...entry) => prepareMail(context, findLinks(), ...entry),
+  }
 }
 
-export const isMailKind = (kind: string): kind is MailKind => (mailKinds as readonly string[]).includes(kind)
-
-/** Starts to read the recipients of a page of entries, so that they are read concurrently. */
-export function prefetchRecipients(
-  { findMailLinks }: MailContext,
-  entries: readonly OutboxEntry[],
-  facts: OutboxFacts,
-): void {
-  if (findMailLinks?.() === undefined) return
-  for (const { kind, recipient } of entries)
-    if (recipient !== undefined && isMailKind(kind)) void facts.person(recipient)
-}
-
-/** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
-export async function* prepareMail(
-  context: MailContext,
+async function* prepareMail(
+  context: OutboxContext,
+  mailLinks: MailLinks | undefined,
   entry: OutboxEntry,
   timeline: number,
   facts: OutboxFacts,
 ): AsyncGenerator<MailMessage> {
   const { groupId } = context
-  const mailLinks = context.findMailLinks?.()
   const { kind, auctionId: about, atMs, position, price } = entry
   if (mailLinks === undefined || !isMailKind(kind)) return
-  const payUrl =
-    kind === 'INVOICE' && about !== undefined && !isPractice(about) ? mailLinks.buildPayUrl(about) : undefined
+  const payUrl = kind === 'INVOICE' && about !== undefined ? mailLinks.buildPayUrl(about) : undefined
   for await (const recipient of listRecipients(context, entry)) {
     if (kind !== 'DONOR_THANKS' && !mayReceiveMail(await facts.person(recipient), kind)) continue
-    if (
-      isPractice(about) &&
-      !(await isRehearsingStaff(context.cluster, about, await facts.person(recipient)))
-    )
-      continue
+    if (!(await mayLeaveSale(context.cluster, about, await facts.person(recipient)))) continue
     // The list of invitations exists only with the feature `one_account`, and ends when the address changes.
     const invited = kind === 'INVITATION' ? await facts.person(recipient) : undefined
     const email = invited?.invitations && invited.email
@@ -60,7 +48,9 @@ export async function* prepareMail(
         ...(payUrl !== undefined && { payUrl }),
         ...(email && { invitationKey: mailLinks.signInvitation({ buyerId: recipient, email, atMs }) }),
         ...(isLetterMail(kind) && { seq: entry.seq ?? 0 }),
-        ...(kind === 'REMINDER' && { payUrls: await buildPayUrls(context, about ?? '', recipient) }),
+        ...(kind === 'REMINDER' && {
+          payUrls: await buildPayUrls(context, mailLinks, about ?? '', recipient),
+        }),
         ...((kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') && price !== undefined && { price }),
       },
     )
@@ -68,15 +58,20 @@ export async function* prepareMail(
 }
 
 /** Only servers have the key for these links, so they are made here and not at delivery. */
-async function buildPayUrls({ cluster, findMailLinks }: MailContext, bookId: string, payerId: SubjectId) {
+async function buildPayUrls(
+  { cluster }: OutboxContext,
+  mailLinks: MailLinks,
+  bookId: string,
+  payerId: SubjectId,
+) {
   const { invoices } = await cluster.read(reads.invoices, { bookId, payerId, after: 0, limit: 100 })
-  const open = invoices.filter(({ balance }) => balance > 0 && !isPractice(bookId))
-  return Object.fromEntries(open.map(({ id }) => [id, findMailLinks?.()?.buildPayUrl(id)]))
+  const open = invoices.filter(({ balance }) => balance > 0)
+  return Object.fromEntries(open.map(({ id }) => [id, mailLinks.buildPayUrl(id)]))
 }
 
 /** A correction names no recipient. It goes to everyone who bid before it. */
 async function* listRecipients(
-  { cluster }: MailContext,
+  { cluster }: OutboxContext,
   { auctionId, kind, recipient }: OutboxEntry,
 ): AsyncGenerator<SubjectId> {
   const isSale = kind === 'CONDITIONS_CORRECTED'

@@ -7,6 +7,7 @@ import { judgeReach } from '../../../lib/runtime/reach.ts'
 import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol/mail.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import type { CodeFailure } from '../../engine/auth/code-mail.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf, propose } from '../../engine/http/call-parts.ts'
@@ -16,7 +17,6 @@ import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
-import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import type { MailLinks } from './mail-links.ts'
 import type { RetryAllMail } from './retry-all.ts'
 
@@ -27,7 +27,7 @@ export const mailNotSetUp =
 interface MailContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
-  readonly emailSignIn: EmailSignIn
+  readonly emailSignIn: { listFailures(): readonly CodeFailure[] }
   readonly mailer: Mailer | undefined
   readonly mailLinks: MailLinks
   readonly notifications: Notifications | undefined

@@ -2,10 +2,8 @@
 import type { Commission } from '../../../protocol/billing/consignors.ts'
 import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { listPermissions } from '../../engine/access/policy.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import { rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -58,12 +56,4 @@ export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
   return rejectionAnswer(reply, {
     details: { limit_exceeded: 'the marketplace cannot take another seller: ask its operator' },
   })
-}
-
-/** Leaves out the permissions that the platform keeps, which only the sale's book tells. */
-export async function narrowPermissions({ cluster, identity }: Call, sale: SaleBody): Promise<SaleBody> {
-  if (sale.permissions === undefined || hasRole(identity, 'operator')) return sale
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return sale
-  const { book } = await cluster.read(reads.billingBook, { bookId: sale.id })
-  return book?.isMarketplace ? { ...sale, permissions: listPermissions(identity, book) } : sale
 }

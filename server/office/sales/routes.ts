@@ -48,13 +48,13 @@ import {
 } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
-import { narrowPermissions } from '../marketplace/sellers.ts'
 import {
   addCards,
   buildSalePatch,
   findTaxRateFault,
   findTimeZoneFault,
   inferMode,
+  narrowPermissions,
   ownPaddleBody,
   saleBody,
   staffPaddleBody,

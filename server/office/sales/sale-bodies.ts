@@ -8,10 +8,18 @@ import { timeZoneError } from '../../../protocol/organisation.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import type { SectionBody } from '../../../protocol/sections.ts'
-import type { Cluster, PaddleView, SalePatch, SaleView } from '../../../state-cluster/index.ts'
+import {
+  type Cluster,
+  type PaddleView,
+  reads,
+  type SalePatch,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, listPermissions, type Principal } from '../../engine/access/policy.ts'
 import { buildSoftClose } from '../../engine/auctions/auction-terms.ts'
+import { hasRole } from '../../engine/auth/auth.ts'
+import type { Call } from '../../engine/http/route.ts'
 import { describeCard, readSavedCards } from '../billing/provider-payments.ts'
 
 /**
@@ -150,4 +158,12 @@ export async function findTaxRateFault(
 ): Promise<string | undefined> {
   if (!hasFineTaxRate(charges) || (await isFeatureOn(cluster, 'invoices'))) return undefined
   return 'a tax rate with more than two decimals needs the feature "invoices": the operator switches it on with `martillo house configure --upgrade`'
+}
+
+/** Leaves out the permissions that the platform keeps, which only the sale's book tells. */
+export async function narrowPermissions({ cluster, identity }: Call, sale: SaleBody): Promise<SaleBody> {
+  if (sale.permissions === undefined || hasRole(identity, 'operator')) return sale
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return sale
+  const { book } = await cluster.read(reads.billingBook, { bookId: sale.id })
+  return book?.isMarketplace ? { ...sale, permissions: listPermissions(identity, book) } : sale
 }

@@ -1,4 +1,6 @@
 /** Assembles the parts of card payments for a server that has a Stripe key. */
+
+import { isPractice } from '../../../../protocol/practice.ts'
 import { Collector } from './collector.ts'
 import { Reconciliation } from './reconciliation.ts'
 import { type LinkParts, StripeLink } from './stripe-link.ts'
@@ -14,4 +16,12 @@ export function createCards(parts: LinkParts): Cards | undefined {
   const link = new StripeLink(parts)
   const collector = new Collector(link)
   return { link, collector, reconciliation: new Reconciliation(link, collector) }
+}
+
+/** A practice sale takes no cards. `about` is the id of a sale or one of its records. */
+export function findCards(
+  { cards }: { readonly cards: Cards | undefined },
+  about: string | undefined,
+): Cards | undefined {
+  return isPractice(about) ? undefined : cards
 }

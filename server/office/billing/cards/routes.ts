@@ -6,7 +6,6 @@ import type { CardCheckBody, ChargeOutcome, ChargesBody } from '../../../../prot
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { theServer } from '../../../engine/access/policy.ts'
@@ -18,7 +17,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { findInvoice, readInvoices } from '../invoice-reader.ts'
 import { areCardsOn, CardsOffError, describeCard } from '../provider-payments.ts'
-import type { Cards } from './cards.ts'
+import { type Cards, findCards } from './cards.ts'
 import { showPayPage } from './pay-page.ts'
 import { recordNotice } from './reconciliation.ts'
 import { checkCard, openSetup, readCard } from './saved-cards.ts'
@@ -99,14 +98,17 @@ export function cardHandlers(context: CardContext) {
 }
 
 async function withCards(
-  { cards }: CardContext,
+  context: CardContext,
   call: Call,
   use: (cards: Cards) => Promise<object>,
 ): Promise<HttpAnswer> {
-  if (isPractice(call.params['id']))
-    return problemAnswer('cards_off', { detail: 'a practice sale takes no cards' })
-  if (cards === undefined)
-    return problemAnswer('cards_off', { detail: 'the operator must set MARTILLO_STRIPE_KEY' })
+  const cards = findCards(context, call.params['id'])
+  if (cards === undefined) {
+    const detail = context.cards
+      ? 'a practice sale takes no cards'
+      : 'the operator must set MARTILLO_STRIPE_KEY'
+    return problemAnswer('cards_off', { detail })
+  }
   try {
     if (!(await areCardsOn(call.cluster))) throw new CardsOffError()
     return jsonAnswer(200, await use(cards))
@@ -227,9 +229,10 @@ async function redirectToStripe(context: CardContext, call: Call, invoice: Invoi
     headers: { Location: location, 'Cache-Control': 'no-store' },
     body: '',
   })
-  if (context.cards === undefined || isPractice(invoice.id)) return redirect('?problem=off')
+  const cards = findCards(context, invoice.id)
+  if (cards === undefined) return redirect('?problem=off')
   try {
-    return redirect(await openCheckout(context, context.cards, call, requireOwedToUs(invoice)))
+    return redirect(await openCheckout(context, cards, call, requireOwedToUs(invoice)))
   } catch (error) {
     if (error instanceof CardRefusal) return redirect(`?problem=${error.why}`)
     if (error instanceof StripeCallError)

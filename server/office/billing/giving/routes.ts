@@ -32,7 +32,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { DebtSources } from '../../directory/debts.ts'
-import { onBook, proposeToBook } from '../find-book.ts'
+import { onBook, proposeToBook, sendToBook } from '../find-book.ts'
 import { describePledges } from './pledges.ts'
 
 type Context = Pick<DebtSources, 'orderDesk'>
@@ -82,7 +82,7 @@ export function givingHandlers(context: Context) {
   return {
     showGiving: (call, _, book) => showGiving(call, book),
     setGiving: async (call, body, book) => {
-      const reply = await proposeToBook(call, { type: 'set_giving', ...onBook(call, book), ...body })
+      const reply = await sendToBook(call, book, 'set_giving', { ...body })
       return reply.ok ? showGiving(call, book) : rejectionAnswer(reply)
     },
     showProgress: (call, _, book) => showProgress(call, book),
@@ -205,7 +205,7 @@ async function removeOffering(
   const id = call.params[`${what}Id`] ?? ''
   const others = (await readGiving(call, book))?.[what === 'item' ? 'appeals' : 'items']
   if (!isOf(book, id) || others?.some((one) => one.id === id)) return missing(what)
-  const reply = await proposeToBook(call, { type: 'remove_offering', ...onBook(call, book), id })
+  const reply = await sendToBook(call, book, 'remove_offering', { id })
   return reply.ok ? noContent : explain(reply, what)
 }
 
@@ -258,6 +258,6 @@ async function cancelPledge(call: Call, book: BillingBookView, kind: Kind): Prom
   const what = kind === 'item' ? 'order' : kind
   const found = isOf(book, id) ? await call.cluster.read(reads.pledge, { bookId: book.id, id }) : undefined
   if (found?.kind !== kind) return missing(what)
-  const reply = await proposeToBook(call, { type: 'cancel_pledge', ...onBook(call, book), id })
+  const reply = await sendToBook(call, book, 'cancel_pledge', { id })
   return reply.ok ? noContent : explain(reply, what)
 }

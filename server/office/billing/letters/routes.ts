@@ -31,7 +31,7 @@ import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
 import type { Printable } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
-import { onBook, proposeToBook } from '../find-book.ts'
+import { onBook, proposeToBook, sendToBook } from '../find-book.ts'
 import { readIssuer } from '../invoice-reader.ts'
 import { issueInvoices } from '../issue-invoices.ts'
 import { noteSent } from '../note-sent.ts'
@@ -130,9 +130,7 @@ async function save(
   book: BillingBookView,
   wording?: HttpBodyOf<'setLetter'>,
 ): Promise<HttpAnswer> {
-  const reply = await proposeToBook(call, {
-    type: 'set_letter',
-    ...onBook(call, book),
+  const reply = await sendToBook(call, book, 'set_letter', {
     kind: readKind(call),
     ...(wording && { wording }),
   })

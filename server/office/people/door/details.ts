@@ -8,6 +8,7 @@ import { may } from '../../../engine/access/policy.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { findDetailsLock } from '../../directory/person-access.ts'
 import { refuseCorrection } from '../policy.ts'
 
 const fields = ['name', 'email', 'phone'] as const
@@ -27,6 +28,8 @@ export async function planCorrection(
   // The table belongs to the sale, so the door can change it for any guest.
   const seating = 'table' in given ? { seat: { saleId, table: wanted.table ?? '' } } : undefined
   if (changed.length === 0) return seating && { type: 'change_buyer', buyerId: person.id, ...seating }
+  const lock = findDetailsLock(saleId)
+  if (lock !== undefined) return invalid(`${lock}: check the guest in as listed`)
   const changes: Details = pick(wanted, changed)
   const command = {
     type: 'change_buyer',

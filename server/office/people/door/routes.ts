@@ -13,7 +13,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { onBook, proposeToBook } from '../../billing/find-book.ts'
+import { sendToBook } from '../../billing/find-book.ts'
 import { toPledgeBody } from '../../billing/giving/pledges.ts'
 import { Directory, type Entry } from '../../directory/directory.ts'
 import type { PeopleContext } from '../../directory/routes.ts'
@@ -150,9 +150,7 @@ async function checkIn(
   if (person === undefined) return noSuchGuest()
   const correction = await planCorrection(call, sale.id, person, details)
   if (correction !== undefined && 'headers' in correction) return correction
-  const reply = await proposeToBook(call, {
-    type: 'check_in',
-    ...onBook(call, sale),
+  const reply = await sendToBook(call, sale, 'check_in', {
     ...{ guestId, hasArrived: true, approves, again },
     ...(number !== undefined && { number }),
   })
@@ -182,6 +180,6 @@ async function undoCheckIn({ revoked }: Context, call: Call, sale: SaleView): Pr
     await revoked()
   }
   const undo = { guestId, hasArrived: false, approves: false, again: false }
-  const reply = await proposeToBook(call, { type: 'check_in', ...onBook(call, sale), ...undo })
+  const reply = await sendToBook(call, sale, 'check_in', { ...undo })
   return reply.ok ? await showGuest(call, sale, guestId) : explain(reply)
 }

@@ -21,9 +21,9 @@ import {
 import { hasRole, type Tokens } from '../../../engine/auth/auth.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
-import { identityOf } from '../../../engine/http/call-parts.ts'
+import { findSiteUrl, identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
-import type { HttpAnswer, HttpRequest } from '../../../engine/transport/socket.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { needsOperator } from '../../directory/account-use.ts'
 import { chooseLinkSale } from '../policy.ts'
 
@@ -95,14 +95,6 @@ export async function createLink(
     return problemAnswer(reply.code, { detail: 'too many sign-in links are unused: wait until some expire' })
   if (isRevoked(await readRevoked(cluster), identity)) return revokedAnswer()
   return { url: `${findSiteUrl(config, call.request)}/#/sign-in/${code}`, code, expiresAt: expiresAtMs }
-}
-
-/** Only staff get here, so the headers of their request can be trusted. */
-export function findSiteUrl({ publicUrl, serverTlsCert }: ServerConfig, request: HttpRequest): string {
-  if (publicUrl !== undefined) return publicUrl
-  const origin = request.header('origin')
-  if (/^https?:\/\/[^/]+$/.test(origin)) return origin
-  return `${serverTlsCert === undefined ? 'http' : 'https'}://${request.header('host')}`
 }
 
 /** Uses a link up. Returns undefined if it is unknown, used or expired, or if its holder or issuer has lost access. */

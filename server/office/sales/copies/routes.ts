@@ -15,7 +15,7 @@ import { actorOf, invalid } from '../../../engine/http/call-parts.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { onBook, proposeToBook } from '../../billing/find-book.ts'
+import { sendToBook } from '../../billing/find-book.ts'
 import { readPages } from '../../billing/read-pages.ts'
 import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
 import { saleBody } from '../sale-bodies.ts'
@@ -135,7 +135,7 @@ async function refuseTarget(call: Call, source: SaleView, to: SaleId): Promise<H
 
 async function hideSale(call: Call, sale: SaleView, isHidden: boolean): Promise<HttpAnswer> {
   if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
-  const reply = await proposeToBook(call, { type: 'hide_sale', ...onBook(call, sale), isHidden })
+  const reply = await sendToBook(call, sale, 'hide_sale', { isHidden })
   if (!reply.ok)
     return rejectionAnswer(reply, {
       details: { sale_not_over: 'a sale can be hidden once all its lots have ended' },

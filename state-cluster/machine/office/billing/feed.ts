@@ -6,7 +6,7 @@
 
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
-import type { BookEvent, DomainState } from '../../core/domain.ts'
+import type { ApplyContext, BookEvent, DomainState, StreamEvent } from '../../core/domain.ts'
 import type { BookId } from './ids.ts'
 
 export interface FeedPage {
@@ -78,4 +78,9 @@ export function readBooksOf(
   )
   const last = placed.length === limit ? placed.at(-1) : undefined
   return { bookIds, ...(last && { next: last.position }) }
+}
+
+/** Publishes in the stream `sales`, which after-sale services and exports follow. A practice sale stays out of it. */
+export function publishToSales(context: ApplyContext, bookId: string, event: StreamEvent): void {
+  if (!isPractice(bookId)) context.publish(event)
 }

@@ -11,7 +11,6 @@ import { chargesOn } from '../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { readFairValue, readLegacyFairValue } from '../../../../protocol/lot-value.ts'
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
@@ -19,6 +18,7 @@ import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import type { Book, Purchase } from './book.ts'
 import { type Commission, commissionOn } from './consignors/commission.ts'
 import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } from './events.ts'
+import { publishToSales } from './feed.ts'
 import { creditVoided } from './invoices/follow.ts'
 import { type Agreement, capCharges } from './rates/agreed-rates.ts'
 import { correctWinNotice } from './resale/notices.ts'
@@ -132,10 +132,11 @@ export function recordPurchase(context: ApplyContext, book: Book, won: NewPurcha
   addToWon(context, book, bidderId, price)
   const event = saleEventOf('sale_made', context, book, purchase, purchase)
   const { quantity } = sold
-  if (!isPractice(book.id))
-    context.publish(
-      quantity !== undefined && (isAtClose || quantity > 1) ? Object.assign(event, { quantity }) : event,
-    )
+  publishToSales(
+    context,
+    book.id,
+    quantity !== undefined && (isAtClose || quantity > 1) ? Object.assign(event, { quantity }) : event,
+  )
   return purchase
 }
 
@@ -221,8 +222,7 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
   const epoch = Math.max(lot?.epoch ?? 0, purchase.epoch, house.timelineEpoch)
   book.write(context, purchaseVoided, { ...why, purchaseId, seq })
   addToWon(context, book, bidderId, -price)
-  if (!isPractice(book.id))
-    context.publish(saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
+  publishToSales(context, book.id, saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
   if (why.keepsLot !== true && !(why.isMerge && findPayerId(book, bidderId) !== bidderId))
     tellBuyer(context, book, purchase)
   if (!why.keepsLot && !why.isMerge) correctWinNotice(context, book, 'WIN_UNDONE', purchase)

@@ -18,7 +18,6 @@ import { isNonce } from '../../../../../protocol/commitments.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { commitToStatement } from '../../../../../protocol/ledger/statement.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
-import { isPractice } from '../../../../../protocol/practice.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
@@ -27,7 +26,7 @@ import type { Book } from '../book.ts'
 import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import { bookId, recordId } from '../ids.ts'
-import { takeNumber } from '../invoices/series.ts'
+import { numbersStatements, takeNumber } from '../invoices/series.ts'
 import { measureExpenseCapacity, taxExpense } from '../tax/expense-tax.ts'
 import {
   buildCommitted,
@@ -194,7 +193,7 @@ const settleStatementCommand = declareCommand('settle_statement', 293, {
         const statement = buildCommitted(book, account)
         const { settlement } = account
         context.searched(statement.lots.length)
-        if (groupId !== undefined && account.number === undefined && !isPractice(book.id))
+        if (groupId !== undefined && account.number === undefined && numbersStatements(book))
           book.write(context, statementNumbered, {
             consignorId,
             ...takeNumber(context.state, 'statements', groupId),

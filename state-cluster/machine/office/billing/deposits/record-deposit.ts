@@ -15,7 +15,6 @@
 import { flag, id, number, text } from '../../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax, isAmount } from '../../../../../protocol/money.ts'
-import { isPractice } from '../../../../../protocol/practice.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.ts'
 import type { Limits } from '../../../core/limits.ts'
@@ -26,6 +25,7 @@ import { depositKind, type RecordDeposit } from '../../../engine/auctions/sales/
 import { publishPaddleAct, replyOf } from '../../../engine/auctions/sales/paddles.ts'
 import { Deposit, isLedBy, type Paddle, type Sale } from '../../../engine/auctions/sales/sales.ts'
 import { reason } from '../../../engine/house/acts.ts'
+import { publishToSales } from '../feed.ts'
 import { applyDeposit, isPaymentReference, refundableDeposit } from '../invoices/follow.ts'
 
 /** The staff of a sale record that a bidder's deposit was received, refunded or forfeited. */
@@ -92,8 +92,7 @@ function writeDeposit(
   const { bidderId, sale } = paddle
   const facts = { kind, amount, reference, atMs: context.atMs }
   context.state.sales.addDeposit(new Deposit(paddle, sale.deposits.length + 1, facts))
-  if (isPractice(sale.id)) return
-  context.publish({
+  publishToSales(context, sale.id, {
     type: 'deposit_recorded',
     saleId: sale.id,
     bidderId,

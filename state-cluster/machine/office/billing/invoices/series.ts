@@ -89,3 +89,6 @@ export function takeNumber(
 
 export const formatNumber = ({ sequence, series }: Numbered): string =>
   `${series}-${String(sequence).padStart(6, '0')}`
+
+/** A practice sale takes no number from the real series, and its statements get none. */
+export const numbersStatements = (book: Book): boolean => !isPractice(book.id)

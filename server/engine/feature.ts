@@ -1,0 +1,92 @@
+/** What a feature adds to a server, what the engine offers it, and the little that the engine asks of the office. */
+
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
+import type { Policy } from './access/rules.ts'
+import type { Arrivals } from './arrivals.ts'
+import type { Admission } from './auth/admission.ts'
+import type { Tokens } from './auth/auth.ts'
+import type { Catalogues } from './catalogue/catalogues.ts'
+import type { Faults } from './faults.ts'
+import type { Call, Handlers } from './http/route.ts'
+import type { OutboxMail } from './jobs/publisher.ts'
+import type { Prover } from './ledger/prover.ts'
+import type { Backlog } from './limits/backlog.ts'
+import type { ExportPace } from './limits/export-pace.ts'
+import type { ServerMetrics } from './metrics.ts'
+import type { EngineOptions } from './server-options.ts'
+
+export interface Feature<Context> {
+  /** Each function creates the handlers of some operations. */
+  readonly routes: readonly ((context: Context) => Partial<Handlers>)[]
+  /** Guards of the feature's resources, and rules of its operations. Rules run in the order of the features. */
+  policy?(context: Context): Policy
+  jobs?(context: Context): readonly Job[]
+}
+
+/** A background job. It starts once the port is open, and stops after the last request. */
+export interface Job {
+  start?(): void
+  stop?(): void | Promise<void>
+}
+
+/** The operations that a list of features handles. */
+export type HandledBy<Features extends readonly Feature<never>[]> = KeysOf<
+  ReturnType<Features[number]['routes'][number]>
+>
+type KeysOf<Union> = Union extends unknown ? keyof Union : never
+
+/** Features that have been given their context. */
+export interface OpenFeatures {
+  readonly handlers: Partial<Handlers>
+  readonly policies: readonly Policy[]
+  readonly jobs: readonly Job[]
+}
+
+export function openFeatures<Context>(features: readonly Feature<Context>[], context: Context): OpenFeatures {
+  return {
+    handlers: Object.assign({}, ...features.flatMap(({ routes }) => routes.map((create) => create(context)))),
+    policies: features.flatMap((feature) => feature.policy?.(context) ?? []),
+    jobs: features.flatMap((feature) => feature.jobs?.(context) ?? []),
+  }
+}
+
+/** The office, as the engine sees it. */
+export interface Office extends OpenFeatures {
+  readonly mail?: OutboxMail
+  readonly buildPayUrl?: Call['buildPayUrl']
+}
+
+/** The engine's running parts, for handlers and jobs. */
+export interface Engine extends Omit<EngineOptions, 'metrics'> {
+  /** Its reads share their time with those of clients. */
+  readonly cluster: Cluster
+  /** For background jobs, whose reads do not wait behind those of clients. */
+  readonly directCluster: Cluster
+  /** A handle whose reads get the share of one client. */
+  readonly clusterFor: (client: string) => Cluster
+  readonly tokens: Tokens
+  readonly admission: Admission
+  readonly catalogues: Catalogues
+  readonly backlog: Backlog
+  readonly arrivals: Arrivals
+  readonly exportPace: ExportPace
+  readonly prover: Prover
+  readonly faults: Faults
+  readonly registry: Metrics
+  readonly metrics: ServerMetrics
+  /** Aborts when this server gives up its auctions. */
+  readonly released: AbortSignal
+  /** Where this server listens. Call it only once the port is open. */
+  readonly readUrl: () => string
+  /** Cluster time, which is what clients are told. */
+  readonly readAuctionTime: () => number
+  readonly isDraining: () => boolean
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
+  /** Counts the sockets that watch an auction, on all servers. */
+  readonly watchersOf: (auctionId: AuctionId) => Promise<number>
+  /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
+  readonly dueAt: (auctionId: AuctionId, atMs: number) => void
+}

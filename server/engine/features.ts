@@ -1,0 +1,34 @@
+/** The engine's own HTTP operations: auctions and bids, the exchange, streams, the ledger, tokens and the deployment. */
+
+import { createEnginePolicy } from './access/rules.ts'
+import { tokenHandlers } from './access/token-routes.ts'
+import { bidHandlers } from './auctions/bid-routes.ts'
+import { editHandlers } from './auctions/edit-routes.ts'
+import { auctionHandlers, lotHandlers } from './auctions/routes.ts'
+import { backupHandlers } from './deployment/backup-routes.ts'
+import { incidentHandlers } from './deployment/incident-routes.ts'
+import { houseHandlers, processHandlers } from './deployment/routes.ts'
+import { exchangeHandlers } from './exchange/routes.ts'
+import type { Engine, Feature } from './feature.ts'
+import { ledgerHandlers } from './ledger/routes.ts'
+import { streamHandlers } from './streams/routes.ts'
+
+export const engineFeatures = [
+  {
+    routes: [
+      processHandlers,
+      houseHandlers,
+      tokenHandlers,
+      auctionHandlers,
+      lotHandlers,
+      editHandlers,
+      bidHandlers,
+      exchangeHandlers,
+      () => streamHandlers,
+      (engine: Engine) => ledgerHandlers(engine, engine.prover),
+      backupHandlers,
+      incidentHandlers,
+    ],
+    policy: ({ admission }: Engine) => createEnginePolicy(admission),
+  },
+] as const satisfies readonly Feature<Engine>[]

@@ -1,0 +1,71 @@
+/** The options and the result of `startEngine`. */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Drill } from '../../lib/runtime/drill.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import type { Traces } from '../../lib/runtime/traces.ts'
+import type { BackupHealth } from '../../protocol/backup.ts'
+import type { GroupId } from '../../protocol/ids.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
+import type { ServerConfig } from './config.ts'
+import type { OpenBackup } from './deployment/backup-routes.ts'
+import type { Notifications } from './jobs/notification-routes.ts'
+import type { NotificationSink } from './jobs/publisher.ts'
+
+export interface EngineOptions {
+  readonly config: ServerConfig
+  readonly cluster: Cluster
+  readonly clock: Clock
+  /** Returns a number in [0, 1), for jitter. */
+  readonly random: () => number
+  readonly logger: Logger
+  readonly metrics: Metrics
+  /** Without a sink, this server publishes no notifications, and they stay in the outbox. */
+  readonly sink?: NotificationSink
+  /** If absent, web push and dead letters are unavailable. */
+  readonly notifications?: Notifications | undefined
+  /** Returns the secret that signs a buyer's notifications. If absent, registration returns no secret. */
+  readonly webhookSecretOf?: (signer: string) => string
+  /** Absent if after-sale is off. */
+  readonly orderDesk?: FindOrderDesk
+  /** By default, clients' trace contexts are propagated but no spans are recorded. */
+  readonly traces?: Traces
+  /** Absent if this server offers no backups. */
+  readonly openBackup?: OpenBackup
+  /** Absent if this server knows nothing about the continuous backup. */
+  readonly readBackupHealth?: () => Promise<BackupHealth>
+  /** Runs before new features are switched on. If it rejects, they stay off, and the operator sees its message. */
+  readonly beforeUpgrade?: () => Promise<void>
+  /** In drill mode, notifications stay in the outbox, and neither the mail server nor Stripe is called. */
+  readonly drill?: Drill
+  /** The folder of the built web client. If it is unset or missing, no pages are served. */
+  readonly webDir?: string
+}
+
+export interface RunningEngine {
+  /** Where clients connect, as `http://127.0.0.1:8080`. */
+  readonly url: string
+  /**
+   * Starts a graceful shutdown: the server reports that it is not ready and sends `drain` to every socket.
+   * After the grace period, or when no socket is left, it stops accepting connections and closes the
+   * remaining sockets with 1012. Later calls wait for the first.
+   */
+  drain(): Promise<void>
+  /** Stops everything. There is no grace period unless `drain` was called first. */
+  close(): Promise<void>
+  /** Returns the report for the monitors: the number of sockets, and the ownership epoch in each group. */
+  load(): ServerLoad
+  /** Whether the server should get traffic: every group has a leader, and the server is not draining. */
+  isReady(): boolean
+}
+
+export interface ServerLoad {
+  readonly sockets: number
+  readonly epochs: readonly { readonly groupId: GroupId; readonly epoch: number }[]
+}
+
+/** Lets an audit find the auction of an order. It returns `undefined` until the after-sale services are ready. */
+export type FindOrderDesk = () =>
+  | { order(id: string): Promise<{ readonly auctionId: string } | undefined> }
+  | undefined

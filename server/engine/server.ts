@@ -1,0 +1,549 @@
+/**
+ * Assembles a server's engine from its parts, and starts, drains and closes it.
+ *
+ * ```
+ *   transport ─► Gateway (sockets) ─► FanOut ◄─ feed ─► GroupDuties (conductor, publisher)
+ *            └─► Http (the routes of the engine's and the office's features)
+ * ```
+ *
+ * The port is open only while every part is running, and a failed start cancels its feed subscriptions.
+ * Frames are handled in ws/ and requests in http/. Source: ARCHITECTURE.md, "Processes".
+ */
+
+import { join } from 'node:path'
+import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
+import { passingTraces } from '../../lib/runtime/traces.ts'
+import type { FrameId } from '../../protocol/client-frames.ts'
+import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
+import { Arrivals } from './arrivals.ts'
+import { Admission } from './auth/admission.ts'
+import type { Tokens } from './auth/auth.ts'
+import { Revocations } from './auth/revocations.ts'
+import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
+import { type OpenedTokens, openTokens } from './auth/tokens.ts'
+import { warmUp } from './auth/warm-up.ts'
+import { Catalogues } from './catalogue/catalogues.ts'
+import { buildRoutes } from './dispatch/dispatcher.ts'
+import { Faults } from './faults.ts'
+import { type Engine, type Job, type Office, openFeatures } from './feature.ts'
+import { engineFeatures } from './features.ts'
+import { Following } from './following.ts'
+import { clusterFault } from './http/answers.ts'
+import { Http } from './http/http.ts'
+import type { Route } from './http/route.ts'
+import { Corrections } from './jobs/corrections.ts'
+import { GroupDuties } from './jobs/group-duties.ts'
+import { HouseTime } from './jobs/house-time.ts'
+import { WatcherCounts } from './jobs/watcher-counts.ts'
+import { Prover } from './ledger/prover.ts'
+import { Backlog } from './limits/backlog.ts'
+import type { Holder } from './limits/budget.ts'
+import { ExportPace } from './limits/export-pace.ts'
+import { ReadQueue } from './limits/read-queue.ts'
+import { Tally } from './limits/tally.ts'
+import { type Listener, listen } from './listener.ts'
+import { type ServerMetrics, serverMetrics } from './metrics.ts'
+import { loadPages, type Pages } from './pages/pages.ts'
+import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
+import { Topics } from './topics/topics.ts'
+import { Books } from './ws/books.ts'
+import { Commands } from './ws/commands.ts'
+import { FanOut, type FanOutContext } from './ws/fan-out.ts'
+import { frameHandlers } from './ws/frame-handlers.ts'
+import { Gateway } from './ws/gateway.ts'
+import { Orders } from './ws/orders.ts'
+import { refuse } from './ws/refuse.ts'
+import { sectionSockets } from './ws/sections.ts'
+import type { SocketSession } from './ws/socket-session.ts'
+import { StreamReaders } from './ws/stream-readers.ts'
+import { TaskScheduler } from './ws/task-scheduler.ts'
+
+/** Time for the last bytes to be sent before connections are dropped. */
+const closeGraceMs = 5000
+/** The shortest pause between two checks of the sockets; usually it is a quarter of a heartbeat. */
+const tendMsMin = 25
+
+/**
+ * Rejects with `ListenError`, `EdgeUnavailableError`, `TlsFilesError` or `SecretFileError`, and then leaves
+ * nothing running.
+ */
+export async function startEngine<O extends Office>(
+  options: EngineOptions,
+  openOffice: (engine: Engine) => O,
+): Promise<{ readonly engine: RunningEngine; readonly office: O }> {
+  const opened = await openTokens(options)
+  const page: Pages = options.webDir === undefined ? () => undefined : await loadPages(options.webDir)
+  // The parts share this copy, whose mail and card settings can change.
+  const server = new Server({ ...options, config: { ...options.config } }, opened, page, openOffice)
+  await server.open()
+  // Bound methods, because callers pass them as functions.
+  const engine = {
+    url: server.url,
+    drain: () => server.drain(),
+    close: () => server.close(),
+    load: () => server.load(),
+    isReady: () => server.isReady(),
+  }
+  return { engine, office: server.office }
+}
+
+class Server<O extends Office> {
+  readonly office: O
+  readonly #jobs: readonly Job[]
+  readonly #options: EngineOptions
+  readonly #tokens: Tokens
+  readonly #admission: Admission
+  readonly #released = new AbortController()
+  readonly #metrics: ServerMetrics
+  readonly #faults: Faults
+  readonly #fanOut: FanOut
+  readonly #watchers: WatcherCounts
+  readonly #streams: StreamReaders
+  readonly #catalogues: Catalogues
+  readonly #topics: Topics
+  readonly #books: Books
+  readonly #readQueue: ReadQueue
+  /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
+  readonly #clusterOfClients: Cluster
+  readonly #gateway: Gateway
+  readonly #http: Http
+  readonly #groups: readonly GroupDuties[]
+  /** The clock for the times that are reported to clients. */
+  readonly #houseTime: HouseTime
+  readonly #arrivals: Arrivals
+  readonly #corrections: Corrections
+  readonly #revocations: Revocations
+  /** Counts the bids and orders in flight. */
+  readonly #bids: Tally
+  /** Limits the bids and orders that wait for an outcome. */
+  readonly #backlog: Backlog
+  readonly #following: Following
+  readonly #exportPace: ExportPace
+  #endFeeds: readonly (() => void)[] = []
+  #listener: Listener | undefined
+  #cancelTending: CancelTimer = () => undefined
+  readonly #followTokenKeys: () => () => void
+  #endTokenKeys: () => void = () => undefined
+  #isDraining = false
+  /** Whether new bids are refused. */
+  #isEnding = false
+  #hasReleased = false
+  #draining: Promise<void> | undefined
+  #closing: Promise<void> | undefined
+
+  constructor(options: EngineOptions, opened: OpenedTokens, page: Pages, openOffice: (engine: Engine) => O) {
+    const { config, cluster, clock } = options
+    this.#options = options
+    this.#faults = new Faults({
+      logger: options.logger,
+      count: () => this.#metrics.faults.add(1),
+      resetDelivery: () => this.#resetDelivery(cluster.groups),
+    })
+    this.#tokens = opened.tokens
+    this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
+    this.#admission = new Admission(config)
+    this.#bids = new Tally(clock)
+    this.#backlog = new Backlog(clock)
+    this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
+    this.#exportPace = new ExportPace(clock)
+    this.#houseTime = new HouseTime(clock)
+    const serverId = config.serverId as ServerId
+    this.#arrivals = new Arrivals({
+      cluster,
+      clock,
+      serverId,
+      houseTime: this.#houseTime,
+      fault: this.#faults.report,
+    })
+    this.#metrics = serverMetrics(options.metrics, {
+      sockets: () => this.#gateway.sessionCount,
+      subscriptions: () => this.#fanOut.subscriptionCount,
+      ready: () => this.isReady(),
+      onLatency: (seconds) => this.#exportPace.observe(seconds),
+    })
+    this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
+    this.#readQueue = new ReadQueue(cluster, clock)
+    this.#clusterOfClients = this.#readQueue.clusterOf()
+    const sweeps = new TaskScheduler(this.#faults.deliverLater)
+    const clusterFor = ({ key, network }: Holder) => ({ read: this.#readQueue.readOf(network ?? key) })
+    this.#fanOut = this.#newFanOut(clusterFor)
+    this.#corrections = new Corrections(cluster, this.#fanOut, this.#faults.report)
+    const { topics } = this.#fanOut
+    this.#watchers = new WatcherCounts({
+      presence: cluster.presence,
+      clock,
+      topics,
+      fault: this.#faults.report,
+    })
+    this.#streams = new StreamReaders({
+      clusterFor,
+      sweeps,
+      pause: () => new Promise((resolve) => setImmediate(resolve)),
+      sleep: (ms) => sleep(clock, ms),
+      readFailed: this.#readFailed,
+    })
+    this.#books = this.#newBooks(sweeps)
+    this.#catalogues = new Catalogues(this.#readQueue.clusterOf('/catalogues'))
+    this.#revocations = this.#newRevocations()
+    const engine = this.#describeParts()
+    const own = openFeatures<Engine>(engineFeatures, engine)
+    this.office = openOffice(engine)
+    this.#jobs = [...own.jobs, ...this.office.jobs]
+    this.#groups = cluster.groups.map((groupId) => this.#newDuties(groupId))
+    const { handlers, policies } = this.office
+    this.#http = this.#newHttp(
+      page,
+      buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
+    )
+    this.#topics = this.#newTopics(sweeps)
+    this.#gateway = this.#newGateway()
+  }
+
+  get url(): string {
+    return (this.#listener as Listener).url
+  }
+
+  /**
+   * Subscribes to the feeds, opens the port, and starts the background jobs. A failed start leaves nothing
+   * running.
+   */
+  async open(): Promise<void> {
+    const { config, logger } = this.#options
+    this.#endFeeds = this.#groups.map((group) => this.#follow(group))
+    try {
+      await Promise.all([this.#revocations.look(), this.#arrivals.look()])
+      await warmUp(this.#tokens)
+      this.#listener = await listen(this.#options, {
+        gateway: this.#gateway,
+        http: this.#http,
+        admission: this.#admission,
+        fault: this.#faults.report,
+      })
+    } catch (error) {
+      for (const end of this.#endFeeds) end()
+      throw error
+    }
+    for (const group of this.#groups) group.start()
+    this.#tend()
+    this.#revocations.start()
+    this.#watchers.start()
+    for (const job of this.#jobs) job.start?.()
+    this.#endTokenKeys = this.#followTokenKeys()
+    logger.info('server_listening', {
+      url: this.url,
+      serverId: config.serverId,
+      carrier: this.#listener.edge.carrier,
+    })
+  }
+
+  drain(): Promise<void> {
+    return this.#drainOnce(this.#options.config.drainGraceMs)
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  load(): ServerLoad {
+    return {
+      sockets: this.#gateway.sessionCount,
+      epochs: this.#groups.flatMap(({ groupId, epoch }) => (epoch === undefined ? [] : [{ groupId, epoch }])),
+    }
+  }
+
+  isReady(): boolean {
+    return !this.#isDraining && this.#options.cluster.status().ready
+  }
+
+  // ── Parts ──────────────────────────────────────────────────────────────────────────────────────────
+
+  #newFanOut(clusterFor: FanOutContext['clusterFor']): FanOut {
+    const { config } = this.#options
+    return new FanOut({
+      cluster: this.#clusterOfClients,
+      clusterFor,
+      clock: this.#houseTime,
+      subscriptionsMax: config.subscriptionsMax,
+      publish: (topic, message) => this.#listener?.edge.publish(topic, message),
+      sectionSockets,
+      afterTurn: this.#faults.deliverLater,
+      // The transport flushes published messages at the end of each event-loop iteration, so after two more
+      // iterations all earlier ones are sent.
+      afterSweep: (work) => setImmediate(this.#faults.deliverLater, work),
+      readFailed: this.#readFailed,
+      resynced: () => this.#metrics.resyncs.add(1),
+    })
+  }
+
+  #newBooks(sweeps: TaskScheduler): Books {
+    const { clock } = this.#options
+    return new Books({
+      cluster: this.#clusterOfClients,
+      sweeps,
+      afterTurn: this.#faults.deliverLater,
+      sleep: (ms) => sleep(clock, ms),
+      nowMs: () => this.#houseTime.nowMs(),
+      monotonicMs: () => clock.monotonicMs(),
+      readFailed: this.#readFailed,
+    })
+  }
+
+  #newTopics(sweeps: TaskScheduler): Topics {
+    const { office } = this
+    return new Topics({
+      clock: this.#options.clock,
+      routes: new Map(this.#http.routes.map((route) => [route.id, route])),
+      clusterFor: (client) => this.#readQueue.clusterOf(client),
+      get buildPayUrl() {
+        return office.buildPayUrl
+      },
+      sweeps,
+      fault: this.#faults.report,
+    })
+  }
+
+  #newGateway(): Gateway {
+    const { config, cluster } = this.#options
+    const ofCommands = {
+      clock: this.#houseTime,
+      metrics: this.#metrics,
+      pending: this.#bids,
+      backlog: this.#backlog,
+      fault: this.#faults.report,
+    }
+    const commands = new Commands(ofCommands)
+    const ofOrders = {
+      ...ofCommands,
+      cluster,
+      admission: this.#admission,
+      serverId: config.serverId as ServerId,
+      epochOf: (groupId: GroupId) => this.#groups.find((group) => group.groupId === groupId)?.epoch,
+    }
+    const shared = {
+      ...ofCommands,
+      admission: this.#admission,
+      fanOut: this.#fanOut,
+      streams: this.#streams,
+      books: this.#books,
+      topics: this.#topics,
+      orders: new Orders(ofOrders, commands),
+      isEnding: () => this.#isEnding,
+    }
+    return new Gateway({
+      ...shared,
+      config,
+      tokens: this.#tokens,
+      handlers: frameHandlers({
+        ...shared,
+        cluster,
+        commands,
+        arrivals: this.#arrivals,
+        following: this.#following,
+        sessionCount: () => this.#gateway.sessionCount,
+        limits: config,
+      }),
+      bufferedBytesMax: config.bufferedBytesMax,
+      queuedBytesMax: config.queuedBytesMax,
+      defer: (work) => process.nextTick(this.#faults.deliver, work),
+    })
+  }
+
+  #newDuties(groupId: GroupId): GroupDuties {
+    const { config, cluster, clock, random, logger, sink } = this.#options
+    return new GroupDuties({
+      cluster,
+      clock,
+      random,
+      logger,
+      metrics: this.#metrics,
+      serverId: config.serverId as ServerId,
+      groupId,
+      // All groups keep the same time, so the first group's timestamps are enough.
+      ...(groupId === cluster.groups[0] && {
+        stamped: this.#houseTime.stamped.bind(this.#houseTime),
+      }),
+      fault: this.#faults.reportBackground,
+      // Buyers are stored in the first group, so the others cannot tell who has a webhook.
+      webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
+      sink,
+      drill: this.#options.drill,
+      windowMax: config.publishWindow,
+      mail: this.office.mail,
+      ...(config.publicUrl !== undefined && { publicUrl: config.publicUrl }),
+    })
+  }
+
+  #newRevocations(): Revocations {
+    const { config, cluster, clock } = this.#options
+    return new Revocations({
+      cluster,
+      clock,
+      tokens: this.#tokens,
+      changed: () => this.#gateway.tend(),
+      keepOperatorToken: () =>
+        keepOperatorToken(join(config.dataDir, operatorFile), this.#tokens, clock.nowMs()),
+      fault: this.#faults.report,
+    })
+  }
+
+  #describeParts(): Engine {
+    const { clock, cluster, metrics: registry } = this.#options
+    return {
+      ...this.#options,
+      cluster: this.#clusterOfClients,
+      directCluster: cluster,
+      clusterFor: (client) => this.#readQueue.clusterOf(client),
+      tokens: this.#tokens,
+      admission: this.#admission,
+      catalogues: this.#catalogues,
+      backlog: this.#backlog,
+      arrivals: this.#arrivals,
+      exportPace: this.#exportPace,
+      prover: new Prover(this.#clusterOfClients, clock),
+      faults: this.#faults,
+      registry,
+      metrics: this.#metrics,
+      released: this.#released.signal,
+      readUrl: () => this.url,
+      readAuctionTime: () => this.#houseTime.nowMs(),
+      isDraining: () => this.#isDraining,
+      revoked: () => this.#revocations.look(),
+      watchersOf: (auctionId) => this.#watchers.of(auctionId),
+      dueAt: (auctionId, atMs) => {
+        const groupId = cluster.groupOf(auctionId)
+        this.#groups.find((group) => group.groupId === groupId)?.dueAt(atMs)
+      },
+    }
+  }
+
+  #newHttp(page: Pages, routes: readonly Route[]): Http {
+    const { config, clock } = this.#options
+    const { office } = this
+    return new Http({
+      config,
+      clock,
+      tokens: this.#tokens,
+      admission: this.#admission,
+      metrics: this.#metrics,
+      following: this.#following,
+      clusterFor: ({ key, network }) => this.#readQueue.clusterOf(network ?? key),
+      get buildPayUrl() {
+        return office.buildPayUrl
+      },
+      page,
+      routes,
+    })
+  }
+
+  #follow(group: GroupDuties): () => void {
+    const { cluster, logger } = this.#options
+    return cluster.subscribe(
+      group.groupId,
+      (batch) => {
+        this.#metrics.events.add(batch.events.length)
+        this.#faults.deliver(() => {
+          this.#fanOut.deliver(batch)
+          this.#streams.deliver(batch)
+          this.#books.deliver(batch)
+          this.#catalogues.deliver(batch)
+          this.#topics.deliver(batch)
+          this.#corrections.deliver(batch)
+        })
+        this.#arrivals.fed(batch.groupId, batch.events)
+        group.observe(batch)
+      },
+      (gap) => {
+        logger.warn('feed_gap', { ...gap, sockets: this.#gateway.sessionCount })
+        this.#resetDelivery([group.groupId])
+        group.missed()
+      },
+    )
+  }
+
+  /** Events and private frames may be missing, so all sockets are closed and their clients resume. */
+  #resetDelivery(groups: readonly GroupId[]): void {
+    this.#gateway.closeAll(1012)
+    this.#catalogues.clear()
+    for (const groupId of groups) this.#books.missed(groupId)
+  }
+
+  #tend(): void {
+    const { clock, config } = this.#options
+    this.#gateway.tend()
+    this.#books.tend()
+    this.#cancelTending = clock.setTimer(Math.max(tendMsMin, config.heartbeatMs / 4), () => this.#tend())
+  }
+
+  /**
+   * Handles a subscription's failed read. The frame gets an error, or the session is closed if the frame was
+   * already answered.
+   */
+  readonly #readFailed = (session: SocketSession, replyTo: FrameId | undefined, error: unknown): void => {
+    const code = clusterFault(error)
+    if (code === undefined) this.#faults.report(error, 'subscribe')
+    if (replyTo === undefined) session.close(1011)
+    else {
+      const message = 'it could not be read; subscribe again'
+      refuse(session, replyTo, { code: code ?? 'internal', message })
+    }
+  }
+
+  // ── The end ────────────────────────────────────────────────────────────────────────────────────────
+
+  #drainOnce(graceMs: number): Promise<void> {
+    this.#draining ??= this.#drain(graceMs)
+    return this.#draining
+  }
+
+  async #drain(graceMs: number): Promise<void> {
+    const gateway = this.#gateway
+    this.#isDraining = true
+    this.#http.isDraining = true
+    this.#options.logger.info('server_draining', { graceMs, sockets: gateway.sessionCount })
+    gateway.announceDrain(graceMs)
+    const released = this.#hasSuccessor().then((isThere) => (isThere ? this.#release() : undefined))
+    await gateway.untilEmpty(graceMs)
+    await released
+    this.#listener?.edge.stopListening()
+    this.#isEnding = true
+    await Promise.all([this.#bids.untilZero(closeGraceMs), this.#http.untilIdle(closeGraceMs)])
+    gateway.closeAll(1012)
+    await gateway.untilEmpty(closeGraceMs)
+  }
+
+  async #close(): Promise<void> {
+    const { url } = this
+    await this.#drainOnce(0)
+    if (!this.#hasReleased) await this.#release()
+    for (const end of this.#endFeeds) end()
+    this.#cancelTending()
+    this.#watchers.stop()
+    this.#endTokenKeys()
+    this.#revocations.close()
+    await Promise.all(this.#jobs.map((job) => job.stop?.()))
+    this.#listener?.close()
+    this.#options.logger.info('server_closed', { url })
+  }
+
+  async #release(): Promise<void> {
+    this.#hasReleased = true
+    this.#released.abort()
+    await Promise.all(this.#groups.map((group) => group.release()))
+  }
+
+  /** Whether another live server can take over this server's auctions. */
+  async #hasSuccessor(): Promise<boolean> {
+    const { cluster, config } = this.#options
+    try {
+      const all = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.owners, { groupId })))
+      return all.every(({ servers }) =>
+        servers.some(({ serverId, standing }) => standing === 'live' && serverId !== config.serverId),
+      )
+    } catch (error) {
+      if (error instanceof ClusterError) return false
+      throw error
+    }
+  }
+}

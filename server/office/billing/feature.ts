@@ -1,0 +1,51 @@
+/** The routes, rules and background job of billing. */
+
+import { noDrill } from '../../../lib/runtime/drill.ts'
+import type { Engine, Job } from '../../engine/feature.ts'
+import { accountsHandlers } from './accounts/routes.ts'
+import { billingMeters } from './audit-amounts.ts'
+import type { Cards } from './cards/cards.ts'
+import { cardHandlers } from './cards/routes.ts'
+import { checkoutHandlers } from './checkout-routes.ts'
+import { type ChangePerson, consignorHandlers } from './consignor-routes.ts'
+import { customerHandlers } from './customers/routes.ts'
+import { documentHandlers } from './documents/routes.ts'
+import { givingHandlers } from './giving/routes.ts'
+import { billingGuards } from './guards.ts'
+import { invoiceHandlers } from './invoice-routes.ts'
+import { letterHandlers } from './letters/routes.ts'
+import { linkHandlers } from './paddle-links.ts'
+import { paymentProblemHandlers } from './payment-problem-routes.ts'
+import { billingRules } from './policy.ts'
+import { purchaseHandlers } from './purchase-routes.ts'
+import { resaleHandlers } from './resale-routes.ts'
+import { selfCheckoutHandlers } from './self-checkout.ts'
+import { statementHandlers } from './statement-routes.ts'
+
+export const billing = {
+  routes: [
+    purchaseHandlers,
+    invoiceHandlers,
+    checkoutHandlers,
+    selfCheckoutHandlers,
+    () => paymentProblemHandlers,
+    cardHandlers,
+    resaleHandlers,
+    linkHandlers,
+    givingHandlers,
+    customerHandlers,
+    accountsHandlers,
+    documentHandlers,
+    letterHandlers,
+    ({ prover }: Engine) => statementHandlers(prover),
+    (context: Parameters<typeof consignorHandlers>[0] & { readonly changePerson: ChangePerson }) =>
+      consignorHandlers(context, context.changePerson),
+  ],
+  policy: () => ({ guards: billingGuards, meters: billingMeters, rules: billingRules }),
+  jobs: (context: Engine & { readonly cards: Cards | undefined }): Job[] => [
+    {
+      start: () => (context.drill ?? noDrill).whenOff(() => void context.cards?.reconciliation.run()),
+      stop: () => context.cards?.link.close(),
+    },
+  ],
+} as const

@@ -1,0 +1,140 @@
+/** Opens the office on a server: its shared parts, and its features. */
+
+import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
+import type { MailConfig } from '../../lib/mail/settings.ts'
+import type { ServerConfig } from '../engine/config.ts'
+import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
+import type { Notifications } from '../engine/jobs/notification-routes.ts'
+import { afterSaleHandlers, type OrderDesk } from './after-sale/routes.ts'
+import { type Cards, createCards } from './billing/cards/cards.ts'
+import type { ChangePerson } from './billing/consignor-routes.ts'
+import { readLook } from './billing/documents/look.ts'
+import { billing } from './billing/feature.ts'
+import { peopleHandlers } from './directory/routes.ts'
+import { Intents } from './intents.ts'
+import { mail } from './mail/feature.ts'
+import { MailLinks } from './mail/mail-links.ts'
+import { createOutboxMail } from './mail/outbox-mail.ts'
+import { marketplace } from './marketplace/feature.ts'
+import type { SitePoster } from './marketplace/site-webhooks.ts'
+import { profileHandlers } from './people/buyers/profile-routes.ts'
+import { people } from './people/feature.ts'
+import { refuseEditBySeller } from './people/policy.ts'
+import { EmailSignIn } from './people/sign-in/email-sign-in.ts'
+import { pictureHandlers } from './pictures/routes.ts'
+import { platformHandlers } from './platforms/routes.ts'
+import { reportHandlers, type SearchLogs } from './reports/routes.ts'
+import { sales } from './sales/feature.ts'
+import { readinessHandlers } from './setup/readiness.ts'
+import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
+
+export interface OfficeOptions {
+  /** The mailer of a notifier in the same process, which closes it. Default: the server creates its own. */
+  readonly mailer?: Mailer | undefined
+  /** If absent, the site's webhooks are unavailable. The server closes it. */
+  readonly sitePoster?: SitePoster | undefined
+  /**
+   * Returns the client for after-sale queries, or `undefined` until it is ready. Absent if after-sale is off.
+   */
+  readonly orderDesk?: () => OrderDesk | undefined
+  /** Absent if this server has no access to logs. */
+  readonly searchLogs?: SearchLogs
+  /** Absent if the office cannot change this server's settings. */
+  readonly setup?: OfficeSetup
+  /** Says why the last attempt to renew the certificate failed, if it did. */
+  readonly readRenewalProblem?: () => string | undefined
+}
+
+/** The settings that can change while the server runs. */
+export interface OfficeControls {
+  /** Follows a change of the `mailer` in the options. */
+  changeMail(config: MailConfig, mailer: Mailer | undefined): void
+  /** Work in flight with the previous key is abandoned, as at a restart. */
+  changeCards(config: Pick<ServerConfig, 'stripeKey' | 'stripeWebhookSecret'>): void
+}
+
+interface OfficeContext extends Engine, OfficeOptions {
+  readonly orderDesk?: () => OrderDesk | undefined
+  /** Undefined if no mail server is configured. Read this and `cards` for each request, because they can change. */
+  mailer: Mailer | undefined
+  /** Undefined without a Stripe key. */
+  cards: Cards | undefined
+  readonly hasMailer: Promise<void>
+  readonly mailLinks: MailLinks
+  readonly emailSignIn: EmailSignIn
+  readonly intents: Intents
+  readonly notifications: Notifications | undefined
+  readonly changePerson: ChangePerson
+}
+
+/** Rules run in this order, and the marketplace's must come before billing's. */
+export const officeFeatures = [
+  people,
+  sales,
+  marketplace,
+  billing,
+  mail,
+  { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller)] },
+  { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
+  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
+  { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)] },
+] as const satisfies readonly Feature<OfficeContext>[]
+
+export function openOffice(engine: Engine, options: OfficeOptions): Office & OfficeControls {
+  const { config, directCluster, faults, tokens } = engine
+  const readOwnLook = () => readLook(directCluster, engine)
+  const mailer =
+    options.mailer ?? createMailer(config, { ...engine, dataFolder: config.dataDir, readLook: readOwnLook })
+  const hash = (text: string): string => tokens.hashWithKey(text)
+  // The webhook key comes first, because it stays the same when the token key is rotated.
+  const mailLinks = new MailLinks(config, engine.readUrl, engine.webhookSecretOf ?? hash, hash)
+  const openCards = (): Cards | undefined =>
+    createCards({
+      ...engine,
+      cluster: engine.clusterFor('cards'),
+      mailLinks,
+      nowMs: engine.readAuctionTime,
+      fault: faults.report,
+    })
+  let noteMailer = (): void => undefined
+  const context: OfficeContext = {
+    ...options,
+    ...(engine as Omit<Engine, 'orderDesk'>),
+    notifications: engine.notifications,
+    mailer,
+    cards: openCards(),
+    hasMailer: new Promise((resolve) => {
+      noteMailer = resolve
+    }),
+    mailLinks,
+    emailSignIn: new EmailSignIn({ ...engine, mailer }),
+    intents: new Intents({ ...engine, cluster: directCluster, fault: faults.report }),
+    changePerson: (call, body) => profileHandlers(context).changeBuyer(call, body),
+  }
+  if (mailer !== undefined) noteMailer()
+  const { jobs, ...features } = openFeatures<OfficeContext>(officeFeatures, context)
+  const ownMailer = { stop: () => (options.mailer === undefined ? context.mailer?.close() : undefined) }
+  return {
+    ...features,
+    jobs: [context.intents, ...jobs, ownMailer],
+    mail: createOutboxMail(() => context.mailer && mailLinks),
+    get buildPayUrl() {
+      return context.cards && mailLinks.buildPayUrl
+    },
+    changeMail(changed, next) {
+      Object.assign(config, changed)
+      if (next === context.mailer) return
+      context.mailer = next
+      context.emailSignIn.changeMailer(next)
+      noteMailer()
+    },
+    changeCards(changed) {
+      const isSameKey = changed.stripeKey === config.stripeKey
+      Object.assign(config, changed)
+      if (isSameKey) return
+      context.cards?.link.close()
+      context.cards = openCards()
+      void context.cards?.reconciliation.run()
+    },
+  }
+}

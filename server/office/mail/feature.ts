@@ -1,0 +1,35 @@
+/** The routes of e-mail and dead letters, and the job that reminds watchers of closing lots. */
+
+import type { ServerId } from '../../../protocol/ids.ts'
+import type { Engine, Job } from '../../engine/feature.ts'
+import { notificationHandlers } from '../../engine/jobs/notification-routes.ts'
+import { remindWatchers } from './closing-reminders.ts'
+import { RetryAllMail } from './retry-all.ts'
+import { mailHandlers } from './routes.ts'
+
+type Context = Engine & Parameters<typeof mailHandlers>[0] & ConstructorParameters<typeof RetryAllMail>[0]
+
+function createMailHandlers(context: Context) {
+  const retryAll = new RetryAllMail(context)
+  return { ...notificationHandlers(retryAll.guarded), ...mailHandlers(context, retryAll) }
+}
+
+function startReminders({
+  clock,
+  config,
+  directCluster: cluster,
+  faults,
+  readAuctionTime: nowMs,
+  released,
+}: Engine): void {
+  const serverId = config.serverId as ServerId
+  void remindWatchers({ cluster, clock, nowMs, serverId, fault: faults.reportBackground }, released)
+}
+
+export const mail = {
+  routes: [createMailHandlers],
+  /** `hasMailer` resolves once a mail server is configured, which can be after the start. */
+  jobs: (context: Engine & { readonly hasMailer: Promise<void> }): Job[] => [
+    { start: () => void context.hasMailer.then(() => startReminders(context)) },
+  ],
+} as const

@@ -1,0 +1,37 @@
+/** The routes, rules and background jobs of registration, sign-in, check-in, merges and erasure. */
+
+import type { Engine, Job } from '../../engine/feature.ts'
+import type { DebtSources } from '../directory/debts.ts'
+import { blockHandlers } from './buyers/block-routes.ts'
+import { endpointHandlers } from './buyers/endpoint-routes.ts'
+import { ErasureSweeper } from './buyers/erasure.ts'
+import { personalDataHandlers } from './buyers/personal-data-routes.ts'
+import { profileHandlers } from './buyers/profile-routes.ts'
+import { buyerHandlers } from './buyers/routes.ts'
+import { watchHandlers } from './buyers/watch-routes.ts'
+import { doorHandlers } from './door/routes.ts'
+import { identityHandlers } from './identity/routes.ts'
+import { peoplePolicy } from './policy.ts'
+import type { EmailSignIn } from './sign-in/email-sign-in.ts'
+import { signInHandlers } from './sign-in/routes.ts'
+import { staffHandlers } from './sign-in/staff-routes.ts'
+
+export const people = {
+  routes: [
+    buyerHandlers,
+    profileHandlers,
+    endpointHandlers,
+    watchHandlers,
+    personalDataHandlers,
+    ({ cluster }: Engine) => blockHandlers(cluster),
+    signInHandlers,
+    staffHandlers,
+    identityHandlers,
+    doorHandlers,
+  ],
+  policy: () => peoplePolicy,
+  jobs: (context: Engine & Pick<DebtSources, 'orderDesk'> & { readonly emailSignIn: EmailSignIn }): Job[] => [
+    new ErasureSweeper({ ...context, cluster: context.directCluster, fault: context.faults.report }),
+    { stop: () => context.emailSignIn.close() },
+  ],
+} as const
