@@ -9,7 +9,11 @@ const abbreviation =
 /** The first line or sentence of a long text, or else as many whole words as fit. */
 export function deriveTitle(description: string): string {
   const flatten = (text: string): string => text.replace(/\s+/g, ' ').trim()
-  const start = description.slice(0, derivedLengthMax + 1)
+  // A title is plain text, but a description may have HTML or Markdown.
+  const plain = description
+    .replace(/<br ?\/?>|<\/p>/gi, '\n')
+    .replace(/<\/?[a-z][^<>]{0,200}>|\*\*|^#+ /gi, '')
+  const start = plain.trimStart().slice(0, derivedLengthMax + 1)
   for (const { 0: mark, index } of start.matchAll(/\n|[.!?;](?=\s)|。/g)) {
     const first = flatten(start.slice(0, index))
     const isEnd = mark !== '.' || !abbreviation.test(first)

@@ -157,6 +157,7 @@ describe('a file without titles', () => {
 
   it.each([
     ['Lot,Description,Opening', `Harbour scenes. ${rest}`, 'Harbour scenes'],
+    ['Lot,Details,Opening', `<b>Harbour scenes</b><br>${rest}`, 'Harbour scenes'],
     [
       'Lot,Item Description,Opening',
       `Views of St. Ives by J. Hill, c. 1850\n${rest}`,

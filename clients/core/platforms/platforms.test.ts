@@ -108,6 +108,13 @@ test.each([
   expect(results.map(({ buyer }) => buyer)).toEqual([{ name: 'Ann Lee', email: 'ann@example.org' }])
 })
 
+test('a detail that may be the donor’s is marked, so that the office can say why it is left out', async () => {
+  const table = await readResultsTable(
+    Buffer.from('Lot,Hammer,Winner,Donor,Phone\n1,80,Ann Lee,Kay,555-0100'),
+  )
+  expect(mapResultColumns(table).at(-1)).toMatchObject({ field: undefined, isUnclear: true })
+})
+
 test.each([
   ['A Georgian oak chair, c. 1780', 'OAK CHAIR', true],
   ['Mahogany chest of drawers', 'Mahogony chest of draw...', true],

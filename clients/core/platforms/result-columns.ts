@@ -36,7 +36,11 @@ export const resultFields = [
   ...buyerFields,
 ] as const
 export type ResultField = (typeof resultFields)[number]
-export type ResultColumn = Omit<GuestColumn, 'field'> & { readonly field: ResultField | undefined }
+export type ResultColumn = Omit<GuestColumn, 'field'> & {
+  readonly field: ResultField | undefined
+  /** It has a person's details, but perhaps not the buyer's, so it is not proposed. */
+  readonly isUnclear?: boolean
+}
 
 export const isAmong = (fields: readonly string[], field: string | undefined): boolean =>
   field !== undefined && fields.includes(field)
@@ -131,7 +135,9 @@ export function mapResultColumns({ columns, rows }: Table): ResultColumn[] {
       about === undefined &&
       isAmong(buyerFields, field) &&
       (person === 'other' || hasMarked([field as string]))
-    return isUnclear || (field === 'title' && reading !== title) ? { ...column, field: undefined } : column
+    return isUnclear || (field === 'title' && reading !== title)
+      ? { ...column, field: undefined, isUnclear }
+      : column
   })
   return markFirstNames(mapped)
 }

@@ -63,4 +63,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Lotes cuyos compradores no han recibido aviso: {0}. Un mensaje no se puede retirar. Para enviarlo más tarde, vuelve a comparar este archivo.',
   'Buyers with an e-mail address are being told. Lots: {0}.':
     'Se está avisando a los compradores que tienen correo. Lotes: {0}.',
+  '“{0}” is not imported, because it may be about someone else. If it is the buyer’s, choose it above.':
+    '«{0}» no se importa, porque puede ser de otra persona. Si es del comprador, elígelo más arriba.',
 }

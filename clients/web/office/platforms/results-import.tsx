@@ -133,6 +133,12 @@ function Mapping({ table, sale }: { readonly table: Table; readonly sale: SaleBo
         title={t`Please check`}
         lines={[
           ...table.notices.map(describeFinding),
+          ...columns
+            .filter((column) => column.isUnclear && choices.find(column) === undefined)
+            .map(
+              ({ heading }) =>
+                t`“${heading}” is not imported, because it may be about someone else. If it is the buyer’s, choose it above.`,
+            ),
           ...notices.map((notice) => formatFinding(notice, t`The lot is imported without this detail.`)),
         ]}
       />
