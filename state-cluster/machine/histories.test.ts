@@ -30,6 +30,7 @@ import { playCopies } from './testing/copies.ts'
 import { playTransfers } from './testing/customers.ts'
 import { playGala } from './testing/gala.ts'
 import { playGiving } from './testing/giving.ts'
+import { recordHeldWins } from './testing/held-wins.ts'
 import { playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
@@ -693,6 +694,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
   'v1-charge-classes': recordChargeClasses,
+  'v1-held-wins': recordHeldWins,
   'v1-working-lists': () => withFeatures(21, recordResale),
   'v1-live': recordLiveSale,
   'v1-bid-corrections': () => recordLiveSale(true),
