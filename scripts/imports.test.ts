@@ -82,27 +82,113 @@ it('every import follows the table', () => {
   expect(wrong).toEqual([])
 })
 
+/** Returns a cycle as text, if there is one. */
+function findCycle(edges: ReadonlyMap<string, Iterable<string>>): string | undefined {
+  const finished = new Set<string>()
+  const visit = (node: string, path: readonly string[]): string | undefined => {
+    if (path.includes(node)) return [...path.slice(path.indexOf(node)), node].join(' → ')
+    if (finished.has(node)) return undefined
+    finished.add(node)
+    return visitAll(edges.get(node) ?? [], [...path, node])
+  }
+  const visitAll = (nodes: Iterable<string>, path: readonly string[]) =>
+    [...nodes].map((node) => visit(node, path)).find(Boolean)
+  return visitAll(edges.keys(), [])
+}
+
 // The linter finds other cycles, but ignores imports of types.
 it('no files import each other in a cycle, not even for types', () => {
-  const finished = new Set<string>()
-  const visit = (file: string, path: readonly string[]) => {
-    if (path.includes(file)) expect.fail([...path.slice(path.indexOf(file)), file].join(' → '))
-    if (finished.has(file)) return
-    for (const target of importsOf.get(file) ?? []) visit(target, [...path, file])
-    finished.add(file)
-  }
-  for (const file of sources) visit(file, [])
-  expect(finished.size).toBeGreaterThanOrEqual(sources.length)
+  expect(findCycle(new Map(Object.entries({ a: ['b'], b: ['c'], c: ['b'] })))).toBe('b → c → b')
+  expect(findCycle(importsOf)).toBeUndefined()
 })
 
-it('no two folders of the server import each other', () => {
-  const findFolder = (path: string) => /^server\/([^/]+)\//.exec(path)?.[1]
-  const edges = [...importsOf].flatMap(([file, targets]) =>
-    targets.map((target) => ({ file, target, from: findFolder(file), to: findFolder(target) })),
+const machine = 'state-cluster/machine'
+
+function listReached(file: string, reached = new Set<string>()): Set<string> {
+  reached.add(file)
+  for (const target of importsOf.get(file) ?? []) if (!reached.has(target)) listReached(target, reached)
+  return reached
+}
+
+it.each([
+  machine,
+  `${machine}/engine`,
+  `${machine}/office`,
+  'server',
+  'server/engine',
+  'server/office',
+  'clients/web',
+])('the folders of %s form no cycle', (parent) => {
+  const findEntry = (path: string) =>
+    isIn(path, parent) ? path.slice(parent.length + 1).split('/')[0] : undefined
+  const edges = new Map<string, Set<string>>()
+  for (const [file, targets] of importsOf) {
+    const from = findEntry(file)
+    if (from === undefined) continue
+    const to = targets.flatMap((target) => findEntry(target) ?? []).filter((entry) => entry !== from)
+    edges.set(from, new Set([...(edges.get(from) ?? []), ...to]))
+  }
+  expect([...edges.values()].filter(({ size }) => size > 0).length).toBeGreaterThan(1)
+  expect(findCycle(edges)).toBeUndefined()
+})
+
+it('the engine never imports the office', () => {
+  const sides = [
+    [`${machine}/core`, `${machine}/office`],
+    [`${machine}/engine`, `${machine}/office`],
+    ['server/engine', 'server/office'],
+  ] as const
+  for (const [engine, office] of sides) {
+    const reached = new Set<string>()
+    for (const file of sources.filter((path) => isIn(path, engine))) listReached(file, reached)
+    expect(reached.size).toBeGreaterThan(10)
+    expect([...reached].filter((path) => isIn(path, office))).toEqual([])
+  }
+})
+
+it("only the pages' router imports the office's pages", () => {
+  const importers = sources.filter((file) =>
+    importsOf.get(file)?.some((target) => isIn(target, 'clients/web/office')),
   )
-  const between = edges.filter(({ from, to }) => from !== undefined && to !== undefined && from !== to)
-  const pairs = new Set(between.map(({ from, to }) => `${from} ${to}`))
-  expect(pairs).toContain('dispatch access')
-  const mutual = between.filter(({ from, to }) => pairs.has(`${to} ${from}`))
-  expect(mutual.map(({ file, target }) => `${file} imports ${target}`)).toEqual([])
+  expect(importers.filter((file) => !isIn(file, 'clients/web/office'))).toEqual(['clients/web/pages.tsx'])
+})
+
+/** Practice is decided where an effect leaves the sale. A new feature goes through these files instead of asking again. */
+const practiceExits = {
+  mail: [
+    'server/office/mail/practice-mail.ts',
+    'services/notifier/mail/channel.ts',
+    'services/notifier/mail/news.ts',
+  ],
+  cards: [
+    'server/office/billing/cards/cards.ts',
+    'server/office/mail/mail-links.ts',
+    `${machine}/office/billing/cards/charge.ts`,
+  ],
+  webhooks: ['server/engine/jobs/publisher.ts', 'server/office/marketplace/money-events.ts'],
+  'streams and exports': [`${machine}/office/billing/feed.ts`, `${machine}/office/exports/scan.ts`],
+  accounts: [
+    'server/office/billing/accounts/reader.ts',
+    'server/office/billing/customers/debtors.ts',
+    'server/office/marketplace/routes.ts',
+    `${machine}/office/billing/customers/position.ts`,
+    `${machine}/office/billing/debts.ts`,
+  ],
+  'invoice numbers': [`${machine}/office/billing/invoices/series.ts`],
+  "people's records": ['server/office/directory/person-access.ts'],
+  'public lists': ['server/engine/auctions/auction-lists.ts', 'server/office/sales/routes.ts'],
+  'the practice mark': [
+    'server/office/billing/documents/print.ts',
+    'server/office/billing/letters/routes.ts',
+    'server/office/sales/sale-bodies.ts',
+  ],
+}
+
+it('COPY3: besides the pages and the code that copies sales, only the exits ask whether a sale is practice', () => {
+  const askers = sources.filter(
+    (file) =>
+      !/^(protocol|clients)\/|\/copies\//.test(file) &&
+      readFileSync(join(root, file), 'utf8').includes('isPractice('),
+  )
+  expect(askers.sort()).toEqual(Object.values(practiceExits).flat().sort())
 })

@@ -10,6 +10,8 @@ const projects = [
   '.',
   'protocol',
   'state-cluster/machine',
+  // Without the office's declarations, so that the engine cannot use the office's part of the state.
+  'state-cluster/machine/engine',
   'state-cluster/raft',
   'clients/core',
   'clients/web',

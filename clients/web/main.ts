@@ -149,7 +149,7 @@ function startNotices(): void {
   stopNotices?.()
   stopNotices = undefined
   if (current.identity === undefined && !hasEnded) return
-  import('./notices/index.tsx').then(
+  import('./account/background.tsx').then(
     ({ showNotices }) => {
       if (house === current) stopNotices = showNotices(app(), identities)
     },

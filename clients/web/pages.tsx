@@ -58,7 +58,7 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       return <DeskPage saleId={route.id as SaleId} />
     }
     case 'projector': {
-      const { ProjectorPage } = await import('./giving/projector-page.tsx')
+      const { ProjectorPage } = await import('./desk/projector-page.tsx')
       return <ProjectorPage saleId={route.id as SaleId} />
     }
     case 'room': {

@@ -1,13 +1,13 @@
 /** The reader's standing in every lot, for the cards of a catalogue. */
 import { computed, type ReadonlySignal, signal } from '@preact/signals'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { markOf, noteResult, type OwnMark, type OwnMarks, type OwnResult } from '../auction/own-mark.ts'
+import { shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import { onChange, Rereading } from '../base/rereading.ts'
 import { type Share, share } from '../base/shared.ts'
-import { markOf, noteResult, type OwnMark, type OwnMarks, type OwnResult } from '../browse/own-mark.ts'
 import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
 import { readResults } from './own-results.ts'
-import { shareRunningBids } from './running-bids.ts'
 
 interface FollowedMarks {
   readonly marks: ReadonlySignal<OwnMarks>

@@ -6,8 +6,8 @@
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { FollowListener, Session } from '../../core/index.ts'
+import { noteResult, type OwnResult } from '../auction/own-mark.ts'
 import { type App, sentenceFor } from '../base/app.ts'
-import { noteResult, type OwnResult } from '../browse/own-mark.ts'
 import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
 
 const pageSize = 1_000

@@ -3,11 +3,11 @@
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { byRelevance } from '../auction/auction-card.ts'
+import type { OwnResult } from '../auction/own-mark.ts'
 import { sentenceFor } from '../base/app.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { byRelevance } from '../browse/auction-card.ts'
-import type { OwnResult } from '../browse/own-mark.ts'
 import { ownResults } from './own-results.ts'
 
 const runningMax = 1_000

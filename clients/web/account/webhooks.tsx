@@ -14,7 +14,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { CopyField } from '../base/ui/copy-field.tsx'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
-import { Table } from '../office/table.tsx'
+import { Table } from '../staff/table.tsx'
 
 interface WebhooksProps {
   readonly buyerId: SubjectId

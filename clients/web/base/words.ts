@@ -209,3 +209,9 @@ export function unitsOf({ formatTerms }: Pick<AuctionView, 'formatTerms'>): numb
   const quantity = formatTerms?.['quantity']
   return typeof quantity === 'number' ? quantity : undefined
 }
+
+/** `Clocks, brass ,,clocks` → `['clocks', 'brass']`. */
+export function tagsOf(text: string): string[] {
+  const tags = text.split(',').map((tag) => tag.trim().toLowerCase())
+  return [...new Set(tags.filter((tag) => tag !== ''))]
+}

@@ -1,11 +1,11 @@
 /** The filters of the auction list: status, search words, tag and currency. Choosing a filter navigates to its URL. */
 import type { JSX } from 'preact'
 import type { AuctionStatus } from '../../../protocol/auction-statuses.ts'
+import { statusInWords } from '../auction/auction-card.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
-import { statusInWords } from './auction-card.ts'
 
 const usualStatuses: readonly (AuctionStatus | undefined)[] = [
   'open',

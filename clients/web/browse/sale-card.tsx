@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
+import { describeKind, describeSchedule } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { hashOf } from '../base/route.ts'
@@ -9,7 +10,6 @@ import { plural, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLoad } from '../base/ui/load.tsx'
 import { Picture } from '../base/ui/picture.tsx'
-import { describeKind, describeSchedule } from '../sale/sale-words.ts'
 import './browse.css'
 
 /** A sale without a cover borrows the first picture among this many lots. */

@@ -2,15 +2,15 @@
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { ProblemError } from '../../core/index.ts'
+import { changeWatchList, readWatchList } from '../auction/account-watch-list.ts'
+import { byRelevance } from '../auction/auction-card.ts'
+import { LotGrid } from '../auction/lot-card.tsx'
 import type { App } from '../base/app.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
-import { changeWatchList, readWatchList } from './account-watch-list.ts'
-import { byRelevance } from './auction-card.ts'
-import { LotGrid } from './lot-card.tsx'
 
 async function readWatched(app: App): Promise<readonly AuctionView[]> {
   const asked = (await readWatchList(app)).filter(isShownHere).map((id) =>

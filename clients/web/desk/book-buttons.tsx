@@ -8,8 +8,8 @@ import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
-import { explainRefusal } from './desk-words.ts'
-import type { Rostrum } from './rostrum.ts'
+import { explainRefusal } from '../staff/desk-words.ts'
+import type { Rostrum } from '../staff/rostrum.ts'
 
 interface BookProps {
   readonly lot: AuctionView

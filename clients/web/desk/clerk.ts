@@ -12,11 +12,11 @@ import type { Amount } from '../../../protocol/money.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid } from '../../core/live-sales.ts'
+import { numberOf } from '../auction/sale-lots.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
 import { shortMoney, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { numberOf } from '../sale/sale-lots.ts'
 import {
   type DeskAct,
   findLowerAsk,
@@ -25,9 +25,9 @@ import {
   listActs,
   lotToOpen,
   needsPaddle,
-} from './desk-model.ts'
-import { explainRefusal, explainReopening, explainUnavailable, nameBidder } from './desk-words.ts'
-import type { Rostrum } from './rostrum.ts'
+} from '../staff/desk-model.ts'
+import { explainRefusal, explainReopening, explainUnavailable, nameBidder } from '../staff/desk-words.ts'
+import type { Rostrum } from '../staff/rostrum.ts'
 
 const minuteMs = 60_000
 /** A bid that appeared more recently than this was not yet on the screen when the clerk decided to press a key. */

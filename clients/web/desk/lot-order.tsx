@@ -1,14 +1,14 @@
 /** The lots around the current one, and a field for going to any lot. */
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { numberOf } from '../auction/sale-lots.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Picture } from '../base/ui/picture.tsx'
-import { numberOf } from '../sale/sale-lots.ts'
-import { findLot } from './desk-model.ts'
-import { statusWords } from './desk-words.ts'
-import type { Rostrum } from './rostrum.ts'
+import { findLot } from '../staff/desk-model.ts'
+import { statusWords } from '../staff/desk-words.ts'
+import type { Rostrum } from '../staff/rostrum.ts'
 import { fieldIds } from './shortcuts.tsx'
 import type { Results } from './use-results.ts'
 

@@ -5,11 +5,11 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
+import { numberOf } from '../auction/sale-lots.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useReloaded } from '../base/ui/use-pushed.ts'
-import { isLive, listPurchases, type Purchase } from '../office/settlement/results.ts'
-import { numberOf } from '../sale/sale-lots.ts'
-import type { DeskProps, Rostrum } from './rostrum.ts'
+import { isLive, listPurchases, type Purchase } from '../staff/results.ts'
+import type { DeskProps, Rostrum } from '../staff/rostrum.ts'
 
 export type AmendedLot = AuctionView & { readonly purchase?: Purchase }
 

@@ -14,7 +14,7 @@ import { Rereading } from '../base/rereading.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
-import { DebtWarning } from '../office/customers/debt-warning.tsx'
+import { DebtWarning } from '../staff/debt-warning.tsx'
 
 /** More are shown once some of these are decided. */
 const shownCount = 20

@@ -2,11 +2,11 @@
 import type { JSX } from 'preact'
 import type { SectionSummary } from '../../../protocol/browsing.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { findSection } from '../auction/sale-words.ts'
 import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { usePushed } from '../base/ui/use-pushed.ts'
-import { findSection } from '../sale/sale-words.ts'
 import './evening.css'
 
 const soonMs = 12 * 3_600_000

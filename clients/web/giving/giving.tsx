@@ -11,10 +11,10 @@ import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { useShared } from '../base/ui/use-shared.ts'
+import { countLeft, describePledge } from '../invoices/giving-words.ts'
 import { shareGiving } from './giving-feed.ts'
 import { GoalBar } from './goal-bar.tsx'
 import { type Choice, PledgeDialog } from './pledge-dialog.tsx'
-import { countLeft, describePledge } from './words.ts'
 
 export interface GivingProps {
   readonly saleId: string

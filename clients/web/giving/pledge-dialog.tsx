@@ -11,9 +11,9 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { useSendOnce } from '../office/checkout/use-send-once.ts'
+import { countLeft, findCode } from '../invoices/giving-words.ts'
+import { useSendOnce } from '../staff/use-send-once.ts'
 import { readQuantity, readRequiredAmount } from './typed.ts'
-import { countLeft, findCode } from './words.ts'
 
 export type Choice =
   | { readonly itemId: string }

@@ -2,7 +2,7 @@
 import { itemUnitsMax } from '../../../protocol/billing/giving-terms.ts'
 import { t } from '../base/text.ts'
 import { FieldError } from '../base/ui/form.tsx'
-import { readAmountField } from '../office/catalogue/typed-values.ts'
+import { readAmountField } from '../staff/typed-values.ts'
 
 export function readRequiredAmount(name: string, text: string, currency: string): number {
   const amount = readAmountField(name, text, currency)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { OwnResult } from '../browse/own-mark.ts'
+import type { OwnResult } from '../auction/own-mark.ts'
 import { applyPurchases, describePurchase } from './own-purchases.ts'
 
 const id = 'gala:1' as AuctionId

@@ -6,13 +6,13 @@ import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/bill
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
+import type { OwnResult } from '../auction/own-mark.ts'
+import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
-import type { OwnResult } from '../browse/own-mark.ts'
-import type { StandingLine } from '../lot/standing.ts'
 
 /** A feature that is on stays on, so the server is not asked again. */
 let isKnownOn = false

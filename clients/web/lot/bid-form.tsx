@@ -12,10 +12,6 @@ import type { BidKind } from '../../../protocol/fields.ts'
 import { showsRanks } from '../../../protocol/formats.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import type { BidOutcome } from '../../core/index.ts'
-import { money, shortMoney, typedAmount } from '../base/money-text.ts'
-import { t } from '../base/text.ts'
-import { isAwaited, isSecret, sentenceOf, unitsOf } from '../base/words.ts'
-import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import {
   acceptedWords,
   type BidContext,
@@ -23,10 +19,14 @@ import {
   readBid,
   rejectedWords,
   submitWords,
-} from './bid-words.ts'
+} from '../auction/bid-words.ts'
+import { isStale, type LotState } from '../auction/lot-model.ts'
+import { money, shortMoney, typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+import { isAwaited, isSecret, sentenceOf, unitsOf } from '../base/words.ts'
+import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import { type HeldBid, takeHeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
-import { isStale, type LotState } from './lot-model.ts'
 import { useBidDraft } from './use-bid-draft.ts'
 
 interface BidFormProps {

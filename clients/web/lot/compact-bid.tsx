@@ -7,12 +7,12 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import type { Announced } from '../auction/announcements.tsx'
+import type { LotState } from '../auction/lot-model.ts'
+import type { SaleVisit } from '../auction/sale-visit.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import type { SaleVisit } from '../sale/sale-visit.ts'
-import type { Announced } from './announcements.tsx'
 import { BidPanel } from './bid-panel.tsx'
 import { useLotFeed } from './lot-feed.ts'
-import type { LotState } from './lot-model.ts'
 import './bidding.css'
 
 interface CompactBidProps {

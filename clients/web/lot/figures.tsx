@@ -9,6 +9,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
+import { headline, statusInWords } from '../auction/auction-card.ts'
 import { countdown } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
@@ -16,7 +17,6 @@ import { useLotApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { aliasInWords, bidsInWords, momentInWords } from '../base/words.ts'
-import { headline, statusInWords } from '../browse/auction-card.ts'
 
 const announceEveryMs = 3_000
 

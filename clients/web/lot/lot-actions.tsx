@@ -9,14 +9,14 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
+import { changeWatchList, isOnWatchList } from '../auction/account-watch-list.ts'
+import { setWatched, watchedIds } from '../auction/watch-list.ts'
 import { sentenceFor } from '../base/app.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { CopyLink } from '../base/ui/copy-link.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { usePushed } from '../base/ui/use-pushed.ts'
-import { changeWatchList, isOnWatchList } from '../browse/account-watch-list.ts'
-import { setWatched, watchedIds } from '../browse/watch-list.ts'
 
 export function LotActions({ auction }: { readonly auction: AuctionView }): JSX.Element {
   return (

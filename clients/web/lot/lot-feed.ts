@@ -7,10 +7,17 @@ import { signal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { viewAt, type WatchEvent } from '../../core/index.ts'
+import {
+  emptyLot,
+  isStale,
+  type LotAction,
+  type LotState,
+  lotReducer,
+  outdatesMaximum,
+} from '../auction/lot-model.ts'
 import type { LotApp } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { throttled } from '../base/throttle.ts'
-import { emptyLot, isStale, type LotAction, type LotState, lotReducer, outdatesMaximum } from './lot-model.ts'
 import { LotRequests } from './lot-requests.ts'
 
 const idleMs = 1_000

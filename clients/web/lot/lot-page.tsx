@@ -8,13 +8,14 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
+import { JoinSale } from '../account/join-sale.tsx'
+import type { SaleVisit } from '../auction/sale-visit.ts'
+import type { StandingLine } from '../auction/standing.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
-import { JoinSale } from '../sale/join-sale.tsx'
-import type { SaleVisit } from '../sale/sale-visit.ts'
 import { Video } from '../video/video.tsx'
 import { BidHistory } from './bid-history.tsx'
 import { BidLists } from './bid-lists.tsx'
@@ -22,7 +23,6 @@ import { BidPanel } from './bid-panel.tsx'
 import { LotActions } from './lot-actions.tsx'
 import { type LotFeed, useLotFeed } from './lot-feed.ts'
 import { LotLayout } from './lot-layout.tsx'
-import type { StandingLine } from './standing.ts'
 import { useJoin } from './use-join.ts'
 import { type LotSale, useLotSale } from './use-lot-sale.ts'
 import { useModule } from './use-module.ts'
@@ -66,10 +66,7 @@ function Lot({
   const hasResult = auction.status === 'sold' || auction.status === 'passed'
   const corrections = useModule(isCorrected, () => import('./corrections.tsx'))
   const controls = useModule(isStaff, () => import('./seller-controls.tsx'))
-  const purchase = useModule(
-    hasResult && identity !== undefined,
-    () => import('../invoices/lot-purchase.tsx'),
-  )
+  const purchase = useModule(hasResult && identity !== undefined, () => import('./lot-purchase.tsx'))
 
   const side = (
     <>

@@ -11,13 +11,13 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { type BidOutcome, type BidRequest, ProblemError } from '../../core/index.ts'
+import { weakensBid } from '../auction/bid-words.ts'
+import { billWords } from '../auction/bill-words.ts'
+import type { LotAction, LotState } from '../auction/lot-model.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isFalling, isHidden } from '../base/words.ts'
-import { weakensBid } from './bid-words.ts'
-import { billWords } from './bill-words.ts'
-import type { LotAction, LotState } from './lot-model.ts'
 
 /** The number of events that one history request covers. */
 const historyPage = 500

@@ -4,10 +4,10 @@ import { useMemo } from 'preact/hooks'
 import uPlot from 'uplot'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
+import { type LotState, retractedBids } from '../auction/lot-model.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Chart, roomAround } from '../base/ui/chart.tsx'
-import { type LotState, retractedBids } from './lot-model.ts'
 
 /** The shortest span of the time axis, in seconds, so that its labels differ. */
 const spanSMin = 60

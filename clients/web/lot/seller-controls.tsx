@@ -10,8 +10,8 @@ import { messageOf } from '../base/errors.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { explainReopening, warnIfFinal } from '../desk/desk-words.ts'
-import { RemoveBidsButton } from '../desk/remove-bids.tsx'
+import { explainReopening, warnIfFinal } from '../staff/desk-words.ts'
+import { RemoveBidsButton } from '../staff/remove-bids.tsx'
 
 const extendByMs = 300_000
 

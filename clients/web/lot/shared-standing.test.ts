@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { emptyLot, isOwnAlias, type LotAction, lotReducer, outdatesMaximum } from './lot-model.ts'
+import { emptyLot, isOwnAlias, type LotAction, lotReducer, outdatesMaximum } from '../auction/lot-model.ts'
 
 const state = { ...emptyLot, alias: 'new', you: { status: 'winning', maxBid: 120 } } as const
 const heard = (event: object): LotAction => ({ type: 'event', event }) as LotAction

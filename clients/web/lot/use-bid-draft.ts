@@ -10,9 +10,9 @@ import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import { isShortOfAskingBid } from '../../../protocol/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { BidOutcome } from '../../core/index.ts'
+import { type BidContext, hasStandingBid } from '../auction/bid-words.ts'
 import { plainAmount } from '../base/money-text.ts'
 import { isFalling } from '../base/words.ts'
-import { type BidContext, hasStandingBid } from './bid-words.ts'
 
 /** Longer than the gap of a double tap. */
 const settleMs = 700

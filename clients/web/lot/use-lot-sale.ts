@@ -3,9 +3,9 @@ import { useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import type { Announced } from '../auction/announcements.tsx'
+import { type SaleEvent, type SaleVisit, shareVisit } from '../auction/sale-visit.ts'
 import { useLotApp } from '../base/ui/app-context.ts'
-import { type SaleEvent, type SaleVisit, shareVisit } from '../sale/sale-visit.ts'
-import type { Announced } from './announcements.tsx'
 
 export interface LotSale {
   /** Absent for a standalone auction. */

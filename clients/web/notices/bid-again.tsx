@@ -3,11 +3,11 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { acceptedWords, rejectedWords } from '../auction/bid-words.ts'
 import { sentenceFor } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { acceptedWords, rejectedWords } from '../lot/bid-words.ts'
 
 /** A button that has just appeared or changed its amount ignores taps, which were meant for what was there before. */
 const settleMs = 600

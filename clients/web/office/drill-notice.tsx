@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
-import { Panel, useIsOperator } from './parts.tsx'
+import { Panel, useIsOperator } from '../staff/parts.tsx'
 
 export function DrillNotice({ onEnded }: { readonly onEnded: () => Promise<void> }): JSX.Element {
   const app = useApp()

@@ -7,7 +7,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
 import { useReloaded } from '../base/ui/use-pushed.ts'
 import { momentInWords } from '../base/words.ts'
-import { Panel, useIsOperator } from './parts.tsx'
+import { Panel, useIsOperator } from '../staff/parts.tsx'
 
 /** One bug can fail many requests, and the page below must stay within reach. Held incidents are always shown. */
 const unheldMax = 3

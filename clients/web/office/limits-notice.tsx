@@ -6,7 +6,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useReloaded } from '../base/ui/use-pushed.ts'
 import { timeInWords } from '../base/words.ts'
-import { Panel } from './parts.tsx'
+import { Panel } from '../staff/parts.tsx'
 
 const labels: Readonly<Record<ReachedLimit['kind'], string>> = {
   registration: t`Registrations refused`,

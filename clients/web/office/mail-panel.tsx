@@ -10,10 +10,10 @@ import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { momentInWords } from '../base/words.ts'
+import { Link, Name, Panel } from '../staff/parts.tsx'
+import { Table } from '../staff/table.tsx'
 import { settleDeadLetter } from './house/notifications.tsx'
-import { Link, Name, Panel } from './parts.tsx'
 import { blameField } from './people/fields.tsx'
-import { Table } from './table.tsx'
 
 const progressMs = 1_000
 

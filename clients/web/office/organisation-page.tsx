@@ -7,8 +7,8 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { PageHead, Panel } from '../staff/parts.tsx'
 import { MailPanel } from './mail-panel.tsx'
-import { PageHead, Panel } from './parts.tsx'
 import { SiteFields, useSite } from './site/site-fields.tsx'
 
 export function OrganisationPage(): JSX.Element {

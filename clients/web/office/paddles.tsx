@@ -12,14 +12,14 @@ import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
-import { RemovalForm } from '../desk/remove-bids.tsx'
 import { describeSavedCard } from '../invoices/words.ts'
+import { confirmDespiteDebts, DebtWarning } from '../staff/debt-warning.tsx'
+import { Contact, Name, Panel } from '../staff/parts.tsx'
+import { RemovalForm } from '../staff/remove-bids.tsx'
+import { Table } from '../staff/table.tsx'
 import { useAreCardsOn } from './cards/state.ts'
-import { confirmDespiteDebts, DebtWarning } from './customers/debt-warning.tsx'
 import { LinkButton } from './links/link-dialog.tsx'
 import { changePaddle, type PaddleStatus, paddleStatusWords } from './paddle-changes.ts'
-import { Contact, Name, Panel } from './parts.tsx'
-import { Table } from './table.tsx'
 
 /** Accounts from an integrator's tokens have no name. */
 const holderOf = ({ name, bidderId, isErased }: PaddleBody): string =>

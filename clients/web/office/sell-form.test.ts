@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { readHttpBody } from '../../../protocol/http-bodies.ts'
 import type { LocalMoment } from '../base/local-moment.ts'
-import { freshFields, readSellForm, type SellFields, tagsOf } from './sell-form.ts'
+import { tagsOf } from '../base/words.ts'
+import { freshFields, readSellForm, type SellFields } from './sell-form.ts'
 
 const nowMs = 1_800_000_000_000
 const filled: SellFields = {

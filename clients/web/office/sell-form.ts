@@ -19,6 +19,7 @@ import { digitsOf } from '../../../protocol/money.ts'
 import { type LocalMoment, localMoment } from '../base/local-moment.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
+import { tagsOf } from '../base/words.ts'
 
 type Terms = HttpRequestOf<'createAuction'>
 
@@ -174,12 +175,6 @@ export function readSellForm(
         : { softClose: { windowMs, extensionMs } }),
     },
   }
-}
-
-/** `Clocks, brass ,,clocks` → `['clocks', 'brass']`. */
-export function tagsOf(text: string): string[] {
-  const tags = text.split(',').map((tag) => tag.trim().toLowerCase())
-  return [...new Set(tags.filter((tag) => tag !== ''))]
 }
 
 function amountWords(currency: string): string {

@@ -9,9 +9,9 @@ import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
-import { Contact, Name, PageHead, Panel, SelectField, SignInLink } from './parts.tsx'
+import { Contact, Name, PageHead, Panel, SelectField, SignInLink } from '../staff/parts.tsx'
+import { Table } from '../staff/table.tsx'
 import { blameField } from './people/fields.tsx'
-import { Table } from './table.tsx'
 
 const roleWords: Readonly<Record<StaffRole, string>> = {
   operator: t`Operator`,

@@ -7,11 +7,11 @@
  */
 import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import { hasEvent, type OrderStepName, orderSteps } from '../../../protocol/order-marks.ts'
+import type { StandingLine } from '../auction/standing.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import type { TermRow } from '../base/ui/terms.tsx'
 import { momentInWords } from '../base/words.ts'
-import type { StandingLine } from '../lot/standing.ts'
 
 export interface OrderStep {
   readonly text: string

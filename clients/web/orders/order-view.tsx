@@ -1,10 +1,10 @@
 /** Shows one order: its status, past and remaining steps, and charges. The wording is in `order-steps.ts`. */
 import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import { Banner } from '../auction/banner.tsx'
 import { t } from '../base/text.ts'
 import { Terms } from '../base/ui/terms.tsx'
 import { momentInWords, timeInWords } from '../base/words.ts'
-import { Banner } from '../lot/banner.tsx'
 import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order-steps.ts'
 
 export function OrderView({ order }: { readonly order: SaleOrderBody }): JSX.Element {

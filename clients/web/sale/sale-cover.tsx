@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { describeKind, describeSchedule, isSilent } from '../auction/sale-words.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -10,7 +11,6 @@ import { Countdown } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { Conditions } from './conditions.tsx'
-import { describeKind, describeSchedule, isSilent } from './sale-words.ts'
 import type { ShownLots } from './shown-lots.ts'
 
 /** A longer description is folded, so that the lots stay near the top of a phone's screen. */

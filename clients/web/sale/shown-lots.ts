@@ -12,11 +12,11 @@ import { cardsMax, readLotRanges, writeLotRanges } from '../../../protocol/lot-r
 import { lotIdOf } from '../../../protocol/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
+import { SaleLots, type SaleTotals } from '../auction/sale-lots.ts'
+import type { SaleEvent } from '../auction/sale-visit.ts'
 import type { LotApp } from '../base/app.ts'
 import { Rereading } from '../base/rereading.ts'
 import { findShared, type Share, share } from '../base/shared.ts'
-import { SaleLots, type SaleTotals } from './sale-lots.ts'
-import type { SaleEvent } from './sale-visit.ts'
 
 /** Long enough for the cards of a page that has come back to watch their lots again. */
 const handOverMs = 2_000

@@ -6,15 +6,15 @@
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { getInvoice, listBuyerInvoices } from '../../core/billing/invoices.ts'
 import { shareMarks } from '../account/own-marks.ts'
+import { isOnWatchList } from '../auction/account-watch-list.ts'
+import { shareVisit } from '../auction/sale-visit.ts'
 import { type App, connect } from '../base/app.ts'
 import { identityOf } from '../base/identity.ts'
 import { sessionStore } from '../base/storage.ts'
-import { isOnWatchList } from '../browse/account-watch-list.ts'
 import { shareGiving } from '../giving/giving-feed.ts'
 import { LotFeed } from '../lot/lot-feed.ts'
 import { findLotIds, findNeighbours } from '../lot/neighbours.ts'
 import { BidNotices } from '../notices/bid-notices.ts'
-import { shareVisit } from '../sale/sale-visit.ts'
 import { type ShownLots, shareLots } from '../sale/shown-lots.ts'
 
 const ignore = (): undefined => undefined

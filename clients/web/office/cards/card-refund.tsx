@@ -9,10 +9,10 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { isOutcomeUnknown } from '../checkout/failures.ts'
+import { isOutcomeUnknown } from '../../staff/failures.ts'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { readPositiveAmount } from '../checkout/money-form.tsx'
 import { ReservedCredit, type StaffInvoice, suggestRefund } from '../checkout/reserved-credit.tsx'
-import { useSendOnce } from '../checkout/use-send-once.ts'
 import { problemsVersion } from './state.ts'
 
 export const isStripePayment = ({ kind, provider }: PaymentBody): boolean =>

@@ -7,7 +7,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { momentInWords } from '../../base/words.ts'
-import { Panel } from '../parts.tsx'
+import { Panel } from '../../staff/parts.tsx'
 import { problemsVersion } from './state.ts'
 import { outcomeWords, problemWords } from './words.ts'
 

@@ -9,7 +9,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
 import { Balance, StatusPill } from '../../invoices/invoice-parts.tsx'
 import { useRefreshed } from '../../invoices/use-refreshed.ts'
-import { LocalLinkWarning } from '../parts.tsx'
+import { LocalLinkWarning } from '../../staff/parts.tsx'
 import { CardWarnings } from './charges.tsx'
 
 const refreshMs = 3_000

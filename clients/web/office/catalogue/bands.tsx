@@ -3,9 +3,9 @@ import type { JSX } from 'preact'
 import { type PremiumBand, premiumBandsMax } from '../../../../protocol/charges.ts'
 import { t } from '../../base/text.ts'
 import { type Bound, FieldError } from '../../base/ui/form.tsx'
+import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 import type { Pair } from './lot-values.ts'
 import { PairList } from './pair-list.tsx'
-import { formatAmountField, readAmountField, readPercent } from './typed-values.ts'
 
 interface TypedBands {
   /** The percentage of the first band, which starts at zero. */

@@ -8,9 +8,9 @@ import {
 } from '../../../../protocol/charges.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
+import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 import { formatBands, readBands } from './bands.tsx'
 import type { Pair } from './lot-values.ts'
-import { formatAmountField, readAmountField, readPercent } from './typed-values.ts'
 
 /** `goods` is empty without a margin scheme. */
 export type ClassText =

@@ -6,7 +6,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { download } from '../../proofs/parts.ts'
-import { loadCatalogue } from './catalogue.ts'
+import { loadCatalogue } from '../../staff/catalogue.ts'
 
 export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.Element {
   const app = useApp()

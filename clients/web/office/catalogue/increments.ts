@@ -2,8 +2,8 @@
 import { type IncrementBand, type IncrementTable, incrementBandsMax } from '../../../../protocol/money.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
+import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 import type { Pair } from './lot-values.ts'
-import { formatAmountField, readAmountField, readPercent } from './typed-values.ts'
 
 /** A step is an amount, a percentage, or a percentage with its smallest amount in brackets: `5% (10.00)`. */
 export function formatIncrements(table: IncrementTable, currency: string): readonly Pair[] {

@@ -15,11 +15,12 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { Link, PageHead } from '../parts.tsx'
-import { useIsFeatureOn } from '../upgrade-notice.tsx'
-import { isSellerOrOperator, needsLotTimes } from './catalogue.ts'
+import { isSellerOrOperator, needsLotTimes } from '../../staff/catalogue.ts'
+import { isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
+import { Link, PageHead } from '../../staff/parts.tsx'
+import { formatTimeField, formatZone, readTimeField, suggestClosing } from '../../staff/typed-values.ts'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { ClassChoice, LoadedClassChoice } from './class-fields.tsx'
-import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
 import {
@@ -30,7 +31,6 @@ import {
   readLotNumber,
   suggestLotNumber,
 } from './lot-values.ts'
-import { formatTimeField, formatZone, readTimeField, suggestClosing } from './typed-values.ts'
 
 /** The page at `#/edit/ID`, which the seller's controls on a lot's page link to. */
 export function EditPage({ id }: { readonly id: AuctionId }): JSX.Element {

@@ -6,9 +6,9 @@ import { isLotNumber, nextLotNumber } from '../../../../protocol/lots.ts'
 import { amountText } from '../../../core/amounts.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
-import { tagsOf } from '../sell-form.ts'
-import { findChanges } from './edits.ts'
-import { formatAmountField, readAmountField } from './typed-values.ts'
+import { tagsOf } from '../../base/words.ts'
+import { findChanges } from '../../staff/edits.ts'
+import { formatAmountField, readAmountField } from '../../staff/typed-values.ts'
 
 export type Pair = readonly [name: string, text: string]
 

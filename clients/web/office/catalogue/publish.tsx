@@ -3,16 +3,16 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
-import { chargesInWords } from '../../lot/bill-words.ts'
-import type { Catalogue } from './catalogue.ts'
-import { isConflict } from './edits.ts'
+import type { Catalogue } from '../../staff/catalogue.ts'
+import { isConflict } from '../../staff/edits.ts'
+import { formatMoment, formatZone } from '../../staff/typed-values.ts'
 import { kindNames } from './sale-values.ts'
-import { formatMoment, formatZone } from './typed-values.ts'
 
 const progressEveryMs = 500
 

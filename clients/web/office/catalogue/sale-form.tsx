@@ -19,15 +19,16 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { isSellerOrOperator } from '../../staff/catalogue.ts'
+import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
+import { listCurrencies, listTimeZones, SelectField, useIsOperator } from '../../staff/parts.tsx'
+import { suggestClosing } from '../../staff/typed-values.ts'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { VideoTest } from '../../video/video-test.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { useUsualRates } from '../copies/usual-rates.tsx'
-import { listCurrencies, listTimeZones, SelectField, useIsOperator } from '../parts.tsx'
-import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { TierList } from './bands.tsx'
-import { isSellerOrOperator } from './catalogue.ts'
 import { TaxFields } from './class-fields.tsx'
-import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason, Section } from './form-parts.tsx'
 import { CoverField, IncrementsEditor, KindChoice } from './sale-fields.tsx'
 import {
@@ -40,7 +41,6 @@ import {
   saleLabels,
   splitClerks,
 } from './sale-values.ts'
-import { suggestClosing } from './typed-values.ts'
 
 const newSale: SaleTerms = {
   title: '',

@@ -6,17 +6,17 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { SaleMode } from '../../../../protocol/sale-modes.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
-import { formatBands, readBands } from './bands.tsx'
-import { type ClassValues, formatClass, readClasses } from './class-values.ts'
-import { formatIncrements, readIncrements } from './increments.ts'
-import type { Pair } from './lot-values.ts'
 import {
   formatAmountField,
   formatTimeField,
   readAmountField,
   readPercent,
   readTimeField,
-} from './typed-values.ts'
+} from '../../staff/typed-values.ts'
+import { formatBands, readBands } from './bands.tsx'
+import { type ClassValues, formatClass, readClasses } from './class-values.ts'
+import { formatIncrements, readIncrements } from './increments.ts'
+import type { Pair } from './lot-values.ts'
 
 /** A timed sale is one without a `mode`. */
 export type SaleKind = SaleMode | 'timed'

@@ -6,7 +6,7 @@ import { splitBatches } from '../../../core/batches.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
-import { loadTerms } from './catalogue.ts'
+import { loadTerms } from '../../staff/catalogue.ts'
 import { describeConflict, readReason } from './form-parts.tsx'
 import { type LotValues, listChangedFields, needsReason, readLotChanges } from './lot-values.ts'
 

@@ -4,7 +4,7 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { SectionBody } from '../../../../protocol/sections.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
-import { formatTimeField, readTimeField } from './typed-values.ts'
+import { formatTimeField, readTimeField } from '../../staff/typed-values.ts'
 
 export interface SectionValues {
   readonly title: string

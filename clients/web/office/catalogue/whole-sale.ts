@@ -4,7 +4,7 @@ import { apiOf, type Input } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
-import { isConflict } from './edits.ts'
+import { isConflict } from '../../staff/edits.ts'
 
 type Action = 'extend' | 'pause' | 'resume' | 'close' | 'reopen'
 

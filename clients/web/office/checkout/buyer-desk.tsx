@@ -23,14 +23,14 @@ import {
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine, formatSigned } from '../../invoices/words.ts'
+import { confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
+import { balanceChanged, explainFailure, isOutcomeUnknown } from '../../staff/failures.ts'
+import { CappedWarning } from '../../staff/parts.tsx'
 import { CardWarnings } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
-import { confirmDespiteDebts, DebtWarning } from '../customers/debt-warning.tsx'
-import { CappedWarning } from '../parts.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
-import { balanceChanged, explainFailure, isOutcomeUnknown } from './failures.ts'
 import { MoneyForm } from './money-form.tsx'
 import {
   collectAll,

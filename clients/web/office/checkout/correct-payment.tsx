@@ -10,10 +10,10 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { describePayment, undoWords } from '../../invoices/words.ts'
-import { AccountLink } from '../customers/debt-warning.tsx'
-import { SelectField } from '../parts.tsx'
+import { AccountLink } from '../../staff/debt-warning.tsx'
+import { SelectField } from '../../staff/parts.tsx'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { nameBuyer } from './take-payment.ts'
-import { useSendOnce } from './use-send-once.ts'
 
 interface CorrectionProps {
   readonly invoice: InvoiceBody

@@ -15,10 +15,10 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { lineKindWords } from '../../invoices/words.ts'
-import { SelectField } from '../parts.tsx'
+import { SelectField } from '../../staff/parts.tsx'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { useLineChoice } from './line-choice.tsx'
 import { readPositiveAmount } from './money-form.tsx'
-import { useSendOnce } from './use-send-once.ts'
 
 interface ExtraLineProps {
   readonly saleId: string

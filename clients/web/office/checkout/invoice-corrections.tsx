@@ -10,10 +10,10 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { describeLine, formatSigned } from '../../invoices/words.ts'
-import { requireReason } from '../settlement/parts.tsx'
+import { requireReason } from '../../staff/settlement-parts.tsx'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { useLineChoice } from './line-choice.tsx'
 import { readPositiveAmount } from './money-form.tsx'
-import { useSendOnce } from './use-send-once.ts'
 
 interface DialogProps {
   readonly invoice: InvoiceBody

@@ -6,7 +6,7 @@ import type { InvoiceLineBody } from '../../../../protocol/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { describeLine, formatSigned } from '../../invoices/words.ts'
-import { SelectField } from '../parts.tsx'
+import { SelectField } from '../../staff/parts.tsx'
 
 const partWords: Readonly<Record<LinePart, string>> = {
   price: t`Hammer price`,

@@ -15,8 +15,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { methodWords } from '../../invoices/words.ts'
+import { readAmountField } from '../../staff/typed-values.ts'
 import { useAreCardsOn } from '../cards/state.ts'
-import { readAmountField } from '../catalogue/typed-values.ts'
 import type { Tender } from './take-payment.ts'
 
 interface MoneyFormProps {

@@ -4,7 +4,7 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { useLoad } from '../../base/ui/load.tsx'
-import { PageHead, SaleTabs } from '../parts.tsx'
+import { PageHead, SaleTabs } from '../../staff/parts.tsx'
 
 const titles = {
   checkout: t`Checkout`,

@@ -22,20 +22,20 @@ import {
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine } from '../../invoices/words.ts'
+import { isOutcomeUnknown } from '../../staff/failures.ts'
+import { Link, PageHead } from '../../staff/parts.tsx'
+import { Permitted, SalePermissions } from '../../staff/permissions.tsx'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { CardRefundDialog, isStripePayment } from '../cards/card-refund.tsx'
 import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
-import { Permitted, SalePermissions } from '../jobs/permissions.tsx'
 import { confirmLocalLinks } from '../mail-sending.tsx'
-import { Link, PageHead } from '../parts.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
-import { isOutcomeUnknown } from './failures.ts'
 import { CreditDialog, ReissueDialog } from './invoice-corrections.tsx'
 import { MoneyForm } from './money-form.tsx'
 import { loadStaffInvoice, ReservedCredit, type StaffInvoice, suggestRefund } from './reserved-credit.tsx'
 import type { Tender } from './take-payment.ts'
-import { useSendOnce } from './use-send-once.ts'
 
 export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   const { http } = useApp()

@@ -11,9 +11,9 @@ import { Field } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
-import { formatZone } from '../catalogue/typed-values.ts'
-import { CappedWarning, Name, Panel } from '../parts.tsx'
-import { Table } from '../table.tsx'
+import { CappedWarning, Name, Panel } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
+import { formatZone } from '../../staff/typed-values.ts'
 
 export function TillPanel({ saleId }: { readonly saleId: string }): JSX.Element {
   const { http } = useApp()

@@ -4,9 +4,9 @@ import type { JSX } from 'preact'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { loadHeldSales } from '../../staff/held-sales.ts'
+import { SelectField } from '../../staff/parts.tsx'
 import { formatSale, type SaleValues } from '../catalogue/sale-values.ts'
-import { loadHeldSales } from '../held-sales.ts'
-import { SelectField } from '../parts.tsx'
 
 const taken: readonly (keyof SaleValues)[] = [
   'currency',

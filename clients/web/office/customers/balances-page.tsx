@@ -9,10 +9,10 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { Contact, Name, PageHead, Panel } from '../parts.tsx'
-import { Figures } from '../settlement/parts.tsx'
-import { Table } from '../table.tsx'
-import { AccountLink } from './debt-warning.tsx'
+import { AccountLink } from '../../staff/debt-warning.tsx'
+import { Contact, Name, PageHead, Panel } from '../../staff/parts.tsx'
+import { Figures } from '../../staff/settlement-parts.tsx'
+import { Table } from '../../staff/table.tsx'
 
 type Debtor = DebtorsBody['debtors'][number]
 type Customer = DebtorsBody['inCredit'][number]

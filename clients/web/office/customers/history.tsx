@@ -14,9 +14,9 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
-import { useSendOnce } from '../checkout/use-send-once.ts'
-import { Name } from '../parts.tsx'
-import { Table } from '../table.tsx'
+import { Name } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 
 type Listed = Pick<CustomerEntry, 'bookId' | 'invoiceId' | 'method' | 'number'> &
   Pick<CustomerEntry | OpenItem, 'kind'>

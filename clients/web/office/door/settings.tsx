@@ -16,7 +16,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
-import { formatAmountField, readAmountField, readPercent } from '../catalogue/typed-values.ts'
+import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 
 interface SettingsProps {
   readonly sale: SaleBody

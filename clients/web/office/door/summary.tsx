@@ -14,10 +14,10 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
-import { describePledge } from '../../giving/words.ts'
-import { Permitted, useMay } from '../jobs/permissions.tsx'
+import { describePledge } from '../../invoices/giving-words.ts'
+import { Link, Name, Panel } from '../../staff/parts.tsx'
+import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { changePaddle, type PaddleStatus } from '../paddle-changes.ts'
-import { Link, Name, Panel } from '../parts.tsx'
 import './door.css'
 
 export const describeArrivals = ({ arrived, expected }: DoorBody): string =>

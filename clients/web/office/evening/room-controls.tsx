@@ -14,7 +14,7 @@ import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/
 import { useLoad } from '../../base/ui/load.tsx'
 import { usePushed } from '../../base/ui/use-pushed.ts'
 import { useAnnouncement } from '../../evening/announcement-bar.tsx'
-import { Panel } from '../parts.tsx'
+import { Panel } from '../../staff/parts.tsx'
 
 const screens = [
   ['totals', t`Total raised`],

@@ -12,8 +12,8 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { momentInWords } from '../../base/words.ts'
-import { Name, Panel } from '../parts.tsx'
-import { Table } from '../table.tsx'
+import { Name, Panel } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 
 const roles = [
   ['seller', t`Seller or clerk`],

@@ -9,7 +9,7 @@ import { Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { download } from '../../proofs/parts.ts'
-import { Panel } from '../parts.tsx'
+import { Panel } from '../../staff/parts.tsx'
 
 export function BackupPanel(): JSX.Element {
   const app = useApp()

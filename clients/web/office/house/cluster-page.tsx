@@ -4,7 +4,7 @@ import { type ClusterTier, describeCluster } from '../../../../protocol/cluster-
 import type { ClusterView } from '../../../../protocol/cluster-view.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { PageHead, Panel } from '../parts.tsx'
+import { PageHead, Panel } from '../../staff/parts.tsx'
 import { usePolled } from '../use-polled.ts'
 import './cluster.css'
 

@@ -8,8 +8,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
-import { Name, Panel } from '../parts.tsx'
-import { Table } from '../table.tsx'
+import { Name, Panel } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { AccountField, readAccount } from './access.tsx'
 
 export function WebhooksPanel(): JSX.Element {

@@ -5,7 +5,7 @@ import { readJson } from '../../../../protocol/json.ts'
 import type { Column } from '../../../core/tables/table.ts'
 import { localStore } from '../../base/storage.ts'
 import { t } from '../../base/text.ts'
-import { Name } from '../parts.tsx'
+import { Name } from '../../staff/parts.tsx'
 import './import.css'
 
 export const nameColumn = ({ heading, letter }: Column): string => heading || t`column ${letter}`

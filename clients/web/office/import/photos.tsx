@@ -6,9 +6,9 @@ import type { Comparison } from '../../../core/catalogue/compare-lots.ts'
 import { readItem } from '../../../core/catalogue/lots.ts'
 import type { Photo } from '../../../core/catalogue/photos.ts'
 import { t } from '../../base/text.ts'
+import { Name } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { Findings } from '../findings.tsx'
-import { Name } from '../parts.tsx'
-import { Table } from '../table.tsx'
 
 export interface NamedPhoto extends Photo {
   readonly file: File

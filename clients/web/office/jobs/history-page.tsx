@@ -10,9 +10,9 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
+import { Name, Panel } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { SaleFrame } from '../checkout/sale-frame.tsx'
-import { Name, Panel } from '../parts.tsx'
-import { Table } from '../table.tsx'
 import { describeAct, describeAmount, describeJobs } from './words.ts'
 
 function toRow(entry: HistoryEntry, currency: string) {

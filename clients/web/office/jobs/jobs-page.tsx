@@ -9,9 +9,9 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Name, Panel } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { SaleFrame } from '../checkout/sale-frame.tsx'
-import { Name, Panel } from '../parts.tsx'
-import { Table } from '../table.tsx'
 import { describeJobs, jobWords } from './words.ts'
 
 interface Member {

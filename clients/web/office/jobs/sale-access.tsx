@@ -5,10 +5,10 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Link, PageHead, SaleTabs, useIsOperator } from '../../staff/parts.tsx'
+import { Permitted, permissionOfSection, SalePermissions } from '../../staff/permissions.tsx'
 import { TillPanel } from '../checkout/till.tsx'
 import { PaddlesPanel } from '../paddles.tsx'
-import { Link, PageHead, SaleTabs, useIsOperator } from '../parts.tsx'
-import { Permitted, permissionOfSection, SalePermissions } from './permissions.tsx'
 
 interface SaleAccessProps {
   /** The id of the sale, or of one of its invoices. */

@@ -7,8 +7,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
-import { useMay } from '../jobs/permissions.tsx'
-import { Panel } from '../parts.tsx'
+import { Panel } from '../../staff/parts.tsx'
+import { useMay } from '../../staff/permissions.tsx'
 
 export function DonorCredit({ saleId }: { readonly saleId: string }): JSX.Element | null {
   const { http } = useApp()

@@ -11,8 +11,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { findCode } from '../../giving/words.ts'
-import { SelectField } from '../parts.tsx'
+import { findCode } from '../../invoices/giving-words.ts'
+import { SelectField } from '../../staff/parts.tsx'
 
 interface Person {
   readonly bidderId: string

@@ -10,11 +10,11 @@ import { CopyField } from '../../base/ui/copy-field.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { formatSigned } from '../../invoices/words.ts'
-import { readPercent } from '../catalogue/typed-values.ts'
-import { SalePermissions } from '../jobs/permissions.tsx'
-import { Name, PageHead, Panel, SelectField, useIsOperator } from '../parts.tsx'
+import { Name, PageHead, Panel, SelectField, useIsOperator } from '../../staff/parts.tsx'
+import { SalePermissions } from '../../staff/permissions.tsx'
+import { Table } from '../../staff/table.tsx'
+import { readPercent } from '../../staff/typed-values.ts'
 import { StatementDialog } from '../settlement/statement-dialog.tsx'
-import { Table } from '../table.tsx'
 
 export function MarketplacePage(): JSX.Element {
   const { http, identity } = useApp()

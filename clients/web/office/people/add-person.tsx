@@ -8,7 +8,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
-import { Contact, Name } from '../parts.tsx'
+import { Contact, Name } from '../../staff/parts.tsx'
 import {
   blameField,
   DetailFields,

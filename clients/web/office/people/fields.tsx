@@ -6,7 +6,7 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { FieldError, TextField } from '../../base/ui/form.tsx'
-import { SelectField, useIsOperator } from '../parts.tsx'
+import { SelectField, useIsOperator } from '../../staff/parts.tsx'
 
 type DetailName = 'name' | 'email' | 'phone' | 'postalAddress'
 export type Details = Readonly<Record<DetailName, Signal<string>>>

@@ -12,8 +12,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Name } from '../../staff/parts.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
-import { Name } from '../parts.tsx'
 
 export const canInvite = ({ email, blocked }: PersonBody): boolean => email !== undefined && !blocked
 

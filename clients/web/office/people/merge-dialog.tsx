@@ -11,7 +11,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { Table } from '../table.tsx'
+import { Table } from '../../staff/table.tsx'
 import type { SaleChoice } from './fields.tsx'
 import { usePeople } from './people-list.tsx'
 

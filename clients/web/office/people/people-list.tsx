@@ -7,10 +7,10 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
-import { AccountLink } from '../customers/debt-warning.tsx'
+import { AccountLink } from '../../staff/debt-warning.tsx'
+import { Contact, Name } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
-import { Contact, Name } from '../parts.tsx'
-import { Table } from '../table.tsx'
 
 const typingPauseMs = 200
 const pageSize = 100

@@ -13,9 +13,9 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
-import { AccountWarning, DebtWarning } from '../customers/debt-warning.tsx'
+import { AccountWarning, DebtWarning } from '../../staff/debt-warning.tsx'
+import { SelectField, useIsOperator } from '../../staff/parts.tsx'
 import { changePaddle } from '../paddle-changes.ts'
-import { SelectField, useIsOperator } from '../parts.tsx'
 import {
   blameField,
   DetailFields,

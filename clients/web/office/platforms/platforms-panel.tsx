@@ -8,8 +8,8 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { download } from '../../proofs/parts.ts'
+import { Panel } from '../../staff/parts.tsx'
 import { Findings } from '../findings.tsx'
-import { Panel } from '../parts.tsx'
 
 function describeWarnings({ estimate, images, number, title }: PlatformCatalogue['warnings']): string[] {
   const causes = [

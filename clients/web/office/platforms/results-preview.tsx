@@ -13,9 +13,9 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
+import { Name } from '../../staff/parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { Findings } from '../findings.tsx'
-import { Name } from '../parts.tsx'
-import { Table } from '../table.tsx'
 
 type JudgedRow = ResultRow & ResultOutcome
 

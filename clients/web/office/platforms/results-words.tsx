@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import type { Meaning } from '../../../core/platforms/result-words.ts'
 import type { Word } from '../../../core/platforms/results-file.ts'
 import { t } from '../../base/text.ts'
-import { Name } from '../parts.tsx'
+import { Name } from '../../staff/parts.tsx'
 
 const meanings: Readonly<Record<Word['kind'], readonly (readonly [Meaning, string])[]>> = {
   status: [

@@ -10,8 +10,8 @@ import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
-import { formatZone } from '../catalogue/typed-values.ts'
-import { Panel, SelectField } from '../parts.tsx'
+import { Panel, SelectField } from '../../staff/parts.tsx'
+import { formatZone } from '../../staff/typed-values.ts'
 import { TaxReportPanel } from './tax-report.tsx'
 
 const formatWords: Readonly<Record<AccountsFormat, string>> = {

@@ -10,13 +10,12 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form } from '../../base/ui/form.tsx'
-import type { Catalogue } from '../catalogue/catalogue.ts'
-import { ClassChoice } from '../catalogue/class-fields.tsx'
-import { isEmpty, useCreateOnce } from '../catalogue/edits.ts'
-import { formatAmountField } from '../catalogue/typed-values.ts'
-import { SecondOne } from '../copies/second-one.tsx'
-import { Name, SelectField } from '../parts.tsx'
-import { RelistForm, SecondChanceForm } from './offer-forms.tsx'
+import { SecondOne } from '../../desk/second-one.tsx'
+import type { Catalogue } from '../../staff/catalogue.ts'
+import { isEmpty, useCreateOnce } from '../../staff/edits.ts'
+import { RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
+import { Name, SelectField } from '../../staff/parts.tsx'
+import type { RecordedPurchase } from '../../staff/results.ts'
 import {
   AmountField,
   Figures,
@@ -25,8 +24,9 @@ import {
   requirePaddle,
   requireReason,
   WhyField,
-} from './parts.tsx'
-import type { RecordedPurchase } from './results.ts'
+} from '../../staff/settlement-parts.tsx'
+import { formatAmountField } from '../../staff/typed-values.ts'
+import { ClassChoice } from '../catalogue/class-fields.tsx'
 
 interface PurchaseProps {
   readonly catalogue: Catalogue

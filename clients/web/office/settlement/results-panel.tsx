@@ -13,15 +13,10 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { SecondOneButton } from '../../desk/second-one.tsx'
 import { describeStatus } from '../../invoices/words.ts'
-import type { Catalogue } from '../catalogue/catalogue.ts'
-import { hasEnded } from '../catalogue/lot-fields.tsx'
-import { SecondOneButton } from '../copies/second-one.tsx'
-import { Contact, Name, Panel } from '../parts.tsx'
-import { Table } from '../table.tsx'
-import { useIsFeatureOn } from '../upgrade-notice.tsx'
-import { Figures, Kept, LotName, RowButton } from './parts.tsx'
-import { JoinDialog, PurchaseDialog } from './purchase-dialog.tsx'
+import type { Catalogue } from '../../staff/catalogue.ts'
+import { Contact, Name, Panel } from '../../staff/parts.tsx'
 import {
   isLive,
   isRecorded,
@@ -29,7 +24,12 @@ import {
   type Purchase,
   type RecordedPurchase,
   viaWords,
-} from './results.ts'
+} from '../../staff/results.ts'
+import { Figures, Kept, LotName, RowButton } from '../../staff/settlement-parts.tsx'
+import { Table } from '../../staff/table.tsx'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
+import { hasEnded } from '../catalogue/lot-fields.tsx'
+import { JoinDialog, PurchaseDialog } from './purchase-dialog.tsx'
 import { OffersPanel, UnsoldPanel } from './unsold-lots.tsx'
 
 interface ResultsProps {

@@ -13,15 +13,15 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
+import { AccountLink, confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
+import { Name, SelectField } from '../../staff/parts.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
+import { AmountField, Figures, LotName, requireAmount } from '../../staff/settlement-parts.tsx'
+import { Table } from '../../staff/table.tsx'
+import { formatAmountField, readPercent } from '../../staff/typed-values.ts'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { Section } from '../catalogue/form-parts.tsx'
-import { formatAmountField, readPercent } from '../catalogue/typed-values.ts'
-import { useSendOnce } from '../checkout/use-send-once.ts'
-import { AccountLink, confirmDespiteDebts, DebtWarning } from '../customers/debt-warning.tsx'
-import { Permitted } from '../jobs/permissions.tsx'
-import { Name, SelectField } from '../parts.tsx'
-import { Table } from '../table.tsx'
 import { describeCommission } from './consignors-page.tsx'
-import { AmountField, Figures, LotName, requireAmount } from './parts.tsx'
 
 export const isSettled = ({ settledAt, isChanged }: StatementBody): boolean =>
   settledAt !== undefined && !isChanged

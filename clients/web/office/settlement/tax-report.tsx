@@ -10,9 +10,9 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned } from '../../invoices/words.ts'
-import { Panel, SelectField } from '../parts.tsx'
-import { Table } from '../table.tsx'
-import { Figures } from './parts.tsx'
+import { Panel, SelectField } from '../../staff/parts.tsx'
+import { Figures } from '../../staff/settlement-parts.tsx'
+import { Table } from '../../staff/table.tsx'
 
 const kindWords: Readonly<Record<TaxedKind, string>> = {
   hammer: t`Hammer total`,

@@ -10,13 +10,13 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { loadTerms } from '../catalogue/catalogue.ts'
+import { loadTerms } from '../../staff/catalogue.ts'
+import { Name, SelectField } from '../../staff/parts.tsx'
+import { useMay } from '../../staff/permissions.tsx'
+import { RowButton } from '../../staff/settlement-parts.tsx'
+import { Table } from '../../staff/table.tsx'
 import { saveRows } from '../catalogue/save-rows.ts'
-import { useMay } from '../jobs/permissions.tsx'
-import { Name, SelectField } from '../parts.tsx'
-import { Table } from '../table.tsx'
 import { ConsignorDialog } from './consignors-page.tsx'
-import { RowButton } from './parts.tsx'
 
 const lotsListed = 10
 

@@ -5,7 +5,7 @@ import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { download } from '../../proofs/parts.ts'
-import { SelectField } from '../parts.tsx'
+import { SelectField } from '../../staff/parts.tsx'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
 const scheme = /^s3:\/\//

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact'
 import { InputError } from '../../base/errors.ts'
 import { language, t } from '../../base/text.ts'
-import { SelectField } from '../parts.tsx'
+import { SelectField } from '../../staff/parts.tsx'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
 
 const appPassword = t`Use your address as the user name, and create an app password in your account’s security settings.`

@@ -8,7 +8,7 @@ import { poll } from '../../base/polled.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { momentInWords } from '../../base/words.ts'
-import { Link, PageHead } from '../parts.tsx'
+import { Link, PageHead } from '../../staff/parts.tsx'
 import { usePolled } from '../use-polled.ts'
 import './setup.css'
 

@@ -9,7 +9,7 @@ import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Form, TextField } from '../../base/ui/form.tsx'
-import { Panel } from '../parts.tsx'
+import { Panel } from '../../staff/parts.tsx'
 
 export interface PartProps<Part extends SetupPart> {
   readonly status: SetupStatus[Part]

@@ -3,8 +3,8 @@ import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useIsOperator } from '../parts.tsx'
-import { useIsFeatureOn } from '../upgrade-notice.tsx'
+import { useIsOperator } from '../../staff/parts.tsx'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import './site.css'
 
 export function FirstRunInvitation({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element | null {

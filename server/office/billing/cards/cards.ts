@@ -25,3 +25,8 @@ export function findCards(
 ): Cards | undefined {
   return isPractice(about) ? undefined : cards
 }
+
+/** Says why `findCards` found none. */
+export function explainNoCards(about: string | undefined): string {
+  return isPractice(about) ? 'a practice sale takes no cards' : 'the operator must set MARTILLO_STRIPE_KEY'
+}

@@ -17,7 +17,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { findInvoice, readInvoices } from '../invoice-reader.ts'
 import { areCardsOn, CardsOffError, describeCard } from '../provider-payments.ts'
-import { type Cards, findCards } from './cards.ts'
+import { type Cards, explainNoCards, findCards } from './cards.ts'
 import { showPayPage } from './pay-page.ts'
 import { recordNotice } from './reconciliation.ts'
 import { checkCard, openSetup, readCard } from './saved-cards.ts'
@@ -103,12 +103,7 @@ async function withCards(
   use: (cards: Cards) => Promise<object>,
 ): Promise<HttpAnswer> {
   const cards = findCards(context, call.params['id'])
-  if (cards === undefined) {
-    const detail = context.cards
-      ? 'a practice sale takes no cards'
-      : 'the operator must set MARTILLO_STRIPE_KEY'
-    return problemAnswer('cards_off', { detail })
-  }
+  if (cards === undefined) return problemAnswer('cards_off', { detail: explainNoCards(call.params['id']) })
   try {
     if (!(await areCardsOn(call.cluster))) throw new CardsOffError()
     return jsonAnswer(200, await use(cards))

@@ -1,0 +1,99 @@
+/** Everything that accompanies a session on every page: notices, the prompt for the mailed code, and token renewal. */
+import { useSignal } from '@preact/signals'
+import { type JSX, render } from 'preact'
+import { useLayoutEffect } from 'preact/hooks'
+import { mergeWatchList } from '../auction/account-watch-list.ts'
+import type { App } from '../base/app.ts'
+import type { IdentityStore } from '../base/identity.ts'
+import { type Route, routeOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { AppContext } from '../base/ui/app-context.ts'
+import { BidNotices } from '../notices/bid-notices.ts'
+import { DismissButton, NoticeList } from '../notices/notice-list.tsx'
+import { SentBidList } from '../notices/sent-bid-list.tsx'
+import { SentBids } from '../notices/sent-bids.ts'
+import { CodePrompt } from './code-prompt.tsx'
+import { keepSignedIn } from './renewal.ts'
+import '../notices/notices.css'
+
+/** Without an identity, says that the session has ended. Returns a function that stops everything. */
+export function showNotices(app: App, identities: IdentityStore): () => void {
+  const { identity } = app
+  const tracker = identity?.roles.includes('bidder') ? new BidNotices(app) : undefined
+  const sent = tracker && new SentBids(app)
+  const stopRenewing = identity && keepSignedIn(app, identities)
+  void mergeWatchList(app)
+  const show = (id: string, content: JSX.Element | undefined): void =>
+    render(
+      <AppContext.Provider value={app}>{content}</AppContext.Provider>,
+      document.getElementById(id) as HTMLElement,
+    )
+  show('notices', <Notices hasEnded={identity === undefined} tracker={tracker} sent={sent} />)
+  show('prompt', tracker && <Prompt />)
+  return () => {
+    for (const id of ['notices', 'prompt']) show(id, undefined)
+    tracker?.stop()
+    sent?.stop()
+    stopRenewing?.()
+  }
+}
+
+function usePage(): Route['page'] {
+  const page = useSignal(routeOf(location.hash).page)
+  useLayoutEffect(() => {
+    const update = (): void => {
+      page.value = routeOf(location.hash).page
+    }
+    window.addEventListener('hashchange', update)
+    return () => window.removeEventListener('hashchange', update)
+  }, [])
+  return page.value
+}
+
+function Notices({
+  hasEnded,
+  tracker,
+  sent,
+}: {
+  readonly sent: SentBids | undefined
+  readonly hasEnded: boolean
+  readonly tracker: BidNotices | undefined
+}): JSX.Element {
+  const page = usePage()
+  return (
+    // The saleroom display is seen by everybody in the room.
+    <section class="notice-stack" aria-label={t`Notices`} hidden={page === 'room'}>
+      {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
+      {sent && <SentBidList bids={sent} />}
+      {tracker && <NoticeList tracker={tracker} hidesStandings={page === 'bids'} />}
+    </section>
+  )
+}
+
+/** Stands above the page rather than among the notices, where it would cover a phone's bid button until dismissed. */
+function Prompt(): JSX.Element {
+  const page = usePage()
+  return <CodePrompt isHidden={page === 'account' || page === 'room'} />
+}
+
+function SessionEnded({ isOnAccountPage }: { readonly isOnAccountPage: boolean }): JSX.Element | null {
+  const isDismissed = useSignal(false)
+  if (isDismissed.value) return null
+  return (
+    <div class="notice" data-kind="outbid" role="alert">
+      <p class="notice-text">
+        <strong>{t`You have been signed out`}</strong>{' '}
+        {t`Your session expired or was ended from another device. Any bids you placed still stand.`}
+      </p>
+      <DismissButton
+        about={t`You have been signed out`}
+        onPress={() => {
+          isDismissed.value = true
+        }}
+      />
+      {!isOnAccountPage && (
+        <a class="button button-primary notice-action" href="#/account">{t`Sign in again`}</a>
+      )}
+    </div>
+  )
+}

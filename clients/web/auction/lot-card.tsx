@@ -1,0 +1,120 @@
+/** The picture card of a lot or an auction, and the grid that keeps the cards near the screen up to date. */
+import type { JSX } from 'preact'
+import { useLayoutEffect, useState } from 'preact/hooks'
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { detailsOf } from '../../../protocol/lot-details.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import { isEnded } from '../../core/index.ts'
+import { shortMoney } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { Countdown } from '../base/ui/countdown.tsx'
+import { Money } from '../base/ui/money.tsx'
+import { Picture } from '../base/ui/picture.tsx'
+import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
+import { VirtualList } from '../base/ui/virtual-list.tsx'
+import { bidsInWords } from '../base/words.ts'
+import { headline, statusInWords } from './auction-card.ts'
+import { markInWords, markOn, type OwnMark } from './own-mark.ts'
+import '../browse/browse.css'
+
+/** A card is watched only after it has been near the screen this long, so that scrolling past it causes no server load. */
+const stayMs = 300
+
+interface LotCardProps {
+  readonly lot: AuctionView
+  readonly isStale?: boolean
+  readonly mark?: OwnMark | undefined
+  /** The lot is a draft, which has no clock yet. */
+  readonly isDraft?: boolean | undefined
+}
+
+/** The time left, or the status when no clock is running. */
+export function LotTime({ lot }: { readonly lot: AuctionView }): JSX.Element {
+  const { closesAt, live, opensAt, revealing, status } = lot
+  if (revealing) return <span>{t`Revealing bids`}</span>
+  if (status === 'open' && !live) return <Countdown to={closesAt} />
+  if (status === 'scheduled' && !live)
+    return <Countdown to={opensAt} calm over={t`Opening`} words={(left) => t`Opens in ${left}`} />
+  return <span data-status={status}>{statusInWords(status)}</span>
+}
+
+/** Until a lot has a bid, its estimate says more than "No bids yet". */
+function describeInterest(lot: AuctionView): string {
+  const { estimate } = detailsOf(lot.item)
+  if (lot.bidCount > 0 || isEnded(lot) || typeof estimate !== 'object') return bidsInWords(lot)
+  return t`Est. ${shortMoney(estimate.low, lot.currency)}–${shortMoney(estimate.high, lot.currency)}`
+}
+
+export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): JSX.Element {
+  const number = lotOfId(lot.id)?.number
+  const isOutdated = isStale && !isEnded(lot)
+  const { amount, label } = headline(lot, isOutdated)
+  const own = markOn(lot, mark)
+  const hasTime = !isDraft && !(lot.live && lot.status === 'scheduled')
+  return (
+    <a
+      class="lot-card"
+      href={hashOf({ page: 'auction', id: lot.id })}
+      data-status={lot.status}
+      data-stale={isOutdated || undefined}
+    >
+      <Picture item={lot.item} />
+      {number !== undefined && <span class="lot-card-number">{t`Lot ${number}`}</span>}
+      <span class="lot-card-body">
+        <span class="lot-card-title" dir="auto">
+          {lot.title}
+        </span>
+        <span class="lot-card-label">
+          {label}
+          {lot.status === 'open' && lot.reserve === 'not_met' && ` · ${t`Reserve not met`}`}
+        </span>
+        <Money class="lot-card-price" amount={amount} currency={lot.currency} short flash />
+        <span class="lot-card-foot">
+          <span>{describeInterest(lot)}</span>
+          {isOutdated ? <span>{t`Out of date`}</span> : hasTime && <LotTime lot={lot} />}
+        </span>
+      </span>
+      {own.status !== 'none' && (
+        <span class="lot-card-own" data-own={own.status}>
+          {markInWords(own)}
+        </span>
+      )}
+    </a>
+  )
+}
+
+interface WatchedCardProps extends LotCardProps {
+  /** Called with each newer view of the lot. */
+  readonly learned?: (lot: AuctionView) => void
+}
+
+export function WatchedCard({ lot, learned, mark, isDraft }: WatchedCardProps): JSX.Element {
+  const [hasStayed, setStayed] = useState(false)
+  useLayoutEffect(() => {
+    const timer = window.setTimeout(() => setStayed(true), stayMs)
+    return () => window.clearTimeout(timer)
+  }, [])
+  const { auction = lot, isStale } = useWatchedLot(hasStayed && !isDraft ? lot.id : undefined, lot)
+  useLayoutEffect(() => {
+    if (auction.seq > lot.seq) learned?.(auction)
+  }, [auction])
+  return (
+    <LotCard lot={hasStayed && !isDraft ? auction : lot} isStale={isStale} mark={mark} isDraft={isDraft} />
+  )
+}
+
+interface LotGridProps {
+  readonly label: string
+  readonly lots: readonly AuctionView[]
+}
+
+export function LotGrid({ label, lots }: LotGridProps): JSX.Element {
+  return (
+    <div class="lot-grid-frame">
+      <VirtualList class="lot-cards" label={label} items={lots} keyOf={({ id }) => id}>
+        {(lot) => <WatchedCard lot={lot} />}
+      </VirtualList>
+    </div>
+  )
+}

@@ -1,0 +1,165 @@
+/** The screen for the room at a fundraiser: the total raised, the appeals, the lots without a bid, and a code to scan. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
+import type { ProgressBody } from '../../../protocol/billing/giving.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import { getPapers, getProgress } from '../../core/billing/giving.ts'
+import { maySell } from '../base/identity.ts'
+import { shortMoney } from '../base/money-text.ts'
+import { organisation } from '../base/organisation.ts'
+import { pictureAddress } from '../base/picture-address.ts'
+import { hashOf, houseUrlOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Money } from '../base/ui/money.tsx'
+import { QrCode } from '../base/ui/qr-code.tsx'
+import { usePushed, useReloaded } from '../base/ui/use-pushed.ts'
+import { useTitle } from '../base/ui/use-title.ts'
+import { momentInWords } from '../base/words.ts'
+import { NextClose } from '../evening/section-list.tsx'
+import { GoalBar } from '../giving/goal-bar.tsx'
+import { RoomPage } from './room-page.tsx'
+import '../giving/projector.css'
+
+const lotsPerTurn = 6
+const appealsShown = 2
+const turnMs = 8_000
+
+/** Staff choose the screen under "Run the sale". */
+export function ProjectorPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  const Screen = usePushed('evening', saleId)?.projector === 'lot' ? RoomPage : TotalsScreen
+  return <Screen saleId={saleId} />
+}
+
+function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  const { http, session, identity } = useApp()
+  const isStale = useSignal(false)
+  useEffect(
+    () =>
+      session.on('live', (isLive) => {
+        isStale.value = !isLive
+      }),
+    [],
+  )
+  const first = useLoad(() => getProgress(http, saleId))
+  const pushed = usePushed('progress', saleId)
+  const progress = pushed === undefined ? first : { ...first, data: pushed, error: undefined }
+  const { sale, url = `${houseUrlOf(location.href)}/${hashOf({ page: 'sale', id: saleId })}` } =
+    useReloaded('sale', saleId, async () => {
+      // The projector's laptop may use `localhost`. Staff can ask for the address that phones reach.
+      const papers = maySell(identity) ? await getPapers(http, saleId).catch(() => undefined) : undefined
+      return { sale: await http.sale(saleId), url: papers?.url }
+    }).data ?? {}
+  const logo = organisation.value?.logo
+  useTitle(sale?.title)
+  return (
+    <Loaded from={progress}>
+      {(data) => (
+        <section class="projector">
+          <header>
+            {logo && <img class="projector-logo" src={pictureAddress(logo)} alt="" />}
+            <p>{organisation.value?.name}</p>
+            <h1 dir="auto">{sale?.title ?? t`Projector`}</h1>
+            {isStale.value && (
+              <p
+                class="fault"
+                role="status"
+              >{t`The connection is lost. These figures may be out of date.`}</p>
+            )}
+          </header>
+          <Totals progress={data} />
+          <div class="projector-code">
+            <QrCode text={url} label={t`Scan to bid or give`} />
+            <strong>{t`Scan to bid or give`}</strong>
+            {sale?.sections && <NextClose sale={sale} />}
+            {sale?.closesAt !== undefined && !sale.sections && (
+              <p>
+                {sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(sale.closesAt, sale.timeZone)}`}
+              </p>
+            )}
+          </div>
+          <LotsWithoutBids progress={data} />
+        </section>
+      )}
+    </Loaded>
+  )
+}
+
+function Totals({ progress }: { readonly progress: ProgressBody }): JSX.Element {
+  const { appeals, bids, currency, donations, goal, items, raised } = progress
+  const isLong = shortMoney(raised, currency).length > 11
+  const parts = [
+    [t`Bids`, bids],
+    [t`Donations`, donations],
+    [t`Fixed-price items`, items],
+  ] as const
+  return (
+    <div class="projector-totals">
+      <section aria-label={t`Total raised`}>
+        <h2>{t`Total raised`}</h2>
+        <Money
+          class={`projector-raised ${isLong ? 'projector-long' : ''}`}
+          amount={raised}
+          currency={currency}
+          short
+          flash
+        />
+        <dl>
+          {parts.map(
+            ([label, amount]) =>
+              amount > 0 &&
+              amount < raised && (
+                <div key={label}>
+                  <dt>{label}</dt>
+                  <dd>
+                    <Money amount={amount} currency={currency} short />
+                  </dd>
+                </div>
+              ),
+          )}
+        </dl>
+        <GoalBar raised={raised} goal={goal} currency={currency} />
+      </section>
+      {appeals
+        .filter(({ open }) => open)
+        .slice(-appealsShown)
+        .map((appeal) => (
+          <section key={appeal.id} class="projector-appeal" aria-label={appeal.title}>
+            <h3 dir="auto">{appeal.title}</h3>
+            {appeal.goal === undefined && <Money amount={appeal.raised} currency={currency} short flash />}
+            <GoalBar raised={appeal.raised} goal={appeal.goal} currency={currency} />
+          </section>
+        ))}
+    </div>
+  )
+}
+
+/** Nobody can scroll a projector, so a long list shows a few lots at a time. */
+function LotsWithoutBids({ progress }: { readonly progress: ProgressBody }): JSX.Element | null {
+  const { currency, lotsWithoutBids: lots, withoutBids } = progress
+  const turn = useSignal(0)
+  useEffect(() => {
+    const timer = setInterval(() => turn.value++, turnMs)
+    return () => clearInterval(timer)
+  }, [])
+  if (withoutBids === 0) return null
+  const from = (turn.value % Math.ceil(lots.length / lotsPerTurn)) * lotsPerTurn
+  return (
+    <section class="projector-lots" aria-label={t`Lots without a bid`}>
+      <h2>
+        {t`Lots without a bid`} <span class="projector-count">{withoutBids}</span>
+      </h2>
+      <ul>
+        {lots.slice(from, from + lotsPerTurn).map(({ id, lot, openingBid, title }) => (
+          <li key={id}>
+            <span class="projector-number">{t`Lot ${lot}`}</span>
+            <Money amount={openingBid} currency={currency} short />
+            <bdi>{title}</bdi>
+          </li>
+        ))}
+      </ul>
+    </section>
+  )
+}

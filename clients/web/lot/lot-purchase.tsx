@@ -1,0 +1,151 @@
+/**
+ * What the page of an ended lot says about the reader's purchase: the way to its invoice, and any offer to buy the lot.
+ *
+ * An auction keeps its result when staff correct or cancel a purchase, so the purchases decide what the reader is told.
+ */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useLayoutEffect } from 'preact/hooks'
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { listInvoices } from '../../core/billing/invoices.ts'
+import { listBuyerOffers } from '../../core/billing/resale.ts'
+import type { StandingLine } from '../auction/standing.ts'
+import { allPages } from '../base/all-pages.ts'
+import type { App } from '../base/app.ts'
+import { ifMissing } from '../base/buyer-panels.ts'
+import type { Identity } from '../base/identity.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { ActionButton } from '../base/ui/form.tsx'
+import { useReloaded } from '../base/ui/use-pushed.ts'
+import { OfferPanel } from '../invoices/account-panels.tsx'
+import { describePurchase, hasInvoices, readOwnPurchases } from '../invoices/own-purchases.ts'
+import { LotOrders } from '../orders/lot-orders.tsx'
+
+interface LotPurchaseProps {
+  readonly auction: AuctionView
+  readonly you: Standing
+  readonly identity: Identity
+  /** Replaces the line with the reader's standing. `undefined` keeps the auction's own. */
+  readonly onStanding: (line: StandingLine | undefined) => void
+  /** Called when the purchases show that the result on the page may be out of date. */
+  readonly onChanged: () => void
+}
+
+export function LotPurchase(props: LotPurchaseProps): JSX.Element {
+  const { auction, identity } = props
+  const isStaff = identity.id === auction.sellerId || identity.roles.includes('operator')
+  return (
+    <>
+      {identity.roles.includes('bidder') && <OwnPurchase {...props} />}
+      {isStaff && lotOfId(auction.id) === undefined && <SellerInvoices {...props} />}
+      <LotOrders auction={auction} you={props.you} />
+    </>
+  )
+}
+
+function useChanges(purchases: readonly PurchaseRecord[] | undefined, onChanged: () => void): void {
+  const key = purchases?.map(({ id, status }) => `${id} ${status}`).join()
+  useLayoutEffect(() => {
+    if (key) onChanged()
+  }, [key])
+}
+
+function OwnPurchase({ auction, you, identity, onChanged, onStanding }: LotPurchaseProps): JSX.Element {
+  const app = useApp()
+  const { data, reload } = useReloaded('account', identity.id, async () => {
+    if (!(await hasInvoices(app))) return undefined
+    const [purchases, { offers }] = await Promise.all([
+      readOwnPurchases(app, auction.id),
+      listBuyerOffers(app.http, identity.id),
+    ])
+    // Listing the invoices of a standalone auction issues them.
+    const needsInvoice =
+      lotOfId(auction.id) === undefined &&
+      purchases.some((one) => one.status === 'live' && one.invoiceId === undefined)
+    const issued = needsInvoice
+      ? await listInvoices(app.http, { auctionId: auction.id }).catch(ifMissing)
+      : undefined
+    return {
+      purchases: issued === undefined ? purchases : await readOwnPurchases(app, auction.id),
+      offers: offers.filter((one) => one.auctionId === auction.id && one.status === 'open'),
+    }
+  })
+  useLayoutEffect(() => onStanding(data && describePurchase(data.purchases, you, auction)), [data])
+  useChanges(data?.purchases, onChanged)
+  const toPay =
+    data?.purchases.filter(
+      ({ payerId, sharedWith = [], status }) =>
+        status === 'live' && [payerId, ...sharedWith].some((id) => id === identity.id),
+    ) ?? []
+  const invoiceIds = [...new Set(toPay.flatMap(({ invoiceId }) => invoiceId ?? []))]
+  return (
+    <>
+      {data?.offers.map((offer) => (
+        <OfferPanel key={offer.id} offer={offer} onAnswered={reload} />
+      ))}
+      {invoiceIds.map((id) => (
+        <a
+          key={id}
+          class="button button-primary"
+          href={hashOf({ page: 'invoice', id })}
+        >{t`View your invoice`}</a>
+      ))}
+      {toPay.length > 0 && invoiceIds.length === 0 && (
+        <p class="hint">{t`Your invoice will appear here and on your account page once it has been issued.`}</p>
+      )}
+    </>
+  )
+}
+
+/** Returns an auction's live purchases, or else the last cancelled one, which can still go to the underbidder. */
+async function listChangeable({ http }: App, auctionId: string): Promise<readonly PurchaseRecord[]> {
+  const pages = await allPages<string, PurchaseRecordsBody>((page) =>
+    callRoute(http, 'GET /auctions/:id/purchases', { id: auctionId, query: { ...page, include: 'void' } }),
+  )
+  const all = pages.flatMap(({ purchases }) => purchases)
+  const live = all.filter(({ status }) => status === 'live')
+  return live.length > 0 ? live : all.slice(-1)
+}
+
+/** A standalone auction has no office page that lists its invoices and purchases. */
+function SellerInvoices({ auction, onChanged }: LotPurchaseProps): JSX.Element {
+  const app = useApp()
+  const dialog = useSignal<JSX.Element | undefined>(undefined)
+  const { data, reload } = useReloaded('purchases', auction.id, async () => {
+    if (!(await hasInvoices(app))) return undefined
+    const listed = await listInvoices(app.http, { auctionId: auction.id }).catch(ifMissing)
+    return listed && { ...listed, purchases: await listChangeable(app, auction.id) }
+  })
+  useChanges(data?.purchases, onChanged)
+  function close(): void {
+    dialog.value = undefined
+    void reload()
+  }
+  async function change(purchase: PurchaseRecord): Promise<void> {
+    // Buyers load this module too, and do not need the office's code.
+    const { AuctionPurchaseDialog } = await import('../staff/auction-purchase.tsx')
+    dialog.value = <AuctionPurchaseDialog purchase={purchase} onClose={close} />
+  }
+  return (
+    <>
+      {data?.invoices.map(({ id, name, number }) => (
+        <a key={id} class="button" href={hashOf({ page: 'manage', id, section: 'invoice' })}>
+          {t`Invoice ${number}`} {name !== undefined && <bdi>· {name}</bdi>}
+        </a>
+      ))}
+      {data?.purchases.map((purchase) => (
+        <ActionButton
+          key={purchase.id}
+          label={`${t`Change the purchase`} · ${purchase.name ?? purchase.bidderId}`}
+          onPress={() => change(purchase)}
+        />
+      ))}
+      {dialog.value}
+    </>
+  )
+}

@@ -1,0 +1,126 @@
+/** A sale's giving in the office: the clerk's entry, what has been pledged, and what the sale asks for. */
+
+import type { JSX } from 'preact'
+import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
+import { cancelPledge, getGiving, getProgress, listAllPledges } from '../../../core/billing/giving.ts'
+import { money } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
+import { Money } from '../../base/ui/money.tsx'
+import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
+import { describePledge } from '../../invoices/giving-words.ts'
+import { Name, Panel } from '../../staff/parts.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
+import { Table } from '../../staff/table.tsx'
+import { SaleFrame } from '../checkout/sale-frame.tsx'
+import { DoorSummary } from '../door/summary.tsx'
+import { Offerings } from './offerings.tsx'
+import { PledgeEntry } from './pledge-entry.tsx'
+import '../../giving/office.css'
+
+export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element {
+  const { http } = useApp()
+  const raised = usePushed('raised', saleId)?.raised
+  const load = useReloaded(
+    'office',
+    saleId,
+    () => Promise.all([getGiving(http, saleId), getProgress(http, saleId), listAllPledges(http, saleId)]),
+    [raised],
+  )
+  const projector = <a class="button" href={hashOf({ page: 'projector', id: saleId })}>{t`Projector`}</a>
+  return (
+    <SaleFrame saleId={saleId} current="giving" actions={projector}>
+      <Loaded from={load}>
+        {([giving, { currency, donations, items, raised }, pledges]) => (
+          <>
+            <dl class="giving-figures">
+              {(
+                [
+                  [t`Total raised`, raised],
+                  [t`Donations`, donations],
+                  [t`Fixed-price items`, items],
+                ] as const
+              ).map(([label, amount]) => (
+                <div key={label}>
+                  <dt>{label}</dt>
+                  <dd>
+                    <Money amount={amount} currency={currency} short />
+                  </dd>
+                </div>
+              ))}
+            </dl>
+            {pledges.some(({ status }) => status === 'waiting') && (
+              <DoorSummary saleId={saleId} hidesArrivals />
+            )}
+            <PledgeEntry saleId={saleId} giving={giving} reload={load.reload} />
+            <Permitted to="giving.edit">
+              <Offerings saleId={saleId} giving={giving} reload={load.reload} />
+            </Permitted>
+            <Pledges saleId={saleId} pledges={pledges} reload={load.reload} />
+          </>
+        )}
+      </Loaded>
+    </SaleFrame>
+  )
+}
+
+interface PledgesProps {
+  readonly saleId: string
+  readonly pledges: readonly PledgeBody[]
+  reload(): Promise<void>
+}
+
+function Pledges({ saleId, pledges, reload }: PledgesProps): JSX.Element {
+  const app = useApp()
+  const describe = (pledge: PledgeBody): string =>
+    [
+      pledge.name ?? t`Paddle ${pledge.paddle ?? ''}`,
+      describePledge(pledge),
+      money(pledge.total, pledge.currency),
+    ].join(', ')
+  async function cancel(pledge: PledgeBody): Promise<void> {
+    const question = t`Cancel this pledge? ${describe(pledge)}.`
+    const note = pledge.invoiceId === undefined ? '' : ` ${t`Its invoice gets a credit note.`}`
+    if (!(await app.ask(question + note, t`Cancel pledge`))) return
+    await cancelPledge(app.http, saleId, pledge)
+    await reload()
+  }
+  function showStatus({ invoiceId, status }: PledgeBody): JSX.Element | string {
+    if (status === 'cancelled') return t`Cancelled`
+    if (status === 'waiting') return t`Waiting for staff`
+    if (invoiceId === undefined) return t`Not invoiced yet`
+    return <a href={hashOf({ page: 'manage', id: invoiceId, section: 'invoice' })}>{t`Invoiced`}</a>
+  }
+  return (
+    <Panel title={t`All pledges`}>
+      <Table
+        rows={pledges.toReversed()}
+        keyOf={({ id }) => id}
+        empty={t`Nobody has pledged yet.`}
+        columns={[
+          [t`Paddle`, ({ paddle }) => paddle],
+          [t`Name`, ({ name = '' }) => <Name name={name} />],
+          [t`For`, (pledge) => <bdi>{describePledge(pledge)}</bdi>],
+          [t`Status`, showStatus],
+          [t`Amount`, ({ currency, total }) => money(total, currency), 'end'],
+          [
+            t`Actions`,
+            (pledge) =>
+              pledge.status !== 'cancelled' && (
+                <ActionButton
+                  class="button button-small"
+                  label={t`Cancel`}
+                  about={describe(pledge)}
+                  onPress={() => cancel(pledge)}
+                />
+              ),
+            'end',
+          ],
+        ]}
+      />
+    </Panel>
+  )
+}

@@ -1,0 +1,59 @@
+/** Loads a sale with all its lots, as its staff see them. */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { CatalogueBody, CatalogueEntry } from '../../../protocol/catalogue-answers.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import type { LotsBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import { otherLots } from '../../../protocol/sale-modes.ts'
+import { numberOf } from '../auction/sale-lots.ts'
+import { findSection } from '../auction/sale-words.ts'
+import { allPages } from '../base/all-pages.ts'
+import type { App } from '../base/app.ts'
+
+export interface Lot {
+  readonly terms: CatalogueEntry
+  /** What bidders see, with the price and the closing time. */
+  readonly view: AuctionView
+}
+
+export interface Catalogue {
+  readonly sale: SaleBody
+  readonly lots: readonly Lot[]
+  readonly showsReserves: boolean
+}
+
+export const loadTerms = ({ http }: App, id: SaleId): Promise<readonly CatalogueBody[]> =>
+  allPages<string, CatalogueBody>((query) => http.catalogue(id, query))
+
+export async function loadCatalogue(app: App, id: SaleId): Promise<Catalogue> {
+  const [sale, termPages, viewPages] = await Promise.all([
+    app.http.sale(id),
+    loadTerms(app, id),
+    allPages<string, LotsBody>((query) => app.http.lots(id, query)),
+  ])
+  const views = new Map(viewPages.flatMap(({ lots }) => lots).map((view) => [numberOf(view), view]))
+  const lots = termPages
+    .flatMap((page) => page.lots)
+    .flatMap((terms) => {
+      const view = views.get(terms.lot)
+      return view === undefined ? [] : [{ terms, view }]
+    })
+  return { sale, lots, showsReserves: termPages[0]?.showsReserves === true }
+}
+
+/** Keeps only the lots of one section, if one is given. */
+export function narrowCatalogue(catalogue: Catalogue, section: string | undefined): Catalogue {
+  if (section === undefined) return catalogue
+  const { lots, sale } = catalogue
+  return {
+    ...catalogue,
+    lots: lots.filter(({ view }) => (findSection(sale, view.section)?.id ?? otherLots) === section),
+  }
+}
+
+/** Clerks see no reserves, and cannot choose other clerks. */
+export const isSellerOrOperator = ({ identity }: App, sellerId: string): boolean =>
+  identity?.id === sellerId || identity?.roles.includes('operator') === true
+
+/** New lots need times of their own, unless the sale has a closing time or an auctioneer closes them. */
+export const needsLotTimes = ({ closesAt, mode }: SaleBody): boolean =>
+  closesAt === undefined && mode !== 'live'

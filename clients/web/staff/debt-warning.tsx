@@ -1,0 +1,69 @@
+/** Tells staff that a person owes money outside the record that they are looking at. */
+import type { ComponentChildren, JSX } from 'preact'
+import type { OtherDebts } from '../../../protocol/billing/other-debts.ts'
+import { apiOf } from '../../core/api/index.ts'
+import { ProblemError } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { useLoad } from '../base/ui/load.tsx'
+
+export function AccountLink({
+  personId,
+  children,
+}: {
+  readonly personId: string
+  readonly children: ComponentChildren
+}): JSX.Element {
+  return <a href={hashOf({ page: 'office', section: 'balances', personId })}>{children}</a>
+}
+
+function describeDebts({ amounts, status }: OtherDebts): string {
+  if (status === 'unknown') return t`Debts from other sales could not be checked.`
+  if (amounts.length === 0) return t`Owes money from another sale.`
+  return t`Also owes ${amounts.map(({ amount, currency }) => money(amount, currency)).join(' + ')} on their account.`
+}
+
+export function DebtWarning({
+  personId,
+  debts,
+}: {
+  readonly personId: string
+  readonly debts: OtherDebts | undefined
+}): JSX.Element | null {
+  if (debts === undefined) return null
+  return (
+    <p class="office-warning">
+      {describeDebts(debts)}{' '}
+      {debts.amounts.length > 0 && <AccountLink personId={personId}>{t`Open account`}</AccountLink>}
+    </p>
+  )
+}
+
+/** For a person who has no paddle yet. It covers the sales whose money the reader may see. */
+export function AccountWarning({ personId }: { readonly personId: string }): JSX.Element | null {
+  const { http } = useApp()
+  const { data } = useLoad(async (): Promise<OtherDebts | undefined> => {
+    try {
+      const { balances } = await apiOf(http).showCustomerAccount({ id: personId })
+      const amounts = balances.flatMap(({ currency, owed: amount }) =>
+        amount > 0 ? { currency, amount } : [],
+      )
+      return amounts.length > 0 ? { status: 'owing', amounts } : undefined
+    } catch (error) {
+      return error instanceof ProblemError && error.problem.status === 404
+        ? undefined
+        : { status: 'unknown', amounts: [] }
+    }
+  }, [personId])
+  return <DebtWarning personId={personId} debts={data} />
+}
+
+/** Resolves with true if there are no debts, or staff press `deed` in spite of them. */
+export const confirmDespiteDebts = async (
+  app: Pick<App, 'ask'>,
+  debts: OtherDebts | undefined,
+  deed: string,
+): Promise<boolean> => debts === undefined || (await app.ask(describeDebts(debts), deed))

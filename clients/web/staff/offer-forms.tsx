@@ -1,0 +1,200 @@
+/** The forms that find a new buyer for a lot: the underbidder, anyone after the sale, or a new auction. */
+import { useSignal } from '@preact/signals'
+import type { ComponentChildren, JSX } from 'preact'
+import type { NoSecondChance, OfferRequest } from '../../../protocol/billing/resale.ts'
+import { findSecondChance, makeOffer, relistAuction } from '../../core/billing/resale.ts'
+import { money, typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { type Bound, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { Loaded, useLoad } from '../base/ui/load.tsx'
+import type { Catalogue, Lot } from './catalogue.ts'
+import { useCreateOnce } from './edits.ts'
+import { Name } from './parts.tsx'
+import { isLive, type RecordedPurchase } from './results.ts'
+import { AmountField, Figures, HolderField, requireAmount, requirePaddle } from './settlement-parts.tsx'
+import { formatAmountField, readAmountField } from './typed-values.ts'
+
+const hourMs = 3_600_000
+
+/** Returns milliseconds. */
+function readHours(typed: Bound<string>): number {
+  const text = typed.value.trim().replace(',', '.')
+  if (!/^\d{1,4}(\.\d{1,2})?$/.test(text) || Number(text) === 0)
+    throw new FieldError('hours', t`Enter a number of hours, such as 48 or 0.5.`)
+  return Math.round(Number(text) * hourMs)
+}
+
+interface OfferFormProps {
+  readonly auctionId: string
+  /** Reads the buyer and the price. */
+  readonly readOffer: () => OfferRequest
+  readonly onDone: () => void
+  readonly children: ComponentChildren
+}
+
+function OfferForm({ auctionId, readOffer, onDone, children }: OfferFormProps): JSX.Element {
+  const app = useApp()
+  const sendOnce = useCreateOnce()
+  const hasAgreed = useSignal(false)
+  const hours = useSignal('48')
+  async function send(): Promise<void> {
+    const request = {
+      ...readOffer(),
+      ...(hasAgreed.value ? { accepted: true } : { expiresInMs: readHours(hours) }),
+    }
+    const offer = await sendOnce(request, (key) => makeOffer(app.http, auctionId, request, key))
+    const [name, total] = [offer.name ?? offer.bidderId, money(offer.total, offer.currency)]
+    app.say(
+      offer.status === 'accepted'
+        ? t`Sold to ${name} for ${total} with charges.`
+        : t`${name} can now accept the offer in their account.`,
+      'good',
+    )
+    onDone()
+  }
+  return (
+    <Form submit={hasAgreed.value ? t`Record the sale` : t`Send offer`} onSubmit={send}>
+      {children}
+      <Checkbox label={t`The buyer has already agreed`} checked={hasAgreed} />
+      {!hasAgreed.value && (
+        <TextField label={t`Hours to accept`} name="hours" value={hours} inputMode="decimal" />
+      )}
+    </Form>
+  )
+}
+
+const noSecondChanceWords: Readonly<Record<NoSecondChance, string>> = {
+  no_other_bids: t`Nobody else bid on this lot.`,
+  nobody_eligible: t`None of the other bidders can be offered this lot.`,
+  reserve_not_met: t`Without this buyer, the lot would not have reached its reserve.`,
+  sold_again: t`This lot has been sold again.`,
+  bids_removed: t`The bids on this lot are no longer stored.`,
+}
+
+export function SecondChanceForm(props: {
+  readonly purchase: Pick<RecordedPurchase, 'id' | 'status'>
+  readonly onDone: () => void
+}): JSX.Element {
+  const { purchase, onDone } = props
+  const { http } = useApp()
+  const replay = useLoad(() => findSecondChance(http, purchase.id))
+  return (
+    <Loaded from={replay}>
+      {(found) =>
+        'none' in found ? (
+          <p>
+            {noSecondChanceWords[found.none]}{' '}
+            {found.none !== 'sold_again' &&
+              t`You can relist it, or cancel the purchase and offer it to anyone.`}
+          </p>
+        ) : (
+          <OfferForm
+            auctionId={found.auctionId}
+            readOffer={() => ({
+              bidderId: found.bidderId,
+              price: found.price,
+              quantity: found.quantity,
+              replaces: purchase.id,
+            })}
+            onDone={onDone}
+          >
+            <p>{t`Without this buyer’s bids, the lot would have gone to:`}</p>
+            <Figures
+              figures={[
+                [
+                  found.paddle === undefined ? t`Name` : t`Paddle ${found.paddle}`,
+                  <Name key="name" name={found.name ?? found.bidderId} />,
+                ],
+                found.quantity > 1 && [t`Quantity`, found.quantity],
+                [t`Hammer price`, money(found.price, found.currency)],
+                [t`Total`, money(found.total, found.currency)],
+              ]}
+            />
+            {isLive(purchase) && (
+              <p class="hint">{t`The first purchase is cancelled only when the offer is accepted.`}</p>
+            )}
+          </OfferForm>
+        )
+      }
+    </Loaded>
+  )
+}
+
+interface LotFormProps {
+  readonly catalogue: Catalogue
+  readonly lot: Lot
+  readonly onDone: () => void
+}
+
+export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
+  const [paddle, price] = [useSignal(''), useSignal('')]
+  const { reserve } = lot.terms
+  const isBelowReserve = (): boolean => {
+    const read = typedAmount(price.value, sale.currency)
+    return read.ok && read.amount < (reserve ?? 0)
+  }
+  return (
+    <OfferForm
+      auctionId={lot.view.id}
+      readOffer={() => ({
+        paddle: requirePaddle('paddle', paddle),
+        price: requireAmount('price', price, sale.currency),
+      })}
+      onDone={onDone}
+    >
+      <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
+      <AmountField
+        label={t`Hammer price`}
+        name="price"
+        value={price}
+        hint={
+          isBelowReserve()
+            ? t`This is below the reserve of ${money(reserve ?? 0, sale.currency)}.`
+            : t`Premium, tax and fees are added.`
+        }
+      />
+    </OfferForm>
+  )
+}
+
+/** `replaces` is the purchase of a winner who has not paid. */
+export function RelistForm({
+  catalogue,
+  lot,
+  replaces,
+  onDone,
+}: LotFormProps & { readonly replaces?: string }): JSX.Element {
+  const app = useApp()
+  const sendOnce = useCreateOnce()
+  const { currency } = catalogue.sale
+  const openingBid = useSignal(formatAmountField(lot.terms.openingBid, currency))
+  const reserve = useSignal(formatAmountField(lot.terms.reserve, currency))
+  const hours = useSignal('24')
+  async function relist(): Promise<void> {
+    const request = {
+      openingBid: requireAmount('openingBid', openingBid, currency, 0),
+      ...(catalogue.showsReserves && { reserve: readAmountField('reserve', reserve.value, currency) }),
+      durationMs: readHours(hours),
+      ...(replaces !== undefined && { replaces }),
+    }
+    const relisted = await sendOnce(request, (key) => relistAuction(app.http, lot.view.id, request, key))
+    app.say(t`Relisted as lot ${relisted.lot ?? relisted.auctionId}.`, 'good')
+    onDone()
+  }
+  return (
+    <Form submit={t`Relist`} onSubmit={relist}>
+      <p>
+        {lot.view.live
+          ? t`The lot gets a new number, and waits until you open it at the desk.`
+          : t`The lot opens for bids again under a new number.`}{' '}
+        {replaces !== undefined && t`This purchase is cancelled now.`} {t`This cannot be undone.`}
+      </p>
+      <AmountField label={t`Opening bid`} name="openingBid" value={openingBid} />
+      {catalogue.showsReserves && <AmountField label={t`Reserve`} name="reserve" value={reserve} optional />}
+      {!lot.view.live && (
+        <TextField label={t`Hours of bidding`} name="hours" value={hours} inputMode="decimal" />
+      )}
+    </Form>
+  )
+}

@@ -1,0 +1,44 @@
+/** The reader's permissions in the sale on screen. Pages hide what they do not cover; the server decides what is allowed. */
+import { type ComponentChildren, createContext } from 'preact'
+import { useContext } from 'preact/hooks'
+import { bookkeeperPermissions, type Permission } from '../../../protocol/permissions.ts'
+import { maySell } from '../base/identity.ts'
+import { useApp } from '../base/ui/app-context.ts'
+
+/** `undefined` outside a sale, and for operators. The role then decides. */
+export const SalePermissions = createContext<readonly string[] | undefined>(undefined)
+
+export function useMay(): (permission: Permission) => boolean {
+  const { identity } = useApp()
+  const held = useContext(SalePermissions)
+  return (permission) =>
+    held?.includes(permission) ?? (maySell(identity) || bookkeeperPermissions.includes(permission))
+}
+
+export function Permitted({
+  to,
+  children,
+}: {
+  readonly to: Permission
+  readonly children: ComponentChildren
+}): ComponentChildren {
+  return useMay()(to) && children
+}
+
+const sectionPermissions: Readonly<Record<string, Permission>> = {
+  print: 'papers.print',
+  door: 'paddles.admit',
+  evening: 'lots.call',
+  giving: 'pledges.enter',
+  checkout: 'payments.record',
+  invoices: 'money.read',
+  invoice: 'money.read',
+  letters: 'invoices.issue',
+  settlement: 'statements.read',
+  jobs: 'sale.staff',
+  history: 'audit.read',
+}
+
+/** A page that is not listed is for those who run the whole sale. */
+export const permissionOfSection = (section = 'manage'): Permission =>
+  sectionPermissions[section] ?? 'lots.edit'

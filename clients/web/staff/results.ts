@@ -1,0 +1,57 @@
+/** Loads a sale's purchases, each with its invoice. */
+import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import type { PurchaseBody, PurchasesBody } from '../../../protocol/sale-answers.ts'
+import { apiOf } from '../../core/api/index.ts'
+import { listAllInvoices } from '../../core/billing/invoices.ts'
+import { allPages } from '../base/all-pages.ts'
+import type { App } from '../base/app.ts'
+import { t } from '../base/text.ts'
+
+export type Purchase = PurchaseBody & { readonly invoice?: InvoiceBody | undefined }
+
+/** A purchase that can be changed. Until the feature `invoices` is on, purchases have no id. */
+export type RecordedPurchase = Purchase & { readonly id: string; readonly auctionId: string }
+
+export const isRecorded = (purchase: Purchase): purchase is RecordedPurchase => purchase.id !== undefined
+
+export const isLive = ({ status }: Pick<Purchase, 'status'>): boolean => status !== 'void'
+
+/** Labels for the purchases that did not come from the bidding. */
+export const viaWords: Readonly<Record<string, string>> = {
+  correction: t`Corrected`,
+  second_chance: t`Second chance`,
+  after_sale: t`Sold after the sale`,
+  second_one: t`Second one`,
+  paper: t`From paper`,
+}
+
+export async function listPurchases(
+  { http }: App,
+  id: SaleId,
+  includesVoid: boolean,
+): Promise<readonly PurchaseBody[]> {
+  const pages = await allPages<string, PurchasesBody>((query) =>
+    apiOf(http).listPurchases({
+      id,
+      query: {
+        ...query,
+        ...(includesVoid && { include: 'void' }),
+      },
+    }),
+  )
+  return pages.flatMap((page) => page.purchases)
+}
+
+export async function loadPurchases(
+  app: App,
+  id: SaleId,
+  hasInvoices: boolean,
+): Promise<readonly Purchase[]> {
+  const [purchases, invoices] = await Promise.all([
+    listPurchases(app, id, hasInvoices),
+    hasInvoices ? listAllInvoices(app.http, id) : [],
+  ])
+  const byId = new Map(invoices.map((invoice) => [invoice.id, invoice]))
+  return purchases.map((one) => ({ ...one, invoice: byId.get(one.invoiceId ?? '') }))
+}

@@ -1,0 +1,145 @@
+/** Components and field readers that the results and settlement pages share. */
+import type { ComponentChildren, JSX } from 'preact'
+import { useRef } from 'preact/hooks'
+import type { SaleId } from '../../../protocol/ids.ts'
+import { reasonLengthMax } from '../../../protocol/limits.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { type Bound, FieldError, TextField } from '../base/ui/form.tsx'
+import { type Load, Loaded, useLoad } from '../base/ui/load.tsx'
+import { readAmountField } from './typed-values.ts'
+import '../office/catalogue/catalogue.css'
+import '../office/settlement/settlement.css'
+
+/** `false` leaves a figure out. */
+type Figure = readonly [label: string, value: ComponentChildren] | false
+
+export function Figures({ figures }: { readonly figures: readonly Figure[] }): JSX.Element {
+  return (
+    <dl class="figures">
+      {figures
+        .filter((figure) => figure !== false)
+        .map(([label, value]) => (
+          <div key={label}>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+    </dl>
+  )
+}
+
+/** Like `Loaded`, but a failed reload keeps the last data on the page, with any form that is open in it. */
+export function Kept<Data>(props: {
+  readonly from: Load<Data>
+  readonly children: (data: Data) => ComponentChildren
+}): JSX.Element {
+  const last = useRef(props.from.data)
+  last.current = props.from.data ?? last.current
+  return (
+    <>
+      <Loaded from={props.from}>{() => null}</Loaded>
+      {last.current !== undefined && props.children(last.current)}
+    </>
+  )
+}
+
+export function RowButton(props: {
+  readonly label: string
+  /** Names the button's row for screen readers. */
+  readonly about?: string
+  readonly onPress: () => void
+}): JSX.Element {
+  const { label, about, onPress } = props
+  return (
+    <button
+      type="button"
+      class="button button-small"
+      aria-label={about && `${label} ${about}`}
+      onClick={onPress}
+    >
+      {label}
+    </button>
+  )
+}
+
+export function LotName({
+  lot,
+  title,
+}: {
+  readonly lot?: string | undefined
+  readonly title?: string | undefined
+}): JSX.Element {
+  return (
+    <span class="office-reason">
+      <strong>{lot}</strong> <bdi>{title}</bdi>
+    </span>
+  )
+}
+
+export function AmountField(props: {
+  readonly label: string
+  readonly name: string
+  readonly value: Bound<string>
+  readonly hint?: string
+  readonly optional?: boolean
+}): JSX.Element {
+  return <TextField {...props} inputMode="decimal" />
+}
+
+export function requireAmount(
+  name: string,
+  typed: Bound<string>,
+  currency: string,
+  least: 0 | 1 = 1,
+): number {
+  const amount = readAmountField(name, typed.value, currency)
+  if (amount === null) throw new FieldError(name, t`Enter an amount.`)
+  if (amount < least) throw new FieldError(name, t`Enter an amount above zero.`)
+  return amount
+}
+
+export function WhyField({ value }: { readonly value: Bound<string> }): JSX.Element {
+  return (
+    <TextField
+      label={t`Reason`}
+      name="reason"
+      value={value}
+      maxLength={reasonLengthMax}
+      hint={t`It is recorded, and appears on any credit note.`}
+    />
+  )
+}
+
+export function requireReason(typed: Bound<string>): string {
+  if (typed.value.trim() === '') throw new FieldError('reason', t`Enter a reason.`)
+  return typed.value.trim()
+}
+
+/** A field for a paddle number, which names the paddle's holder while the user types. */
+export function HolderField(props: {
+  readonly saleId: SaleId
+  readonly label: string
+  readonly name: string
+  readonly value: Bound<string>
+}): JSX.Element {
+  const { http } = useApp()
+  const text = props.value.value.normalize('NFKC').trim()
+  const holder = useLoad(async () => {
+    if (!/^[1-9]\d{0,6}$/.test(text)) return { text }
+    const [found] = (await http.paddles(props.saleId, { after: Number(text) - 1, limit: 1 })).paddles
+    const name =
+      found?.paddle === Number(text) ? (found.name ?? found.bidderId) : t`There is no paddle ${text}.`
+    return { text, name }
+  }, [text]).data
+  // The no-break space keeps the fields below from moving when the name arrives.
+  return (
+    <TextField {...props} inputMode="numeric" hint={(holder?.text === text && holder.name) || '\u00a0'} />
+  )
+}
+
+export function requirePaddle(name: string, typed: Bound<string>): number {
+  const text = typed.value.normalize('NFKC').trim()
+  if (!/^[1-9]\d{0,6}$/.test(text)) throw new FieldError(name, t`Enter a paddle number.`)
+  return Number(text)
+}
