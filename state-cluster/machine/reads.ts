@@ -1,7 +1,7 @@
 /**
  * The registry of all reads, by name and by code.
  *
- * The outbox and stream reads are defined here. Add any other read to the reads.ts of its domain.
+ * The outbox and stream reads are defined here. Add any other read to the reads.ts of its domain, which engine/index.ts or office/index.ts lists.
  *
  * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */

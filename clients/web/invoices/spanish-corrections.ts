@@ -5,6 +5,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Replaces: 'Sustituye a',
   'Replaced by': 'Sustituida por',
   'Keyed by mistake': 'Registrado por error',
+  'Undid a payout': 'Deshizo un pago a un consignante',
   Bounced: 'Devuelto por el banco',
   'Moved to another invoice': 'Trasladado a otra factura',
   'Only a refund takes a charge back.': 'Un cobro solo se revierte con un reembolso.',

@@ -114,7 +114,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Added an expense': 'Añadió un gasto',
   'Removed an expense': 'Quitó un gasto',
   'Recorded a payout': 'Registró un pago a un consignante',
-  'Undid a payout': 'Deshizo un pago a un consignante',
   'Settled the sale': 'Liquidó el remate',
   'Sent a statement': 'Envió una liquidación',
   'Downloaded the accounts': 'Descargó la contabilidad',

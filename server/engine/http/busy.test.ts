@@ -8,6 +8,7 @@ import { type Engine, openFeatures } from '../feature.ts'
 import { engineFeatures } from '../features.ts'
 import { Backlog } from '../limits/backlog.ts'
 import type { Call } from './route.ts'
+import { Prover } from '../ledger/prover.ts'
 
 const call = {
   identity: { subject: 'ann' as SubjectId, roles: ['bidder'] },
@@ -31,6 +32,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     const context = {
       arrivals: { of: () => undefined },
       config: {},
+      prover: new Prover(cluster, clock),
       admission: { bid: () => 0, worked: () => {} },
       backlog,
       clock,

@@ -1,6 +1,6 @@
 /**
  * The HTTP request pipeline: routing, body, token, role, rate limit and handler. The handlers are in
- * the feature folders, and `server/routes.ts` assembles them.
+ * the feature folders, and each feature registers its own (../feature.ts).
  *
  * Every request gets its route's or page's response, or a problem with a stable code. A body is read only up
  * to its size limit. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md HTTP.

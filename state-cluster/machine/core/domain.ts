@@ -1,8 +1,8 @@
 /**
- * The interface of a domain: what one folder in domains/ adds to the machine.
+ * The interface of a domain: what one folder in engine/ or office/ adds to the machine.
  *
  * The core (entries, requests, changes, hash, outbox, restore) combines the domains listed in
- * domains/registry.ts. A domain adds its types to the interfaces below with `declare module`.
+ * ../registry.ts. A domain adds its types to the interfaces below with `declare module`.
  *
  * Invariant: a domain's codes are within its own range, and a released code keeps its meaning for ever.
  * Source: docs/internals/design.md "Domains"; docs/reference/spec.md ENTRY1.

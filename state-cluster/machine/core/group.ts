@@ -1,6 +1,6 @@
 /**
  * The row of group-wide state that the core needs: the last timestamp, the counters of events, requests and
- * outbox entries, and the features that are on. The settings are in domains/house.
+ * outbox entries, and the features that are on. The settings are in engine/house.
  *
  * Invariant: the running numbers only rise, and `lastAtMs` falls by `shift_clock` alone.
  * Source: docs/reference/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
