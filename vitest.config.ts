@@ -57,6 +57,7 @@ export default defineConfig({
           globalSetup: 'tests/support/run-folder.ts',
           testTimeout: 300_000,
           hookTimeout: 120_000,
+          expect: { poll: { timeout: 60_000 } },
         },
       },
     ],

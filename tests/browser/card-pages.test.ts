@@ -137,7 +137,7 @@ describe.runIf(hasChromium())('card pages', () => {
   test('a slow payment is not called paid, and cannot be paid again, until the bank decides', async () => {
     const page = await open(tokens.Dan, `invoice/${invoices.Dan.id}`, 'phone')
     await waitForText(page, 'Your card payment is waiting for the bank.')
-    expect(await findButton(page, /^Pay by card/).count()).toBe(0)
+    await expect.poll(() => findButton(page, /^Pay by card/).count()).toBe(0)
     await inspect(page, 'pending')
     stripe.finish(stripe.all('payment_intent').find(({ status }) => status === 'processing')?.['id'])
     await waitForText(page, /^Paid \(test\)$/)
@@ -162,7 +162,7 @@ describe.runIf(hasChromium())('card pages', () => {
   test('a declined buyer pays in Spanish while a cashier takes cash, and staff return the overpayment', async () => {
     const page = await open(tokens.Ben, 'account', 'phone', 'es-ES')
     await waitForText(page, /Tu tarjeta fue rechazada.*Paga antes del/)
-    expect(await page.locator('body').textContent()).not.toContain('insufficient')
+    await expect.poll(() => page.locator('body').textContent()).not.toContain('insufficient')
     await inspect(page, 'declined-es')
     await findButton(page, /^Pagar con tarjeta/).click()
     await page.getByLabel('Card number').waitFor()

@@ -124,7 +124,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await findButton(page, 'Record payment').click()
     await waitForText(page, 'The amount owed has changed')
     await waitForBalance(page, '$175.00')
-    expect(await page.getByRole('radio', { checked: true }).count()).toBe(0)
+    await expect.poll(() => page.getByRole('radio', { checked: true }).count()).toBe(0)
     await page.getByRole('radio', { name: 'Cheque' }).check()
     await findButton(page, 'Record payment').dblclick()
     await waitForText(page, 'Payment recorded: $175.00 (Cheque).')
@@ -283,7 +283,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     for (const address of [`sale/${id}`, `auction/${lotIdOf(id, '1')}`]) {
       const page = await open(wrong.token, address, 'phone')
       await waitForText(page, 'Purchase cancelled')
-      expect(await page.getByText('You won').count()).toBe(0)
+      await expect.poll(() => page.getByText('You won').count()).toBe(0)
     }
     const page = await open(right.token, `auction/${lotIdOf(id, '1')}`, 'phone')
     await waitForText(page, 'The winning bid was $12.00.')

@@ -280,5 +280,5 @@ test.runIf(here)('CLERK11 the desk is for those who hold the sale', async () => 
   const desk = await (await browser.newContext()).newPage()
   await desk.goto(`${house.url}/#/desk/${saleId}`)
   await desk.getByText('Please sign in first.').waitFor()
-  expect(await desk.getByRole('button', { name: /^Open lot/ }).count()).toBe(0)
+  await expect.poll(() => desk.getByRole('button', { name: /^Open lot/ }).count()).toBe(0)
 })

@@ -205,6 +205,6 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await waitForText(balance, '$0.00')
     await http.send('POST', `/purchases/${invoice?.lines[0]?.id}/void`, { reason: 'Returned' })
     await waitForText(balance, '$150.00')
-    expect(await balance.textContent()).toBe('Refund due $150.00')
+    await expect.poll(() => balance.textContent()).toBe('Refund due $150.00')
   })
 })

@@ -65,7 +65,7 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
   expect(links).toEqual(['Sales', 'Sign in'])
   const logoAddress = await guest.locator('.brand-logo').getAttribute('src')
   expect(logoAddress).toMatch(/^\.\/pictures\/uploads\/.+\.png$/)
-  expect(await guest.locator('link[rel=icon]').getAttribute('href')).toBe(logoAddress)
+  await expect.poll(() => guest.locator('link[rel=icon]').getAttribute('href')).toBe(logoAddress)
   expect(await guest.evaluate("getComputedStyle(document.body).getPropertyValue('--accent')")).toBe('#9c2450')
   await journey.screenshot(guest, 'guest')
 

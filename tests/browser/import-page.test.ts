@@ -97,8 +97,8 @@ test.runIf(here)(
     await page.getByLabel('Import “Blurb” as').selectOption({ label: 'Description' })
     await press(region(page, 'Preview of a lot'), 'Next lot')
     await sees(region(page, 'Bidders see'), 'Any weekday.')
-    expect(await region(page, 'Bidders see').textContent()).toMatch(/\$1,200\.00.*For two/s)
-    expect(await region(page, 'Only staff see').textContent()).toMatch(/Kim Example.*555-0101/s)
+    await expect.poll(() => region(page, 'Bidders see').textContent()).toMatch(/\$1,200\.00.*For two/s)
+    await expect.poll(() => region(page, 'Only staff see').textContent()).toMatch(/Kim Example.*555-0101/s)
     await press(page, 'Review changes')
     await sees(page, 'To add: 2. To change: 0. Unchanged: 0.')
     expect(await findingsOn(page)).toEqual([])
@@ -144,7 +144,7 @@ test.runIf(here)('problems are named in Spanish on a phone, and stop the whole i
     .setInputFiles(csv(...lines, '2,Globo,mucho,', '3,Jarrón,5,lost.png'))
   await sees(page, /Fila 3, columna C \(opening\), «mucho»: .*importe/)
   await sees(page, /Fila 4, columna D \(images\), «lost\.png»/)
-  expect(await page.getByRole('button', { name: 'Revisar los cambios' }).count()).toBe(0)
+  await expect.poll(() => page.getByRole('button', { name: 'Revisar los cambios' }).count()).toBe(0)
   expect(await findingsOn(page)).toEqual([])
   await page.getByLabel('Archivo del catálogo').setInputFiles(csv(...lines, '10,Globo,50,', '2,Jarrón,5,'))
   await page.getByLabel('Segundos entre lotes').fill('60')
@@ -240,7 +240,7 @@ test.runIf(here)(
       body: '{}',
     })
     const row = (await openSale(id)).getByRole('row').filter({ hasText: 'Ended early' })
-    expect(await row.textContent()).not.toContain('123')
+    await expect.poll(() => row.textContent()).not.toContain('123')
   },
 )
 

@@ -216,7 +216,7 @@ test.runIf(here)('a long catalogue keeps its filters and its place; a lot is wat
   await addLots(http, id, 400)
   const page = await open(`#/sale/${id}`)
   await page.locator('[aria-setsize="400"]').first().waitFor()
-  expect(await page.locator('.lot-card').count()).toBeLessThan(50)
+  await expect.poll(() => page.locator('.lot-card').count()).toBeLessThan(50)
   const duration = "getComputedStyle(document.querySelector('.virtual-list')).transitionDuration"
   expect(await page.evaluate(duration), 'its height is measured as soon as it is set').toBe('0s')
   await page.getByLabel('Search the lots').fill('SAXON')
@@ -268,10 +268,10 @@ test.runIf(here)('guests see no token or shell command, and staff can still past
     .getByText(/token|martillo/i)
     .filter({ visible: true })
   await sees(page, 'To sell, sign in as a seller.')
-  expect(await technicalTexts.allTextContents()).toEqual([])
+  await expect.poll(() => technicalTexts.allTextContents()).toEqual([])
   await page.locator('main').getByRole('link', { name: 'Sign in' }).click()
   await page.getByLabel('Your name').waitFor()
-  expect(await technicalTexts.allTextContents()).toEqual([])
+  await expect.poll(() => technicalTexts.allTextContents()).toEqual([])
   await page.getByText('Staff sign-in').click()
   await page.getByLabel('Token').fill(await tokenFor(house, 'sam', 'seller'))
   await buttonOf(page, 'Sign in').click()
@@ -399,8 +399,8 @@ test.runIf(here)(
     expect(await http.manage(id, 'close')).toMatchObject({ bidCount: 6, hammerPrice: 15_250 })
     for (const [at, page] of pages.entries()) {
       await sees(page, 'Sold for')
-      expect(await page.locator('.history-row').count()).toBe(6)
-      expect(await page.getByText('You won this lot').isVisible()).toBe(at === 2)
+      await expect.poll(() => page.locator('.history-row').count()).toBe(6)
+      await expect.poll(() => page.getByText('You won this lot').isVisible()).toBe(at === 2)
     }
   },
 )

@@ -75,7 +75,7 @@ test.runIf(hasChromium())(
     await open(`manage/${saleId}/print`)
     await press('Show “Donated by”')
     await page.getByText('table card say who donated it').waitFor()
-    expect(await page.getByText('Consignment receipts').count()).toBe(0)
+    await expect.poll(() => page.getByText('Consignment receipts').count()).toBe(0)
     await open(`auction/${auctionId}`)
     await page.getByText('Donated by Pat').waitFor()
   },

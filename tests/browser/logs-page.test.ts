@@ -90,7 +90,7 @@ test.runIf(hasTools)(
     await page.getByRole('button', { name: 'Search the logs' }).click()
     for (let lot = 1; lot <= 90; lot++) await operator.createAuction(terms)
     await page.getByText('Only the newest lines are shown').waitFor()
-    expect(await lines.count()).toBe(200)
+    await expect.poll(() => lines.count()).toBe(200)
     await page.setViewportSize({ width: 390, height: 800 })
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true)
 

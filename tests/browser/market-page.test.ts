@@ -77,7 +77,7 @@ test.runIf(here)(
     // Clicking a price in the ladder copies it into the order form.
     await bob.getByRole('button', { name: /12\.50/ }).click()
     await bob.locator('[name=lots]').fill('4')
-    expect(await bob.locator('[name=price]').inputValue()).toBe('12.50')
+    await expect.poll(() => bob.locator('[name=price]').inputValue()).toBe('12.50')
     await bob.getByRole('button', { name: 'Buy' }).click()
     await bob.getByText('Done. No part of the order remains open.').waitFor()
     await ana.locator('.own-order').getByText('6 / 10').waitFor()

@@ -95,7 +95,7 @@ test.runIf(here)('a rehearsal is marked, and nothing of it shows beside the real
   await findButton(page, 'Delete this practice sale').click()
   await findButton(page, 'Delete').click()
   await waitForText(findPanel(page, 'Sales'), 'Spring')
-  expect(await findPanel(page, 'Sales').textContent()).not.toContain('Practice')
+  await expect.poll(() => findPanel(page, 'Sales').textContent()).not.toContain('Practice')
 })
 
 test.runIf(here)('the desk sells a second one, and the ranking offers another', async () => {
@@ -140,7 +140,7 @@ test.runIf(here)('unsold lots go home or into the next sale, and the old sale is
   await expect
     .poll(() => page.locator('[name=conditions]').inputValue(), { timeout: 10_000 })
     .toBe('Pay on the day')
-  expect(await page.locator('[name=premium]').inputValue()).toBe('22')
+  await expect.poll(() => page.locator('[name=premium]').inputValue()).toBe('22')
   await page.getByLabel('Take the rates from').selectOption('')
-  expect(await page.locator('[name=premium]').inputValue()).toBe('0')
+  await expect.poll(() => page.locator('[name=premium]').inputValue()).toBe('0')
 })

@@ -95,7 +95,7 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
     const panel = page.getByRole('region', { name: 'After the sale' })
     await panel.getByText('Paid, packed and delivered.').waitFor()
     await panel.getByText('Packed (simulated)').waitFor()
-    expect(await panel.locator('.step[data-tone="done"]').allTextContents()).toHaveLength(4)
+    await expect.poll(() => panel.locator('.step[data-tone="done"]').allTextContents()).toHaveLength(4)
     expect(await fits(page)).toBe(true)
   }
 
@@ -103,11 +103,11 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
   await ada.getByRole('heading', { name: "A ship's clock" }).waitFor()
   await ada.getByText('MX-1').first().waitFor()
   const bill = ada.locator('.bill-sheet')
-  expect(await bill.isVisible()).toBe(false)
+  await expect.poll(() => bill.isVisible()).toBe(false)
   await ada.emulateMedia({ media: 'print' })
   await bill.getByText(/^Paid on /).waitFor()
   await bill.getByRole('heading', { name: "A ship's clock" }).waitFor()
-  expect(await ada.getByRole('button', { name: 'Print invoice' }).isVisible()).toBe(false)
+  await expect.poll(() => ada.getByRole('button', { name: 'Print invoice' }).isVisible()).toBe(false)
   expect(complaints).toEqual([])
 })
 
@@ -130,11 +130,13 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   await bob.locator('.step[data-tone="now"]').getByText('Delivery').waitFor()
   carrierStatus = 422
   await bob.getByText('Reason: no such address. The payment was refunded.').waitFor()
-  expect(await bob.locator('.step').allTextContents()).toEqual(
-    ['Sold', 'Paid', 'Packed', 'Delivery failed', 'Returned to stock', 'Refunded'].map((text) =>
-      expect.stringContaining(text),
-    ),
-  )
+  await expect
+    .poll(() => bob.locator('.step').allTextContents())
+    .toEqual(
+      ['Sold', 'Paid', 'Packed', 'Delivery failed', 'Returned to stock', 'Refunded'].map((text) =>
+        expect.stringContaining(text),
+      ),
+    )
   expect(await fits(bob)).toBe(true)
 
   const stranger = await pageOf((await operator.registerBuyer({ name: 'Eve', interests: [] })).token)
@@ -176,7 +178,7 @@ test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys t
   await offers.getByRole('button', { name: 'Accept A globe' }).click()
   await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
   await cy.getByRole('region', { name: 'Your purchases' }).getByText('Delivered').waitFor()
-  expect(await offers.isVisible()).toBe(false)
+  await expect.poll(() => offers.isVisible()).toBe(false)
 })
 
 test.runIf(here)('AFTER30 the seller marks an order on its page, and the buyer sees each step', async () => {
@@ -205,10 +207,10 @@ test.runIf(here)('AFTER30 the seller marks an order on its page, and the buyer s
     ['Mark as delivered', 'Paid, packed and delivered.'],
   ] as const) {
     await sara.getByRole('button', { name }).click()
-    expect(await ada.getByRole('button', { name }).count()).toBe(0)
+    await expect.poll(() => ada.getByRole('button', { name }).count()).toBe(0)
     await sara.getByRole('dialog').getByRole('button', { name }).click()
     await ada.getByText(shown).waitFor()
   }
-  expect(await ada.getByText('simulated').count()).toBe(0)
+  await expect.poll(() => ada.getByText('simulated').count()).toBe(0)
   expect(await fits(sara)).toBe(true)
 })

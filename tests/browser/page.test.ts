@@ -153,8 +153,8 @@ test.runIf(here)(
     await tab.clock.runFor(1_000)
     await stale.waitFor()
     await rival.placeBid({ auctionId: id, amount: 3_000 })
-    expect(await tab.getByText(/You are in the lead|Live/).allTextContents()).toEqual([])
-    expect(await tab.getByText('You were in the lead at that time.').isVisible()).toBe(true)
+    await expect.poll(() => tab.getByText(/You are in the lead|Live/).allTextContents()).toEqual([])
+    await expect.poll(() => tab.getByText('You were in the lead at that time.').isVisible()).toBe(true)
     // Long enough for the silent socket to time out, and for the reconnect backoff.
     await tab.clock.runFor(2 * heartbeatMs)
     // With the clock paused no backoff can expire, so only the network event can trigger the reconnect.
@@ -169,8 +169,8 @@ test.runIf(here)(
     try {
       await pauseTime()
       await tab.clock.runFor(1.5 * heartbeatMs)
-      expect(await stale.isVisible()).toBe(true)
-      expect(await tab.getByRole('button', { name: 'Place bid' }).isVisible()).toBe(false)
+      await expect.poll(() => stale.isVisible()).toBe(true)
+      await expect.poll(() => tab.getByRole('button', { name: 'Place bid' }).isVisible()).toBe(false)
     } finally {
       house.process.kill('SIGCONT')
     }
@@ -233,7 +233,7 @@ test.runIf(here)(
     await tab.getByRole('button', { name: 'Register', exact: true }).click()
     // Registering on a sale's page also requests the paddle.
     await tab.getByText('Paddle 1 is awaiting approval').waitFor()
-    expect(await tab.locator('#bid-amount').isVisible()).toBe(false)
+    await expect.poll(() => tab.locator('#bid-amount').isVisible()).toBe(false)
     const { origins } = await tab.context().storageState()
     const kept = origins[0]?.localStorage.find(({ name }) => name === 'martillo.identity')?.value ?? ''
     const own = houseHttp(house.url, (JSON.parse(kept) as { token: string }).token)
@@ -282,7 +282,7 @@ test.runIf(here)(
     await tab.getByRole('link', { name: 'Clocks' }).waitFor()
     const described = tab.locator('.lot-description')
     await described.locator('strong', { hasText: 'Old' }).waitFor()
-    expect(await described.locator('strong', { hasText: 'Viejo' }).isVisible()).toBe(false)
+    await expect.poll(() => described.locator('strong', { hasText: 'Viejo' }).isVisible()).toBe(false)
     await described.getByText('español').click()
     await described.locator('strong', { hasText: 'Viejo' }).waitFor()
     await until('the image is there', () =>
@@ -334,7 +334,7 @@ test.runIf(here)('a guest on a phone bids in three screens, and no tap does more
   await rival.placeBid({ auctionId: id, amount: 3_200 })
   const rows = phone.locator('.history-row')
   await rows.filter({ hasText: /You.*automatic bid.*\$35\.00/ }).waitFor()
-  expect(await rows.filter({ hasText: 'immediately outbid' }).textContent()).not.toContain('$')
+  await expect.poll(() => rows.filter({ hasText: 'immediately outbid' }).textContent()).not.toContain('$')
 
   // Each double tap is one bid, whether it is beaten at once or leads.
   await rival.placeBid({ auctionId: id, amount: 4_700 })
@@ -347,7 +347,7 @@ test.runIf(here)('a guest on a phone bids in three screens, and no tap does more
     expect(await countBids()).toBe(count)
   }
   await button('Raise your maximum').click()
-  expect(await phone.locator('#bid-amount:focus').inputValue()).toBe('')
+  await expect.poll(() => phone.locator('#bid-amount:focus').inputValue()).toBe('')
   expect(await countBids()).toBe(5)
 
   await phone.getByRole('link', { name: 'Next lot' }).click()

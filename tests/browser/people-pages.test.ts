@@ -150,12 +150,12 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   for (const text of ['Sell to Paddle 77', 'The invitation to Ann Lee'])
     await page.getByText(text).first().waitFor({ state: 'detached' })
   await page.getByText('Paddle 77', { exact: true }).waitFor()
-  expect(await page.getByText('Ann Lee').allTextContents()).toEqual([])
+  await expect.poll(() => page.getByText('Ann Lee').allTextContents()).toEqual([])
   await http.manage(auctionId, 'close')
   await page.goto(`${house.url}/#/manage/${id}`)
-  expect(await rowOf(page.getByRole('region', { name: 'Results' }), 'Ann Lee').textContent()).toMatch(
-    /77Ann Leeann@example.org\s+\+1 202 555 0143\s+1 Main Street/,
-  )
+  await expect
+    .poll(() => rowOf(page.getByRole('region', { name: 'Results' }), 'Ann Lee').textContent())
+    .toMatch(/77Ann Leeann@example.org\s+\+1 202 555 0143\s+1 Main Street/)
 })
 
 test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invites a clerk', async () => {
@@ -180,7 +180,7 @@ test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invit
 
   await follow(page, 'Staff')
   await page.getByLabel('Name', { exact: true }).fill('Clara')
-  expect(await page.getByLabel('Role').inputValue()).toBe('seller')
+  await expect.poll(() => page.getByLabel('Role').inputValue()).toBe('seller')
   await press(page, 'Invite')
   const clerk = await signIn(await page.getByRole('dialog').getByLabel('Link').inputValue())
   await page.keyboard.press('Escape')

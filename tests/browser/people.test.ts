@@ -101,7 +101,7 @@ test.runIf(here)(
     await press(page, 'Confirm')
     await sees(page, 'Your e-mail address is confirmed.')
     await sees(page, 'You are in the lead')
-    expect(await page.locator('.notice').count()).toBe(0)
+    await expect.poll(() => page.locator('.notice').count()).toBe(0)
 
     const second = await openPhone(withMail, '#/account')
     await press(second, 'Sign in with e-mail')
@@ -202,7 +202,7 @@ test.runIf(here)('notices follow the bidder to every page, stay true, and bid wi
   await bob.placeBid({ auctionId: vase.id, amount: 2_000, kind: 'exact' })
   await page.context().setOffline(false)
   await notice('A vase').waitFor()
-  expect(await notice('A clock').count()).toBe(0)
+  await expect.poll(() => notice('A clock').count()).toBe(0)
   await inspect(page, 'outbid')
   await go(page, '#/account')
   await page.reload()
@@ -229,7 +229,7 @@ test.runIf(here)('notices follow the bidder to every page, stay true, and bid wi
   await page.reload()
   await operator.manage(vase.id, 'close')
   await notice('A vase').waitFor()
-  expect(await page.locator('.notice').count()).toBe(1)
+  await expect.poll(() => page.locator('.notice').count()).toBe(1)
 })
 
 test.runIf(here)(

@@ -87,7 +87,7 @@ test.runIf(here)(
     await waitForText(findPanel(page, 'Results'), 'Not paid')
     await choose(page, 1, 'Offer it to the underbidder')
     await waitForText(page.getByRole('dialog'), 'Paddle 2')
-    expect(await page.getByRole('dialog').textContent()).toContain('bobHammer price$10.00')
+    await expect.poll(() => page.getByRole('dialog').textContent()).toContain('bobHammer price$10.00')
     await expectAccessible(page, 'underbidder')
     await submitDialog(page, {}, 'Send offer')
     await findButton(page, 'Withdraw offer lot 1').click()
@@ -145,7 +145,7 @@ test.runIf(here)('a standalone purchase is corrected, cancelled and sold to the 
   await expect.poll(() => page.getByRole('link', { name: /^Invoice/ }).count(), { timeout: 60_000 }).toBe(2)
   expect(await http.auction(id)).toMatchObject({ hammerPrice: 1_200 })
   await expect.poll(() => page.locator('main').textContent(), { timeout: 60_000 }).toMatch(/Sold for\s*\$12/)
-  expect(await page.getByText('The price has since been lowered').count()).toBe(0)
+  await expect.poll(() => page.getByText('The price has since been lowered').count()).toBe(0)
 
   await findButton(page, 'Change the purchase · ann').click()
   await page.getByLabel('What do you want to do?').selectOption('Cancel the purchase')

@@ -226,7 +226,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
       await waitForText(organiser, `Hammer at $${hammerDollars[at]}`)
       for (const screen of [projector, findPanel(ben, 'Being sold now')]) await waitForText(screen, title)
       await waitForText(ben, 'Raise your paddle in the room')
-      expect(await findButton(ben, 'Place bid').count()).toBe(0)
+      await expect.poll(() => findButton(ben, 'Place bid').count()).toBe(0)
       if (at === 0) await journey.screenshotAll('stage')
       await organiser.keyboard.type('1000h')
       await waitForText(organiser, `Reopen lot ${5 + at}`)

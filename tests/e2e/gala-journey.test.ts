@@ -276,7 +276,7 @@ describe.runIf(canRun).each([
 
     const visitor = await journey.visit('phone', journey.url)
     await waitForText(visitor, 'New auctions will appear here')
-    expect(await visitor.getByText(saleTitle).count()).toBe(0)
+    await expect.poll(() => visitor.getByText(saleTitle).count()).toBe(0)
     await findLink(organiser, 'Continue').click()
     await waitForText(organiser, 'This step is optional')
     await findLink(organiser, 'Continue').click()
@@ -293,7 +293,9 @@ describe.runIf(canRun).each([
     expect(await visitor.evaluate("getComputedStyle(document.body).getPropertyValue('--accent')")).toBe(
       colour,
     )
-    expect(await visitor.locator('body').textContent()).not.toMatch(/Being sold now|Sold by|Office/)
+    await expect
+      .poll(() => visitor.locator('body').textContent())
+      .not.toMatch(/Being sold now|Sold by|Office/)
     await waitForText(visitor, /9:30/)
     await journey.screenshot(visitor, 'catalogue')
     await visitor.getByLabel('Search the lots').fill('cabin')
@@ -306,9 +308,9 @@ describe.runIf(canRun).each([
         return image.decode().then(() => image.naturalWidth, () => 0)
       })).then((widths) => widths.includes(512))`),
     )
-    expect(await visitor.locator('body').textContent()).not.toMatch(
-      new RegExp(`${donor.name}|${donor.phone}`),
-    )
+    await expect
+      .poll(() => visitor.locator('body').textContent())
+      .not.toMatch(new RegExp(`${donor.name}|${donor.phone}`))
     await visitor.close()
   })
 
@@ -518,7 +520,7 @@ describe.runIf(canRun).each([
     await findLink(phone, 'View your invoice').click()
     await waitForBalance(phone, mayaOwes)
     await waitForText(findPanel(phone, 'How to pay'), howToPay)
-    expect(await findButton(phone, /^Pay by card/).count()).toBe(hasMail ? 1 : 0)
+    await expect.poll(() => findButton(phone, /^Pay by card/).count()).toBe(hasMail ? 1 : 0)
     await journey.screenshot(phone, 'invoice')
     const invoice = readPdfText(await savePdf(phone, /^Invoice \(PDF\)/))
     for (const text of ['Spa day', 'Signed football', 'Donation', `${mayaOwes}.00 USD`])
@@ -534,7 +536,7 @@ describe.runIf(canRun).each([
       await openSale(cashier, 'Checkout')
       await callUp(cashier, 'Guest 149')
       await findButton(cashier, 'Show a code to pay by card').click()
-      expect(await findLink(cashier, 'Open the link').getAttribute('href')).toBe(payUrl)
+      await expect.poll(() => findLink(cashier, 'Open the link').getAttribute('href')).toBe(payUrl)
       await journey.screenshot(cashier, 'checkout-code')
 
       await findLink(cardPayer, /Guest 149/).click()
@@ -569,7 +571,7 @@ describe.runIf(canRun).each([
     await organiser.keyboard.press('Enter')
     await organiser.keyboard.press('Enter')
     await waitForText(organiser, `Payment recorded: ${usd(mayaOwes)} (Cash). Change: ${usd(100 - mayaOwes)}`)
-    expect(await organiser.getByText(/^Collected /).count()).toBe(2)
+    await expect.poll(() => organiser.getByText(/^Collected /).count()).toBe(2)
     await journey.screenshot(organiser, 'checkout-paid')
     await savePdf(organiser, /^Receipt/)
 
@@ -635,7 +637,7 @@ describe.runIf(canRun).each([
     await waitForText(rival, 'You bought this lot')
     await openLot(defaulter, 'Gift basket 59')
     await waitForText(defaulter, 'This lot is no longer yours.')
-    expect(await defaulter.getByText('You won').count()).toBe(0)
+    await expect.poll(() => defaulter.getByText('You won').count()).toBe(0)
     await journey.screenshot(defaulter, 'purchase-cancelled')
 
     await callUp(cashier, 'wei')
@@ -650,7 +652,7 @@ describe.runIf(canRun).each([
     await savePdf(cashier, /^Pick-up list/)
     await findButton(cashier, 'Mark collected').click()
     await findButton(cashier, 'Mark collected').waitFor({ state: 'detached' })
-    expect(await cashier.getByText(/^Collected /).count()).toBe(2)
+    await expect.poll(() => cashier.getByText(/^Collected /).count()).toBe(2)
     await cashier.keyboard.press('Escape')
     await waitForText(cashier, 'Nobody owes anything.')
     await findRow(findPanel(cashier, 'Till'), volunteer).waitFor()

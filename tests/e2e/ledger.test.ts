@@ -228,7 +228,9 @@ test.runIf(hasBrowser)(
     await page.getByLabel('Id', { exact: true }).fill(ids.cancelled)
     await page.keyboard.press('Enter')
     const line = page.getByRole('listitem').filter({ hasText: 'cancel_auction' })
-    expect(await line.textContent()).toMatch(/\d{4}-.* UTC.*Verified.*olga.*operator.*It is a forgery/)
+    await expect
+      .poll(() => line.textContent())
+      .toMatch(/\d{4}-.* UTC.*Verified.*olga.*operator.*It is a forgery/)
     const [saved] = await Promise.all([
       page.waitForEvent('download'),
       page.getByText('Export with proofs').click(),
@@ -238,7 +240,7 @@ test.runIf(hasBrowser)(
       route.fulfill({ body: (await (await route.fetch()).text()).replace('olga', 'oleg') }),
     )
     await page.reload()
-    expect(await line.textContent()).toMatch(/Not verified.*oleg/)
+    await expect.poll(() => line.textContent()).toMatch(/Not verified.*oleg/)
     const bidder = await pageOf('ann', `/#/auction/${ids.sold}`)
     await bidder.getByRole('link', { name: 'Your receipt' }).click()
     await bidder.getByText('A later bid beat your limit. (Rule BID5)').waitFor()

@@ -255,7 +255,9 @@ describe.runIf(hasChromium())('saleroom', () => {
       'Add lot',
     )
     await findRow(manager, 'A carriage clock').waitFor()
-    expect(await findPanel(manager, 'Lots').textContent()).toMatch(/chair 12.*12A.*carriage clock.*chair 13/s)
+    await expect
+      .poll(() => findPanel(manager, 'Lots').textContent())
+      .toMatch(/chair 12.*12A.*carriage clock.*chair 13/s)
     await journey.screenshot(manager, 'late-lot')
     await findButton(manager, 'Close the remaining lots').click()
     await waitForText(manager, 'This sale has not started.')
@@ -334,7 +336,7 @@ describe.runIf(hasChromium())('saleroom', () => {
   step('5. correct a description after a bid was left, and the bidder is told', async () => {
     await findLink(bidder, /A mantel clock/).click()
     await waitForText(bidder, '£220')
-    expect(await bidder.locator('body').textContent()).not.toContain('Consignor')
+    await expect.poll(() => bidder.locator('body').textContent()).not.toContain('Consignor')
     await bidder.getByRole('textbox', { name: /bid/i }).fill('400')
     await findButton(bidder, 'Leave a maximum bid').click()
     await waitForText(bidder, 'We will bid for you when the lot opens.')
@@ -409,7 +411,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await waitForText(clerk, '1 sold for a total of £260')
 
     await type('n', /^Absentee$/)
-    expect(await clerk.locator('main').textContent()).not.toContain('400')
+    await expect.poll(() => clerk.locator('main').textContent()).not.toContain('400')
     await type('h', 'Open lot 3')
     await type(`n${priceOf(3) / 100}r${walkIn.paddle}h`, 'Reopen lot 3')
     await waitForVideo()
@@ -456,7 +458,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     )
     const rows = findRow(findPanel(manager, 'Results'), 'Dining chair 3')
     await waitForText(rows, dealer.name)
-    expect(await rows.textContent()).toContain(pounds(totalFor(priceOf(3))))
+    await expect.poll(() => rows.textContent()).toContain(pounds(totalFor(priceOf(3))))
     await manager.getByLabel('Show cancelled purchases').check()
     await waitForText(rows.filter({ hasText: walkIn.name }), 'Misread 241 as 214')
     await journey.screenshot(manager, 'results')
@@ -529,9 +531,9 @@ describe.runIf(hasChromium())('saleroom', () => {
       await waitForText(cashier, 'Refund due')
       await findButton(cashier, 'Record a refund').click()
       await cashier.getByLabel('Cash', { exact: true }).check()
-      expect(await cashier.getByLabel('Amount', { exact: true }).inputValue()).toBe(
-        String(totalFor(returnedPrice) / 100),
-      )
+      await expect
+        .poll(() => cashier.getByLabel('Amount', { exact: true }).inputValue())
+        .toBe(String(totalFor(returnedPrice) / 100))
       await submitDialog(cashier, {}, 'Record refund')
       await cashier.getByText('Refund due').first().waitFor({ state: 'detached' })
       await journey.screenshot(cashier, 'refunded')
@@ -724,7 +726,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await journey.screenshot(manager, 'debtors')
     await manager.getByLabel('Find a customer').fill('consignor')
     await findRow(manager, dealer.name).waitFor({ state: 'detached' })
-    expect(await findPanel(manager, 'Debtors').textContent()).not.toContain('Total')
+    await expect.poll(() => findPanel(manager, 'Debtors').textContent()).not.toContain('Total')
   })
 
   step('14. one transfer pays for both sales, with a little too much', async () => {
