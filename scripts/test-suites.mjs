@@ -95,6 +95,7 @@ const quickEndToEnd = [
  * once per file.
  */
 const sharingFolders = [
+  'clients/cli/',
   'clients/core/',
   'clients/web/',
   'protocol/',
@@ -104,8 +105,12 @@ const sharingFolders = [
   'state-cluster/replica/',
 ]
 
-/** A file that mocks, spies or touches the state of its process gets a process of its own in any folder. */
-const needsOwnProcess = /\bvi\b|\bprocess\.|\bglobalThis\b/
+/**
+ * A file gets a process of its own if it replaces modules, timers or globals, or changes its process. Vitest removes spies
+ * after each file, and reading a variable such as `process.env['MARTILLO_CASES']` changes nothing.
+ */
+const needsOwnProcess =
+  /\bvi\.(?!fn\b|spyOn|restoreAllMocks|waitFor|waitUntil)|\bprocess\.(?!env\['MARTILLO_\w+'\](?! =[^=]))|\bglobalThis\b/
 
 /** These start first, in this order, so that no long file is left running alone at the end. */
 export const longestFirst = [
