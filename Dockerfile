@@ -11,8 +11,9 @@ COPY package.json package-lock.json ./
 # Without scripts: `prepare` builds, and the sources are not here yet.
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-# `npm sbom` needs a complete install, build tools included, so it runs in this stage.
-RUN npm run --silent build && npm sbom --omit=dev --sbom-format=cyclonedx > sbom.cdx.json
+# `npm sbom` needs a complete install, build tools included, so it runs in this stage. It omits nothing, because the
+# packages that are bundled into dist/ are development dependencies.
+RUN npm run --silent build && npm sbom --sbom-format=cyclonedx > sbom.cdx.json
 
 FROM ${BASE} AS dependencies
 WORKDIR /app

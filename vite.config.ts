@@ -29,6 +29,9 @@ export default defineConfig({
     emptyOutDir: true,
     target: ['ios15', 'safari15', 'chrome100', 'firefox100'],
     assetsInlineLimit: 0,
+    license: true,
+    // In kB. The API reference and the video player are large, and load on demand. `web:size` guards a bidder's first load.
+    chunkSizeWarningLimit: 2_000,
     modulePreload: { polyfill: false },
     rollupOptions: {
       input: ['clients/web/index.html', 'clients/web/docs/index.html', 'clients/web/video/index.html'],

@@ -3,7 +3,7 @@
  *
  * Each role is a separate chunk, loaded when it starts. Packages are bundled, because loading their hundreds
  * of files would dominate startup time. Packages with native code stay external and are loaded from
- * node_modules.
+ * node_modules. Only those are `dependencies` in package.json.
  */
 import { defineConfig } from 'vite'
 
@@ -32,6 +32,7 @@ export default defineConfig({
     // The oldest supported Node.js.
     target: 'node20.19',
     minify: false,
+    license: true,
     sourcemap: true,
     rolldownOptions: {
       input: { main: 'cmd/main.ts', 'pdf-worker': 'lib/pdf/worker.ts' },

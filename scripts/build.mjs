@@ -49,10 +49,18 @@ function compress(folder) {
   }
 }
 
+/** Moves the licences of the packages that each build bundled into one file. */
+function joinLicences(outDirs) {
+  const texts = outDirs.map((outDir) => readFileSync(join(outDir, '.vite/license.md'), 'utf8'))
+  writeFileSync(join(staging, 'LICENSE-packages.md'), texts.join('\n'))
+  for (const outDir of outDirs) rmSync(join(outDir, '.vite'), { recursive: true })
+}
+
 const web = join(staging, 'web')
 build('server and command line', 'vite.server.config.ts', staging)
 build('web page', 'vite.config.ts', web)
 build('auction for other pages', 'vite.element.config.ts', web)
+joinLicences([staging, web])
 compress(web)
 chmodSync(join(staging, 'main.js'), 0o755)
 // A temporary folder is private to its owner, but other users must be able to run an installed build.

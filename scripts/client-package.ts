@@ -54,7 +54,7 @@ function manifest(): object {
   const own = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     version: string
     license: string
-    dependencies: Record<string, string>
+    devDependencies: Record<string, string>
   }
   return {
     name: 'martillo-client',
@@ -81,7 +81,7 @@ function manifest(): object {
       },
     },
     files: [...Object.keys(entries), 'types'],
-    dependencies: { zod: own.dependencies['zod'] },
+    dependencies: { zod: own.devDependencies['zod'] },
   }
 }
 

@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import manifest from '../package.json' with { type: 'json' }
+import { outside } from '../vite.server.config.ts'
 
 interface Entry {
   readonly name?: string
@@ -29,6 +31,11 @@ test('every locked package has a checksum, or is listed as one without', () => {
   expect([...found].sort()).toEqual(listed.sort())
   // All of them belong to uWebSockets.js, for which there is a fallback transport.
   for (const name of found) expect(name).toMatch(/^@uwsjs\//)
+})
+
+test('a package that the build bundles is not installed as well', () => {
+  const bundled = Object.keys(manifest.dependencies).filter((name) => !outside.includes(name))
+  expect(bundled).toEqual([...manifest.bundleDependencies, 'dejavu-fonts-ttf'])
 })
 
 test('every package of the four platforms has one, but for that carrier', () => {

@@ -21,13 +21,9 @@ import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { zipSync } from 'fflate'
 import manifest from '../../package.json' with { type: 'json' }
-import { outside } from '../../vite.server.config.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const systemNames: Readonly<Record<string, string>> = { linux: 'linux', darwin: 'macos', win32: 'windows' }
-
-/** The other dependencies are inside dist/. */
-const unbundled = [...outside, 'dejavu-fonts-ttf']
 
 const shellCommand = `#!/bin/sh
 self=$0
@@ -79,10 +75,7 @@ export function assembleDownload(outDir: string, target: DownloadTarget = {}): s
   mkdirSync(app, { recursive: true })
   for (const name of ['dist', 'package-lock.json', 'LICENSE', 'CHANGELOG.md'])
     cpSync(join(root, name), join(app, name), { recursive: true, filter: (path) => !path.endsWith('.map') })
-  const { engines, name, optionalDependencies, type, version } = manifest
-  const dependencies = Object.fromEntries(
-    Object.entries(manifest.dependencies).filter(([one]) => unbundled.includes(one)),
-  )
+  const { dependencies, engines, name, optionalDependencies, type, version } = manifest
   writeFileSync(
     join(app, 'package.json'),
     JSON.stringify({ name, version, type, engines, dependencies, optionalDependencies }),
@@ -107,6 +100,7 @@ export function assembleDownload(outDir: string, target: DownloadTarget = {}): s
   return folder
 }
 
+/** The licences of the bundled packages are in dist/. */
 function collectLicences(): string {
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'))
   return Object.entries<{ dev?: true }>(packages)

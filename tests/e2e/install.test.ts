@@ -15,7 +15,9 @@ afterAll(() => removeFolder(folder))
 
 test('the tarball holds the build and no sources, tests or source maps', async () => {
   const { files: packedFiles } = await packBuild()
-  expect(packedFiles).toEqual(expect.arrayContaining(['dist/main.js', 'dist/web/index.html']))
+  expect(packedFiles).toEqual(
+    expect.arrayContaining(['dist/main.js', 'dist/web/index.html', 'dist/LICENSE-packages.md']),
+  )
   const others = packedFiles.filter((path) => !/^(dist|node_modules\/commander)\//.test(path))
   expect(others.sort()).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'])
   expect(packedFiles.filter((path) => /^dist\/.*\.(map|ts)$/.test(path))).toEqual([])
