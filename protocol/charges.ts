@@ -67,9 +67,13 @@ export interface LotCharges extends Charges {
 
 export const noCharges: Charges = { premium: [], taxBasisPoints: 0, taxOn: 'both', feePerLot: 0 }
 
+/** Bands of a premium or a commission. */
 export const premiumBandsMax = 16
+/** Charge classes of a sale. */
 export const chargeClassesMax = 16
+/** The name of a charge class. */
 export const classNameLengthMax = 40
+/** A rate, in basis points. */
 export const basisPointsMax = 10_000
 
 /** All in minor units of the sale's currency. */

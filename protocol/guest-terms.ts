@@ -31,7 +31,9 @@ export const findPlausibleAmount = (sale: {
 
 /** The highest value of `selfPaddlesFrom`, which leaves enough numbers above it. */
 export const selfPaddlesFromMax = 100_000
+/** The text that tells guests where to collect their lots. */
 export const collectionLengthMax = 500
+/** The card fee that a guest may cover, in basis points. */
 export const cardFeeBasisPointsMax = 1_000
 
 export interface CardFee {

@@ -6,7 +6,7 @@
 import { z } from 'zod'
 import { count, list, saleId, subjectId } from './fields.ts'
 
-/** Guests in one import request. A client sends a longer list in batches. */
+/** Guests, or rows of results, in one import request. A client sends a longer list in batches. */
 export const guestsPerImportMax = 100
 
 const seatText = z.string({ error: 'must be text' }).exactOptional()

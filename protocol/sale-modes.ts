@@ -11,6 +11,7 @@ export type SaleMode = (typeof saleModes)[number]
 
 /** Chooses the lots that have no section. No section can have this id. */
 export const otherLots = '~'
+/** Sections of a sale. */
 export const sectionsMax = 30
 export const sectionIdPattern = /^[\w-]{1,40}$/
 

@@ -4,7 +4,9 @@
 export const letterKinds = ['reminder', 'buyers', 'donors'] as const
 export type LetterKind = (typeof letterKinds)[number]
 
+/** The subject of a letter. */
 export const letterSubjectLengthMax = 150
+/** The text of a letter. */
 export const letterTextLengthMax = 4_000
 export const recipientsPerMailing = 2_000
 

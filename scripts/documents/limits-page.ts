@@ -2,7 +2,7 @@
  * Generates docs/reference/limits.md from the limits in the code and the first paragraph of each doc comment.
  *
  * The page lists the state machine's `Limits`, everything in protocol/limits.ts, and every top-level constant named
- * `…Max` in the server, the notifier and the FIX gateway whose value is a number or a product of numbers.
+ * `…Max` in the terms of sales and billing, the server, the notifier and the FIX gateway whose value is a number or a product of numbers.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -101,6 +101,15 @@ ${formatLimits([
 ])}`
 }
 
+const salesSources = [
+  'protocol/sale-modes.ts',
+  'protocol/lots.ts',
+  'protocol/charges.ts',
+  'protocol/guest-terms.ts',
+  'protocol/guests.ts',
+  'state-cluster/machine/office/links/link-paddles.ts',
+]
+
 export function writeLimitsPage(): string {
   return `# Limits
 
@@ -131,6 +140,10 @@ ${formatLimits(describeLimits(readSource('state-cluster/machine/core/limits.ts')
 
 A state node also lets at most 256 reads of archived auctions wait, for 2 s each. Further reads of the archive get \`overloaded\`, and
 reads of live auctions continue (LOAD8).
+
+## Sales, guests and billing
+
+${formatLimits([...salesSources.flatMap((path) => findLimits(readSource(path))), ...findLimitsInFolder('protocol/billing')])}
 
 ## Files that commands read
 

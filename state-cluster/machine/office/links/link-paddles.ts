@@ -37,6 +37,7 @@ type UnlinkPaddle = CommandOf<'unlink_paddle'>
 
 type LinkPaddles = CommandOf<'link_paddles'>
 
+/** People who are linked to one paddle. */
 const partyMax = 12
 /** The most events of lots that one link replays. */
 const replayedMax = 100_000
