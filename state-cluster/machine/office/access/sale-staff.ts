@@ -10,7 +10,7 @@
 import { flag, id } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { saleJobs } from '../../../../protocol/permissions.ts'
-import { declareCommand } from '../../core/command.ts'
+import { declareCommand, runOnce } from '../../core/command.ts'
 import type { Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
@@ -27,14 +27,8 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   ...resent,
 }).as({
   feature: 'staff_jobs',
-  request: {
-    content: ({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)],
-    isOwnRow: false,
-    lastReply: () => undefined,
-    noteLast: () => undefined,
-    // An old retry must not give back a job that was taken away since.
-    wasNeverAccepted: () => false,
-  },
+  // An old retry must not give back a job that was taken away since.
+  request: runOnce(({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)]),
   run(context, command) {
     const { changes, limits, sales } = context.state
     const { operator, requestId: request, saleId, staffId, subject: actor, type: act } = command

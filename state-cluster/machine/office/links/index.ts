@@ -21,5 +21,4 @@ export const links: Domain = {
   firstCode: 544,
   commands,
   events: { billing: [billShared] },
-  loader: () => ({ load: () => true, finish: () => [] }),
 }

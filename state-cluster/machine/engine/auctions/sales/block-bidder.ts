@@ -12,7 +12,7 @@
 
 import { flag, id } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { declareCommand } from '../../../core/command.ts'
+import { declareCommand, runOnce } from '../../../core/command.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { publishAct, reason } from '../../house/acts.ts'
@@ -32,13 +32,7 @@ export const blockBidderCommand = declareCommand('block_bidder', 122, {
 }).as({
   feature: 'sales',
   /** An old retry is never run again, because it could undo a later decision. */
-  request: {
-    content: ({ bidderId, isBlocked, reason }) => [bidderId, isBlocked, reason ?? null],
-    isOwnRow: false,
-    lastReply: () => undefined,
-    noteLast: () => undefined,
-    wasNeverAccepted: () => false,
-  },
+  request: runOnce(({ bidderId, isBlocked, reason }) => [bidderId, isBlocked, reason ?? null]),
   run(context, command) {
     const { bidderId, isAct, isBlocked, reason, requestId: request, subject: actor } = command
     const { limits, sales } = context.state

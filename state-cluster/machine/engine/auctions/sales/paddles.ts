@@ -14,7 +14,7 @@ import { added, count, flag, id, mark, number, optional } from '../../../../../l
 import type { SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
-import { declareCommand } from '../../../core/command.ts'
+import { declareCommand, runOnce } from '../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
@@ -106,19 +106,13 @@ const admitBidderCommand = declareCommand('admit_bidder', 114, {
   feature: ({ isKnown, mailThrough, number }) =>
     (number ?? isKnown ?? mailThrough) === undefined ? 'sales' : 'people',
   /** An old retry is never run again, because it could undo a later decision. */
-  request: {
-    content: ({ bidderId, limit, number, saleId, status }) => [
-      saleId,
-      bidderId,
-      status,
-      limit ?? null,
-      ...(number === undefined ? [] : [number]),
-    ],
-    isOwnRow: false,
-    lastReply: () => undefined,
-    noteLast: () => undefined,
-    wasNeverAccepted: () => false,
-  },
+  request: runOnce(({ bidderId, limit, number, saleId, status }) => [
+    saleId,
+    bidderId,
+    status,
+    limit ?? null,
+    ...(number === undefined ? [] : [number]),
+  ]),
   run: admitBidder,
 })
 

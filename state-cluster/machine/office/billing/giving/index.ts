@@ -25,5 +25,4 @@ export const giving: Domain = {
   events: {
     billing: givingEvents,
   },
-  loader: () => ({ load: () => true, finish: () => [] }),
 }

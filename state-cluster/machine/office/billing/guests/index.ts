@@ -22,5 +22,4 @@ export const guests: Domain = {
   firstCode: 576,
   commands,
   events: { billing: [arrivalRecorded, ...heldPledgeEvents] },
-  loader: () => ({ load: () => true, finish: () => [] }),
 }

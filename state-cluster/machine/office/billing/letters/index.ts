@@ -30,5 +30,4 @@ export const letters: Domain = {
     ANNOUNCEMENT: kept(644),
     SECTION_WON: kept(645),
   },
-  loader: () => ({ load: () => true, finish: () => [] }),
 }

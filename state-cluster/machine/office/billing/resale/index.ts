@@ -31,5 +31,4 @@ export const resale: Domain = {
   commands,
   replies: [purchasesChanged, offerChanged],
   events: { billing: [...offerEvents, winHoldSet] },
-  loader: () => ({ load: () => true, finish: () => [] }),
 }

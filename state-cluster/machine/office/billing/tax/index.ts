@@ -55,5 +55,4 @@ export const tax: Domain = {
   firstCode: 736,
   commands,
   events: { billing: [buyerPremiumSet, statementNumbered] },
-  loader: () => ({ load: () => true, finish: () => [] }),
 }

@@ -12,7 +12,7 @@ import { text } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { hasLotPrefix, isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
-import { declareCommand } from '../../../../core/command.ts'
+import { declareCommand, runOnce } from '../../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
 import { resent } from '../../../../core/requested.ts'
@@ -137,13 +137,7 @@ export const deleteLotCommand = declareCommand('delete_lot', 195, {
 }).as({
   feature: ({ lot }) => (hasLotPrefix(lot) ? 'working_lists' : 'catalogue'),
   /** An old retry is never run again, because the number may belong to another lot by then. */
-  request: {
-    content: ({ lot, saleId }) => [saleId, lot],
-    isOwnRow: false,
-    lastReply: () => undefined,
-    noteLast: () => undefined,
-    wasNeverAccepted: () => false,
-  },
+  request: runOnce(({ lot, saleId }) => [saleId, lot]),
   run(context, command) {
     const { state } = context
     const { lot, saleId } = command
