@@ -22,7 +22,10 @@ section [data-tone=down] { --tone: var(--bad); border-color: var(--tone); border
 section [data-tone=leading] { border-color: var(--tone) } section [data-tone=down] span::before { content: '✕ ' }
 .link { padding: .4rem; text-align: center; font-size: .85rem }
 .link::after { content: '↓'; display: block; font-size: 1.4rem; line-height: 1 }
-@media (width < 60rem) { .monitors, .queue { margin-top: 1rem } .monitors .link, .queue .link { display: none } }
+@media (width < 60rem) {
+  section ul { grid-template-columns: repeat(auto-fit, minmax(8rem, 1fr)) }
+  .monitors, .queue { margin-top: 1rem } .monitors .link, .queue .link { display: none }
+}
 @media (min-width: 60rem) {
   main { grid-template: 'monitors servers queue' 'nodes nodes nodes' / 1.1fr 1fr 1.1fr }
   .servers { grid-area: servers; align-self: end } .nodes { grid-area: nodes; width: 70%; justify-self: center }
