@@ -10,7 +10,7 @@ import { rename, writeFile } from 'node:fs/promises'
 import { type Command, Option } from 'commander'
 import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
-import type { LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
+import type { OutcomeBody } from '../../protocol/ledger/answers.ts'
 import {
   type Checkpoint,
   readCheckpoint,
@@ -67,7 +67,7 @@ export function registerLedgerVerbs(program: Command, io: Io): void {
     .option('--note', "print the keys in the form that Go's sumdb/note accepts, one per line")
     .addHelpText('after', examples('ledger keys > house.keys', 'ledger keys --note > note.keys'))
     .action(async (options: Options) => {
-      const { policy } = await new Target(options, io).http().get<LedgerBody>('/ledger')
+      const { policy } = await apiOf(new Target(options, io).http()).showLedger()
       if (options.note) {
         const noteKeys = await asProof('the key list', async () =>
           writeNoteKeys(sha256, readPolicy(sha256, policy)),
