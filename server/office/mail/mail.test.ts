@@ -339,7 +339,9 @@ it('retries 451 but not 550, lists both, and keeps addresses out of every file a
   await untilOutboxEmpty()
   await expect
     .poll(readChecks, { timeout: 30_000 })
-    .toContainEqual(expect.objectContaining({ code: 'mail_on' }))
+    .toContainEqual(
+      expect.objectContaining({ code: 'mail_refusals', detail: expect.stringContaining('550') }),
+    )
   expect(smtp.attempts.filter((to) => to === unknown.email)).toHaveLength(2)
 
   const notifier = join(folder, 'notifier')
