@@ -10,6 +10,7 @@ import { TestCluster } from '../tests/support/cluster.ts'
 import { builtMain, call, removeFolder, startHouse, temporaryFolder } from '../tests/support/processes.ts'
 import { buildWithoutBarrier } from '../tests/support/without-barrier.ts'
 import { type BenchOptions, median, type Report } from './report.ts'
+import { cpuMsOf } from './usage.ts'
 
 const connectionCounts = [1, 16, 128]
 /** The target applies to the largest number of connections, at which the server is saturated. */
@@ -23,6 +24,7 @@ const env = {
 interface Deployment {
   readonly url: string
   readonly token: string
+  readonly pids: readonly (number | undefined)[]
   close(): Promise<unknown>
 }
 
@@ -32,18 +34,29 @@ const deployments: Readonly<Record<string, (main: string, dataDir: string) => Pr
     return {
       url: cluster.serverUrls[0] as string,
       token: cluster.operatorToken(),
+      pids: cluster.all.map(({ pid }) => pid),
       close: () => cluster.close(),
     }
   },
   async 'one node'(main, dataDir) {
     const house = await startHouse({ dataDir, env, main })
-    return { url: house.url, token: house.operatorToken(), close: () => house.stop() }
+    return {
+      url: house.url,
+      token: house.operatorToken(),
+      pids: [house.process.pid],
+      close: () => house.stop(),
+    }
   },
 }
 
-async function createAuctionUrl({ token, url }: Deployment): Promise<string> {
+type Target = Pick<Deployment, 'pids' | 'url'>
+
+async function createAuction({ pids, token, url }: Deployment): Promise<Target> {
   const body = { title: 'A clock', openingBid: 1_000, durationMs: 86_400_000 }
-  return `${url}/auctions/${(await call(url, 'POST', '/auctions', { token, body })).body['id']}`
+  return {
+    pids,
+    url: `${url}/auctions/${(await call(url, 'POST', '/auctions', { token, body })).body['id']}`,
+  }
 }
 
 const read = (url: string, agent: Agent): Promise<void> =>
@@ -56,34 +69,48 @@ const read = (url: string, agent: Agent): Promise<void> =>
     }).on('error', reject)
   })
 
-async function measureRate(url: string, connections: number, seconds: number): Promise<number> {
+interface Run {
+  readonly perSecond: number
+  /** The CPU time of all the deployment's processes for one read. 0 if the OS does not report it. */
+  readonly cpuMicros: number
+}
+
+async function measure({ pids, url }: Target, connections: number, seconds: number): Promise<Run> {
   const agent = new Agent({ keepAlive: true })
-  const startMs = performance.now()
+  const [startMs, startCpuMs = 0] = [performance.now(), cpuMsOf(pids)]
   let count = 0
   const keepReading = async (): Promise<void> => {
     for (; performance.now() - startMs < seconds * 1_000; count++) await read(url, agent)
   }
   await Promise.all(Array.from({ length: connections }, keepReading)).finally(() => agent.destroy())
-  return (count * 1_000) / (performance.now() - startMs)
+  return {
+    perSecond: (count * 1_000) / (performance.now() - startMs),
+    cpuMicros: (((cpuMsOf(pids) ?? 0) - startCpuMs) * 1_000) / count,
+  }
 }
 
 async function compare(
-  urls: readonly [string, string],
+  targets: readonly [Target, Target],
   connections: number,
   rounds: number,
   seconds: number,
 ) {
-  const rates: [number[], number[]] = [[], []]
-  for (const url of urls) await measureRate(url, connections, seconds)
+  const runs: [Run[], Run[]] = [[], []]
+  for (const target of targets) await measure(target, connections, seconds)
   for (let round = 0; round < rounds; round++)
     for (const at of round % 2 === 0 ? ([0, 1] as const) : ([1, 0] as const))
-      rates[at].push(await measureRate(urls[at], connections, seconds))
-  const [withBarrier, without] = rates
+      runs[at].push(await measure(targets[at], connections, seconds))
+  const [withBarrier, without] = runs
+  const summarise = (all: readonly Run[], figure: keyof Run): number =>
+    Math.round(median(all.map((run) => run[figure])))
+  const costs = withBarrier.map(({ perSecond }, at) => 1 - perSecond / (without[at] as Run).perSecond)
   return {
     connections,
-    withBarrierPerSecond: Math.round(median(withBarrier)),
-    withoutPerSecond: Math.round(median(without)),
-    costPercent: Math.round(100 * median(withBarrier.map((rate, at) => 1 - rate / (without[at] as number)))),
+    withPerSecond: summarise(withBarrier, 'perSecond'),
+    withoutPerSecond: summarise(without, 'perSecond'),
+    costPercent: Math.round(100 * median(costs)),
+    withCpuMicros: summarise(withBarrier, 'cpuMicros'),
+    withoutCpuMicros: summarise(without, 'cpuMicros'),
   }
 }
 
@@ -98,9 +125,9 @@ export async function barrier({ rounds = 9, seconds = 1 }: BenchOptions): Promis
         await open(control, join(folder, 'without')),
       ] as const
       try {
-        const urls = [await createAuctionUrl(pair[0]), await createAuctionUrl(pair[1])] as const
+        const targets = [await createAuction(pair[0]), await createAuction(pair[1])] as const
         for (const connections of connectionCounts)
-          samples.push({ deployment, ...(await compare(urls, connections, rounds, seconds)) })
+          samples.push({ deployment, ...(await compare(targets, connections, rounds, seconds)) })
       } finally {
         await Promise.all(pair.map((one) => one.close()))
       }

@@ -196,9 +196,8 @@ function exchangeHandlers(
       const subscribe = (isConfirmed: boolean): void => {
         if (!session.books.has(bookId) && session.books.size >= booksPerSocketMax) {
           const message = `a socket watches at most ${booksPerSocketMax} books`
-          return refuse(session, id, { code: 'limit_exceeded', message })
-        }
-        if (session.isOpen) books.subscribe(session, id, bookId, depth, isConfirmed)
+          refuse(session, id, { code: 'limit_exceeded', message })
+        } else if (session.isOpen) books.subscribe(session, id, bookId, depth, isConfirmed)
       }
       return inTurn(
         session,

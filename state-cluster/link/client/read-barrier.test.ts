@@ -12,7 +12,7 @@ class Group {
   /** Each call confirms one request to the leader. */
   readonly asked: (() => void)[] = []
   readonly barrier = new ReadBarrier({
-    clock: this.clock,
+    timing: { clock: this.clock, afterTurn: (run) => queueMicrotask(run) },
     timeoutMs,
     findLeader: () => this.leader,
     askLeader: () => new Promise((confirm) => this.asked.push(confirm)),
@@ -22,18 +22,22 @@ class Group {
 test('READ2 concurrent readers share a round, but never one that began before them', async () => {
   const { asked, barrier } = new Group()
   const passed: number[] = []
-  for (const reader of [1, 2, 3]) void barrier.pass().then(() => passed.push(reader))
+  for (const readers of [[1, 2], [3], [4]]) {
+    for (const reader of readers) void barrier.pass().then(() => passed.push(reader))
+    await settle()
+  }
   asked[0]?.()
   await settle()
-  expect([passed, asked.length]).toEqual([[1], 2])
+  expect([passed, asked.length]).toEqual([[1, 2], 2])
   asked[1]?.()
   await settle()
-  expect([passed, asked.length]).toEqual([[1, 2, 3], 2])
+  expect([passed, asked.length]).toEqual([[1, 2, 3, 4], 2])
 })
 
 test('READ2 a new leader is asked without waiting for a silent one', async () => {
   const group = new Group()
   const passed = group.barrier.pass()
+  await settle()
   group.barrier.leaderChanged()
   expect(group.asked).toHaveLength(1)
   group.leader = {} as NodeLink
@@ -47,11 +51,13 @@ test('READ3 readers wait for one election, and then not until there is a leader 
   const { asked, barrier, clock, leader } = group
   group.leader = undefined
   const waiting = [barrier.pass(), barrier.pass()]
+  await settle()
   clock.advance(timeoutMs)
   expect([...(await Promise.all(waiting)), await barrier.pass()]).toEqual([false, false, false])
   expect(asked).toHaveLength(1)
   group.leader = leader
   const passed = barrier.pass()
+  await settle()
   asked[1]?.()
   expect(await passed).toBe(true)
 })

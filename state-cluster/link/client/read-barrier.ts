@@ -4,12 +4,12 @@
  * One round is in flight at a time. It may have begun before a write that a later reader must see, so that reader joins the
  * next round. Source: docs/reference/spec.md LINK9; Raft dissertation §6.4.
  */
-import type { Clock } from '../../../lib/runtime/clock.ts'
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
 import type { NodeLink } from './node-link.ts'
 
 interface ReadBarrierContext {
-  readonly clock: Clock
+  readonly timing: Pick<Timing, 'afterTurn' | 'clock'>
   readonly timeoutMs: number
   readonly findLeader: () => NodeLink | undefined
   /** Resolves once later reads show all that the leader has committed. Waits for a leader if there is none. */
@@ -24,6 +24,8 @@ interface Round {
 export class ReadBarrier {
   readonly #context: ReadBarrierContext
   readonly #rounds = new SharedRead(() => this.#runRound())
+  /** Shared by the readers of this event-loop iteration, so that none of them just misses a round. */
+  #gathered: Promise<boolean> | undefined
   #round: Round | undefined
   #hasFailed = false
 
@@ -32,8 +34,15 @@ export class ReadBarrier {
   }
 
   /** Resolves with false if no leader confirms in time. Never rejects. */
-  async pass(): Promise<boolean> {
-    return !this.#isLeaderless() && (await this.#rounds.ask())
+  pass(): Promise<boolean> {
+    if (this.#isLeaderless()) return Promise.resolve(false)
+    this.#gathered ??= new Promise((resolve) =>
+      this.#context.timing.afterTurn(() => {
+        this.#gathered = undefined
+        resolve(this.#rounds.ask())
+      }),
+    )
+    return this.#gathered
   }
 
   /** A paused leader keeps its connection, so its successor is asked without waiting for it. */
@@ -49,10 +58,10 @@ export class ReadBarrier {
 
   async #runRound(): Promise<boolean> {
     if (this.#isLeaderless()) return false
-    const { clock, timeoutMs } = this.#context
+    const { timeoutMs, timing } = this.#context
     let cancelTimer = (): void => {}
     const isConfirmed = await new Promise<boolean>((end) => {
-      cancelTimer = clock.setTimer(timeoutMs, () => end(false))
+      cancelTimer = timing.clock.setTimer(timeoutMs, () => end(false))
       this.#round = { end, asked: undefined }
       this.#ask(this.#round)
     })

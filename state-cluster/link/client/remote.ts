@@ -349,7 +349,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     const barrier =
       this.#barriers.get(groupId) ??
       new ReadBarrier({
-        clock: this.#options.timing.clock,
+        timing: this.#options.timing,
         timeoutMs: this.#limits.attemptTimeoutMs,
         findLeader: () => this.#leaders.of(groupId),
         askLeader: () => this.readBarrier(groupId),
