@@ -110,7 +110,7 @@ async function recordHistory(main: string): Promise<History> {
   }
 }
 
-describe.skipIf(!hasTool('go', 'go', ['version']))('READ4 linearizability', { timeout: 600_000 }, () => {
+describe.skipIf(!hasTool('go', 'go', ['version']))('linearizability', { timeout: 600_000 }, () => {
   let folder: string
   const check = (operations: readonly Recorded[]): string =>
     execFileSync(join(folder, 'check'), { input: JSON.stringify(operations), encoding: 'utf8' }).trim()
@@ -139,7 +139,7 @@ describe.skipIf(!hasTool('go', 'go', ['version']))('READ4 linearizability', { ti
     expect(check([bid, { ...read, callUs: 11 }])).toBe('Illegal')
   })
 
-  test('bids, reads and snapshots are linearizable under kills, pauses and partitions', async () => {
+  test('READ4 bids, reads and snapshots are linearizable under kills, pauses and partitions', async () => {
     const { counts, operations } = await recordHistory(builtMain())
     console.log('with the barrier', counts)
     expect(check(operations)).toBe('Ok')
