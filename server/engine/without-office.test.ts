@@ -34,7 +34,8 @@ test('bids count once through the loss of the leader and of a server, and the au
   const accepted = await (await first.client({ token: ann })).ask(opening)
   expect(accepted).toMatchObject({ type: 'bid_accepted', price: 100 })
 
-  await nodes.find((node) => node.groups()[0]?.role === 'leader')?.close()
+  const leader = nodes.find((node) => node.groups()[0]?.isLeader) ?? expect.fail('no node leads')
+  await leader.close()
   await first.server.close()
   const raise = () => second.ask('/bids', { token: bob, key: 'raise', body: { auctionId, amount: 900 } })
   await eventually(async () => (await raise()).status < 300)
