@@ -44,7 +44,7 @@ export default defineConfig({
             // Other pages use classes of the two style sheets as well.
             {
               name: 'lot-page',
-              test: /[\\/](lot-page\.tsx|notices[\\/]index\.tsx|(sale|browse)\.css)$/,
+              test: /[\\/](lot-page\.tsx|account[\\/]background\.tsx|(sale|browse)\.css)$/,
               priority: 2,
             },
             { name: 'bidder-pages', test: /web[\\/]bidder-pages\.ts$/, priority: 1 },

@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url'
 const web = fileURLToPath(new URL('../dist/web', import.meta.url))
 const firstLoadBytesMax = 100_000
 /** tests/browser/room.test.ts holds what Chromium really loads to the same limit. */
-const lotPageFiles = /^(lot-page|notices)-.*\.(js|css)$/
+const lotPageFiles = /^(lot-page|background)-.*\.(js|css)$/
 
 /** Patterns that find a file's static dependencies. */
 const named = {
