@@ -8,26 +8,39 @@ export interface CloseMeaning {
   readonly reason: string
   /** `soon`: reconnect with back-off; `later`: with the longest back-off; `never`: the same would happen again. */
   readonly retry: 'soon' | 'later' | 'never'
-  readonly title: string
 }
 
 export const closeCodes = {
-  1001: { reason: 'going_away', retry: 'soon', title: 'The server or its network is going away' },
-  1008: { reason: 'policy', retry: 'never', title: 'The session violated the protocol' },
-  1009: { reason: 'frame_too_large', retry: 'later', title: 'A frame was larger than allowed' },
-  1011: { reason: 'internal', retry: 'soon', title: 'An internal server error ended the session' },
-  1012: { reason: 'restart', retry: 'soon', title: 'The server is restarting; reconnect' },
-  1013: { reason: 'overloaded', retry: 'later', title: 'The server is overloaded; retry later' },
-  4401: { reason: 'token', retry: 'never', title: 'The token is not valid or has expired' },
-  4408: { reason: 'heartbeat', retry: 'soon', title: 'The client was idle for too long' },
-  4413: { reason: 'slow_reader', retry: 'soon', title: 'The client reads too slowly for its private frames' },
-  4429: { reason: 'rate', retry: 'later', title: 'The client kept exceeding its rate limit' },
+  1001: { reason: 'going_away', retry: 'soon' },
+  1008: { reason: 'policy', retry: 'never' },
+  1009: { reason: 'frame_too_large', retry: 'later' },
+  1011: { reason: 'internal', retry: 'soon' },
+  1012: { reason: 'restart', retry: 'soon' },
+  1013: { reason: 'overloaded', retry: 'later' },
+  4401: { reason: 'token', retry: 'never' },
+  4408: { reason: 'heartbeat', retry: 'soon' },
+  4413: { reason: 'slow_reader', retry: 'soon' },
+  4429: { reason: 'rate', retry: 'later' },
 } as const satisfies Readonly<Record<number, CloseMeaning>>
 
 export type CloseCode = keyof typeof closeCodes
 
+/** For the reference. It is a table of its own, so that client bundles omit it. */
+export const closeTitles: Readonly<Record<string, string>> = {
+  1001: 'The server or its network is going away',
+  1008: 'The session violated the protocol',
+  1009: 'A frame was larger than allowed',
+  1011: 'An internal server error ended the session',
+  1012: 'The server is restarting; reconnect',
+  1013: 'The server is overloaded; retry later',
+  4401: 'The token is not valid or has expired',
+  4408: 'The client was idle for too long',
+  4413: 'The client reads too slowly for its private frames',
+  4429: 'The client kept exceeding its rate limit',
+} satisfies Record<CloseCode, string>
+
 /** Looks up a close code. Codes that Martillo does not define, such as 1006 for a broken network, get `retry: 'soon'`. */
 export function meaningOfClose(code: number): CloseMeaning {
   const known = (closeCodes as Readonly<Record<number, CloseMeaning>>)[code]
-  return known ?? { reason: 'connection_lost', retry: 'soon', title: 'The connection was lost' }
+  return known ?? { reason: 'connection_lost', retry: 'soon' }
 }

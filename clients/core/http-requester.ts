@@ -85,10 +85,8 @@ interface Received {
   readonly file?: ArrayBuffer | undefined
 }
 
-/** The standard `AbortController`, on the platforms that have it. */
-const { AbortController: Aborter } = globalThis as {
-  AbortController?: new () => { readonly signal: unknown; abort(): void }
-}
+/** A standard global, which the types of the language alone do not have. */
+declare const AbortController: new () => { readonly signal: unknown; abort(): void }
 
 export class HttpRequester {
   readonly #options: HouseHttpOptions
@@ -129,7 +127,7 @@ export class HttpRequester {
     key?: RequestId,
     options?: SendOptions,
   ): Promise<Answer> {
-    return this.call(method, path, { ...options, body: JSON.stringify(body), type: json, key })
+    return this.call(method, path, { ...options, body: JSON.stringify(body), key })
   }
 
   /** Sends any request, and parses its response as JSON. */
@@ -167,7 +165,7 @@ export class HttpRequester {
 
   /** Sends a request until it succeeds or has no retries left. A write's retries carry the ms since its first attempt. */
   async #repeat(path: string, first: HttpRequest, write?: Content): Promise<Received> {
-    const { clock, onIgnoredFields, random } = this.#options
+    const { clock, random } = this.#options
     const resendsMax = write && !unkeyedWrites.test(path) ? resendsMaxDefault : 0
     let { repeatsMax = repeatsMaxDefault, unreachableRepeatsMax = resendsMax } = this.#options
     const backoff = new Backoff(defaultBackoff, random)
@@ -183,7 +181,7 @@ export class HttpRequester {
       } else {
         const { headers, status } = received.response
         const ignored = headers.get(ignoredFieldsHeader)
-        if (ignored) onIgnoredFields?.(readIgnoredFields(ignored))
+        if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
         if (status >= 200 && status < 300) return received
         const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
         if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
@@ -200,17 +198,17 @@ export class HttpRequester {
     const wantsFile = request.headers['accept'] === anyType
     const hasFile = wantsFile || typeof request.body === 'object'
     const { clock, fetch, timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault } = this.#options
-    const aborter = Aborter && new Aborter()
+    const aborter = new AbortController()
     const receive = async (): Promise<Received> => {
-      const response = await fetch(this.#base + path, { ...request, signal: aborter?.signal } as HttpRequest)
+      const response = await fetch(this.#base + path, { ...request, signal: aborter.signal } as HttpRequest)
       return wantsFile && response.status === 200
         ? { response, text: '', file: await response.arrayBuffer?.() }
         : { response, text: await response.text() }
     }
     return new Promise((resolve, reject) => {
       const cancel = clock.setTimer(timeoutMs, () => {
-        reject(new Error('timed out'))
-        aborter?.abort()
+        reject(new Error('the request timed out'))
+        aborter.abort()
       })
       receive().finally(cancel).then(resolve, reject)
     })
@@ -243,7 +241,8 @@ function answerOf<Answer>({ response, text }: Received): Answer {
 
 /** A proxy responds with 502 or 504 when the server dies. The server's own errors are problems. */
 const isLostBehindProxy = (received: Received): boolean =>
-  [502, 504].includes(received.response.status) && failureOf(received) instanceof ClientError
+  (received.response.status === 502 || received.response.status === 504) &&
+  failureOf(received) instanceof ClientError
 
 function failureOf({ response, text }: Received): ProblemError | ClientError {
   const read = readJson(text, answerDepthMax)

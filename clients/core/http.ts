@@ -72,7 +72,7 @@ import type {
   StaffInvitedBody,
   StaffListBody,
 } from '../../protocol/sign-in.ts'
-import { callRoute } from './api/call.ts'
+import { callRoute, fillPath } from './api/call.ts'
 import { HttpRequester } from './http-requester.ts'
 
 /** The actions that an auction's manager can take. Each is the last segment of a route. */
@@ -305,7 +305,7 @@ export class HouseHttp extends HttpRequester {
    * `announce`.
    */
   direct(auctionId: AuctionId, act: string, body: object, key?: RequestId): Promise<AuctionView> {
-    return this.send('POST', `/auctions/${encodeURIComponent(auctionId)}/${act}`, body, key)
+    return this.send('POST', fillPath(`/auctions/:id/${act}`, { id: auctionId }), body, key)
   }
 
   issueToken(wanted: HttpRequestOf<'issueToken'>): Promise<TokenIssuedBody> {
@@ -456,8 +456,7 @@ export class HouseHttp extends HttpRequester {
 
   /** A page of the named stream, such as `account` or `auction/ID`. */
   stream(name: string, query: StreamQuery = {}): Promise<StreamBody> {
-    const path = name.split('/').map(encodeURIComponent).join('/')
-    return this.get(`/streams/${path}`, query)
+    return this.get(fillPath('/streams/:rest', { rest: name }), query)
   }
 
   /**

@@ -7,7 +7,7 @@
  */
 import { auctionView } from '../../protocol/auction-view.ts'
 import { type ClientFrameType, clientFrames, frameAnswers } from '../../protocol/client-frames.ts'
-import { closeCodes } from '../../protocol/close-codes.ts'
+import { closeCodes, closeTitles } from '../../protocol/close-codes.ts'
 import { frameErrors } from '../../protocol/frame-errors.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
 import { serverFrames, streamEvent } from '../../protocol/server-frames.ts'
@@ -24,7 +24,7 @@ The server closes with these codes:
 
 ${list(
   Object.entries(closeCodes).map(
-    ([code, { reason, retry, title }]) => `\`${code}\` ${reason}: ${title}. Reconnect: ${retry}`,
+    ([code, { reason, retry }]) => `\`${code}\` ${reason}: ${closeTitles[code]}. Reconnect: ${retry}`,
   ),
 )}`
 

@@ -1,5 +1,5 @@
 /** Generates docs/reference/codes.md from the tables of codes in protocol/. */
-import { closeCodes } from '../../protocol/close-codes.ts'
+import { closeCodes, closeTitles } from '../../protocol/close-codes.ts'
 import { frameErrors } from '../../protocol/frame-errors.ts'
 import { notificationKinds } from '../../protocol/notifications.ts'
 import { type ProblemCode, problems, statusesOf } from '../../protocol/problems.ts'
@@ -18,11 +18,11 @@ export function writeCodesPage(): string {
     retry ? 'yes' : 'no',
     title,
   ])
-  const closes = Object.entries(closeCodes).map(([code, { reason, retry, title }]) => [
+  const closes = Object.entries(closeCodes).map(([code, { reason, retry }]) => [
     code,
     formatCode(reason),
     retry,
-    title,
+    closeTitles[code] ?? '',
   ])
   const kinds = Object.entries(notificationKinds).map(([kind, meaning]) => [formatCode(kind), meaning])
   return `# Codes

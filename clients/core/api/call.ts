@@ -100,7 +100,8 @@ export function callRoute<Route extends keyof JsonRoutes>(
 ): Promise<Output<JsonRoutes[Route]>>
 export async function callRoute(http: object, route: string, given: unknown = {}): Promise<unknown> {
   const [method, pattern] = route.split(' ') as ['GET' | 'POST', string]
-  const [requester, input] = [http as HttpRequester, given as AnyInput]
+  const requester = http as HttpRequester
+  const input = given as AnyInput
   const path = fillPath(pattern, input)
   return method === 'GET'
     ? requester.get(path, input.query)
@@ -119,10 +120,10 @@ export const buildPath = <Pattern extends keyof Reads>(
 export function fillPath(pattern: string, input: Readonly<Record<string, unknown>>): string {
   return pattern.replace(/:(\w+)/g, (_match, name: string) => {
     const value = String(input[name] ?? '')
-    const segments = name === 'rest' ? value.split('/') : [value]
-    // A URL drops such segments, so the request would reach another operation.
-    if (segments.some((segment) => /^\.{0,2}$/.test(segment)))
-      throw new TypeError(`${pattern} needs a valid "${name}"`)
-    return segments.map(encodeURIComponent).join('/')
+    const encoded =
+      name === 'rest' ? value.split('/').map(encodeURIComponent).join('/') : encodeURIComponent(value)
+    // A URL drops an empty segment, `.` and `..`, so the request would reach another operation.
+    if (/\/\.{0,2}\//.test(`/${encoded}/`)) throw new TypeError(`${pattern} needs a valid "${name}"`)
+    return encoded
   })
 }
