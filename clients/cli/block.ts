@@ -21,7 +21,11 @@ interface BlockOptions extends TargetOptions {
 /** Registers subcommands of `martillo buyer`. */
 export function registerBlockVerbs(buyer: Command, io: Io): void {
   const verbs = [
-    ['block', true, 'block a bidder from all sales; existing bids remain valid'],
+    [
+      'block',
+      true,
+      'block a bidder from all sales, but not from standalone auctions; existing bids remain valid',
+    ],
     ['unblock', false, 'allow a blocked bidder to bid in sales again'],
   ] as const
   for (const [verb, blocked, description] of verbs)

@@ -728,6 +728,24 @@ describe('watching', () => {
     expect(heard).toEqual([1, 2, 1])
   })
 
+  it('CLIENT22 a corrected result is passed on, although it has the seq of the close', () => {
+    const { transport, session, asks } = watch()
+    const heard: string[] = []
+    session.on('private', ({ type }) => heard.push(type))
+    transport.last.push(subscribed(asks()[0]?.id ?? 0, 5))
+    for (const type of ['won', 'won', 'lost', 'lost', 'won'] as const)
+      transport.last.push({
+        type,
+        auctionId,
+        seq: 5,
+        epoch: 1,
+        serverTime: 1,
+        price: 5,
+        you: { status: type },
+      })
+    expect(heard).toEqual(['won', 'lost', 'won'])
+  })
+
   it('CLIENT22 a private frame that the house repeats is seen once, and the standing comes with the resume', () => {
     const { clock, transport, session, asks } = watch()
     const heard: unknown[] = []

@@ -151,7 +151,7 @@ export class Subscriptions {
     // The server never replays these types, and several of them may share a `seq`.
     if (frame.type === 'ranked' || frame.type === 'offer_made' || frame.type === 'terms_corrected')
       return true
-    return this.#watches.get(frame.auctionId)?.isNewOwn(frame.seq) ?? true
+    return this.#watches.get(frame.auctionId)?.isNewOwn(frame) ?? true
   }
 
   onEvent(frame: PublicEventFrame): void {

@@ -62,8 +62,8 @@ export class Watch {
   #isCurrent = true
   /** Whether events were left out since the last `subscribe` was sent. */
   hasGap = false
-  /** The `seq` numbers of recent private events, for dropping duplicates. */
-  readonly #ownSeqs = new Set<number>()
+  /** The type of the last private event at each recent `seq`, for dropping duplicates. */
+  readonly #ownSeqs = new Map<number, string>()
 
   constructor(auctionId: AuctionId) {
     this.auctionId = auctionId
@@ -170,13 +170,13 @@ export class Watch {
   }
 
   /**
-   * Whether a private event is new. The server may replay some on resuming, and an auction has at most one
-   * per `seq`.
+   * Whether a private event is new. The server may replay some on resuming. A corrected result has the `seq`
+   * of the close, so its type tells it from the earlier one.
    */
-  isNewOwn(seq: number): boolean {
-    if (this.#ownSeqs.has(seq)) return false
-    this.#ownSeqs.add(seq)
-    if (this.#ownSeqs.size > ownSeqsMax) this.#ownSeqs.delete(Math.min(...this.#ownSeqs))
+  isNewOwn({ seq, type }: { readonly seq: number; readonly type: string }): boolean {
+    if (this.#ownSeqs.get(seq) === type) return false
+    this.#ownSeqs.set(seq, type)
+    if (this.#ownSeqs.size > ownSeqsMax) this.#ownSeqs.delete(Math.min(...this.#ownSeqs.keys()))
     return true
   }
 

@@ -390,7 +390,7 @@ class Session:
         watch = self._watches.get(frame["auctionId"])
         # The server never replays these types, and several of them may share a `seq`.
         is_live_only = frame["type"] in ("ranked", "offer_made", "terms_corrected")
-        if is_live_only or watch is None or watch.is_new_own(frame["seq"]):
+        if is_live_only or watch is None or watch.is_new_own(frame["seq"], frame["type"]):
             self._on_private(frame)
 
     def _on_error(self, error: Frame) -> None:

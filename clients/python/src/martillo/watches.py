@@ -60,7 +60,7 @@ def price_at(schedule: Frame, at_ms: float) -> int:
 
 
 def apply_event(view: Frame, event: Frame) -> Frame:
-    """Returns the view after an event. It equals a fresh snapshot, except that `owner` may be out of date."""
+    """Returns the view after an event. It equals a fresh snapshot, except for `owner` and `you`."""
     kind = event["type"]
     after = {**view, "seq": event["seq"], "epoch": event["epoch"]}
     if kind == "auction_edited":
@@ -132,7 +132,7 @@ class Watch:
         self.is_asking = True
         self._last: Frame | None = None
         self._is_snapshot_due = False
-        self._own_seqs: set[int] = set()
+        self._own_seqs: dict[int, str] = {}
         self._unread: deque[Watched] = deque()
         self._news = asyncio.Event()
         self._has_ended = False
@@ -209,13 +209,13 @@ class Watch:
         self._is_snapshot_due = seq - self._last["seq"] > REPLAY_MAX
         return not self.is_asking
 
-    def is_new_own(self, seq: int) -> bool:
-        """Whether a private event is new. The server may replay some when a watch resumes."""
-        if seq in self._own_seqs:
+    def is_new_own(self, seq: int, kind: str = "") -> bool:
+        """Whether a private event is new, and not replayed. A corrected result has the `seq` of the close."""
+        if self._own_seqs.get(seq) == kind:
             return False
-        self._own_seqs.add(seq)
+        self._own_seqs[seq] = kind
         if len(self._own_seqs) > OWN_SEQS_MAX:
-            self._own_seqs.remove(min(self._own_seqs))
+            del self._own_seqs[min(self._own_seqs)]
         return True
 
 
