@@ -8,7 +8,16 @@ test('LIMIT5 the page has every limit of the state machine and the contract, wit
   const page = writeLimitsPage()
   for (const [name, value] of [...Object.entries(limits), ...Object.entries(contract)])
     expect(page).toMatch(new RegExp(`^\\| \`${name}\` \\| ${value.toLocaleString('en')} \\| \\S.+ \\|$`, 'm'))
-  for (const name of ['sectionsMax', 'chargeClassesMax', 'partyMax', 'letterTextLengthMax', 'readSlotsMax', 'slotsQuick', 'webhookSocketsMax', 'clOrdIdLengthMax'])
+  for (const name of [
+    'sectionsMax',
+    'chargeClassesMax',
+    'partyMax',
+    'letterTextLengthMax',
+    'readSlotsMax',
+    'slotsQuick',
+    'webhookSocketsMax',
+    'clOrdIdLengthMax',
+  ])
     expect(page).toContain(`| \`${name}\` |`)
 })
 

@@ -6,9 +6,9 @@ import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { buildRoutes } from '../dispatch/dispatcher.ts'
 import { type Engine, openFeatures } from '../feature.ts'
 import { engineFeatures } from '../features.ts'
+import { Prover } from '../ledger/prover.ts'
 import { Backlog } from '../limits/backlog.ts'
 import type { Call } from './route.ts'
-import { Prover } from '../ledger/prover.ts'
 
 const call = {
   identity: { subject: 'ann' as SubjectId, roles: ['bidder'] },
