@@ -5,7 +5,7 @@ import { isLotNumber } from '../../../protocol/lots.ts'
 import { type Amount, digitsOf } from '../../../protocol/money.ts'
 import { withoutLayout } from '../../../protocol/visible-text.ts'
 import { amountText, parseAmount } from '../amounts.ts'
-import type { Cell } from '../tables/table.ts'
+import { type Cell, type Column, type Row, cellAt } from '../tables/table.ts'
 
 export type DecimalMark = '.' | ','
 
@@ -60,6 +60,15 @@ export class AmountReader {
     return (
       /\p{Sc}/u.test(rest) ||
       (rest.match(/(?<!\p{L})[A-Z]{3}(?!\p{L})/gu)?.some((code) => currencyCodes.has(code)) ?? false)
+    )
+  }
+
+  /** Finds a column such as `Currency` in which this row names another currency. It counts even if it is not imported. */
+  findOtherCurrency<C extends Column>(columns: readonly C[], row: Row): C | undefined {
+    return columns.find(
+      (column) =>
+        /\b(currency|ccy|moneda|divisa)\b/i.test(column.heading.replace(/([a-z])([A-Z])|_/g, '$1 $2')) &&
+        this.namesOtherCurrency(cellAt(row, column).text.toUpperCase()),
     )
   }
 

@@ -31,6 +31,23 @@ test('a results file gives sold lots with their buyers, and names each faulty ro
   expect(faults.map(({ row }) => row)).toEqual([6, 7, 8, 9, 10])
 })
 
+test.each(['Currency', 'currency_code', 'SaleCurrency', 'Moneda'])(
+  'a row whose %s is another currency is a fault',
+  async (heading) => {
+    const rows = [
+      '1,100,EUR,Ann Lee',
+      '2,100,eur,Ann Lee',
+      '3,100,€,Ann Lee',
+      '4,100,GBP,Ann Lee',
+      '5,100,£,Ann Lee',
+      '6,100,,Ann Lee',
+    ]
+    const { faults, results } = await read(`Lot,Hammer,${heading},Buyer`, ...rows)
+    expect(faults.map(({ row }) => row)).toEqual([2, 3, 4])
+    expect(results.map(({ lot }) => lot)).toEqual(['4', '5', '6'])
+  },
+)
+
 test('a sum or a row of units is neither an unsold lot nor a fault, and a file without lots is refused', async () => {
   const head = 'Lot,Hammer,Buyer'
   expect(await read(head, ',GBP,', '１２,120,Ann Lee', '13,,', ',50,', 'Total,170,')).toMatchObject({

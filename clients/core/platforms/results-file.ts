@@ -217,6 +217,8 @@ class ResultReader {
   readSale(row: Row, lot: string | undefined, isRepeated: boolean): ResultRow {
     if (lot === undefined) throw cellError(row, this.#lot, 'is not a lot number')
     if (isRepeated) throw cellError(row, this.#lot, 'is in more than one row')
+    const foreign = this.#amounts.findOtherCurrency(this.#table.columns, row)
+    if (foreign !== undefined) throw cellError(row, foreign, 'is not the currency of the sale')
     const price = this.#amounts.read(cellAt(row, this.#price))
     if ('cause' in price) throw cellError(row, this.#price, price.cause)
     const buyerNumber = this.#join(row, ['buyerNumber']).slice(0, 100)

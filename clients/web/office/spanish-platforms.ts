@@ -61,6 +61,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Tell the buyers that they won': 'Avisar a los compradores de que ganaron',
   'Lots whose buyers have not been told: {0}. A message cannot be taken back. To send it later, compare this file again.':
     'Lotes cuyos compradores no han recibido aviso: {0}. Un mensaje no se puede retirar. Para enviarlo más tarde, vuelve a comparar este archivo.',
+  'E-mail is not set up, so the buyers have not been told. Set it up, and then compare this file again.':
+    'El correo no está configurado, así que no se ha avisado a los compradores. Configúralo y vuelve a comparar este archivo.',
   'Buyers with an e-mail address are being told. Lots: {0}.':
     'Se está avisando a los compradores que tienen correo. Lotes: {0}.',
   '“{0}” is not imported, because it may be about someone else. If it is the buyer’s, choose it above.':

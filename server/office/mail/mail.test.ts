@@ -497,3 +497,27 @@ it('PERSON7 the list of people shows an invitation, and a bounce until a message
   expect((await smtp.next('bea@example.org')).text).toContain('/#/?invitation=')
   await expect.poll(read, { timeout: 60_000 }).not.toHaveProperty('bouncedAt')
 })
+
+it('keeps a failed invoice in the list until its corrected address is confirmed', async () => {
+  const buyer = await addPerson()
+  const readStatus = async () => (await operate('/mail')) as MailStatus
+  const listOwn = async () =>
+    (await readStatus()).failures.filter((one) => one.buyerId === buyer.id && one.kind === 'INVOICE')
+  async function retryAll(): Promise<void> {
+    await operate('/mail/retry', {})
+    await until(async () => (await readStatus()).retry?.running === false)
+  }
+  smtp.reply = (to) => (to === buyer.email ? 550 : 250)
+  const { sale } = await sellLot(buyer)
+  await operate(`${sale}/invoices`, {})
+  await until(async () => (await listOwn()).length === 1)
+  const email = `corrected-${buyer.email}`
+  await command({ type: 'change_buyer', buyerId: buyer.id, email })
+  await retryAll()
+  expect(await listOwn()).toHaveLength(1)
+  expect((await readStatus()).retry).toMatchObject({ reason: expect.stringContaining('not confirmed') })
+  await command({ type: 'change_buyer', buyerId: buyer.id, vouchFor: email })
+  await retryAll()
+  await until(() => smtp.messages.some(({ subject, to }) => to === email && /invoice/i.test(subject)))
+  expect(await listOwn()).toEqual([])
+})

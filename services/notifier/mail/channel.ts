@@ -46,6 +46,8 @@ interface ChannelParts {
 
 const fail = (failure: PostFailure, detail: string): PostResult => ({ ok: false, failure, detail })
 const obsolete = fail('obsolete', 'the notice is no longer true, or its recipient gets no e-mail')
+/** The address changed after the message was queued. An invoice is still due, so staff must see that it was not sent. */
+const unconfirmed = fail('gone', 'The e-mail address is not confirmed. Confirm it under People, and retry.')
 
 /** A donor of lots has no record. The letter brings the name and address that staff entered. */
 const donor: Reader = { name: '', email: '', emailStatus: 'vouched', mailOptOut: false }
@@ -162,6 +164,7 @@ export class MailChannel {
     }
     const organisation = await source.readOrganisation()
     const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
+    if (isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified') return unconfirmed
     if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind)) return obsolete
     const content =
       found === undefined

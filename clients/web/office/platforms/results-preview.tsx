@@ -16,6 +16,7 @@ import { Form } from '../../base/ui/form.tsx'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { Findings } from '../findings.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
 
 type JudgedRow = ResultRow & ResultOutcome
 
@@ -207,10 +208,16 @@ function HeldMail({
 }): JSX.Element {
   const { http } = useApp()
   const told = useSignal<number | undefined>(undefined)
+  const methods = useLoad(() => http.signInMethods())
   async function send(): Promise<void> {
     const sent = await sendResults(http, saleId, rows, {})
     told.value = sent.filter((row) => !needsLook(row)).length
   }
+  // Notices that arise while mail is off are never sent, so they stay held.
+  if (methods.data?.email === false)
+    return (
+      <p role="status">{t`E-mail is not set up, so the buyers have not been told. Set it up, and then compare this file again.`}</p>
+    )
   return told.value === undefined ? (
     <Form submit={t`Tell the buyers that they won`} onSubmit={send}>
       <p>{t`Lots whose buyers have not been told: ${rows.length}. A message cannot be taken back. To send it later, compare this file again.`}</p>
