@@ -11,6 +11,8 @@ import { again, play } from './testing/play.ts'
 const knownSeeds: Readonly<Record<string, number>> = {
   'a-node-believes-its-own-clock': 3,
   'applied-index-in-another-transaction': 5,
+  // Seed 1 finds it too, but through another rule.
+  'removed-history-beside-a-snapshot': 2,
 }
 
 async function huntFromKnownSeed(name: string, minutes: number): Promise<Hunt> {
