@@ -5,7 +5,7 @@ import { isLotNumber } from '../../../protocol/lots.ts'
 import { type Amount, digitsOf } from '../../../protocol/money.ts'
 import { withoutLayout } from '../../../protocol/visible-text.ts'
 import { amountText, parseAmount } from '../amounts.ts'
-import { type Cell, type Column, type Row, cellAt } from '../tables/table.ts'
+import { type Cell, type Column, cellAt, type Row } from '../tables/table.ts'
 
 export type DecimalMark = '.' | ','
 

@@ -13,10 +13,10 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { Findings } from '../findings.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
 
 type JudgedRow = ResultRow & ResultOutcome
 
