@@ -131,7 +131,7 @@ describe.each(keptReleases())('what release $version left', (release) => {
     const copy = disk.copy()
     const store = copy.open()
     const key = rowKey(groupId, rowName(0, 'group'))
-    const newer = pack([1, 0, 0, 0, 0, 0, 0, 0, [], [0, 1], 1, 'more'])
+    const newer = pack([1, 0, 0, 0, 0, 0, 0, 0, [], [0, 1], 1, 1, 'more'])
     await store.commit([{ key, value: encodeBytes(key, newer) }])
     await store.close()
     expect((await run(release, copy)).error).toMatchObject({
