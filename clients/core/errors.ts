@@ -26,7 +26,7 @@ export class ClientError extends Error {
   readonly frameCode: FrameErrorCode | undefined
   /** The key of a write over HTTP. The write may have taken effect, so pass the key when you send it again. */
   declare idempotencyKey?: string
-  /** The id of a bid on a session, with the same use. */
+  /** The request id of a bid over a socket. The bid may have counted, so pass the id when you send it again. */
   declare requestId?: string
   constructor(
     code: ClientErrorCode,

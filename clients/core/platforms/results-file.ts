@@ -30,7 +30,7 @@ export const readResultsTable = (bytes: Uint8Array, options: FileOptions = {}): 
 export type ResultRow = PlatformResult & { readonly row: number }
 export type UnsoldRow = ListedLot & { readonly row: number }
 
-/** A status, or a buyer's name that may be nobody's. */
+/** A status, or a buyer's name that may be a placeholder such as "on site". */
 export interface Word {
   /** The same in every file that has this word. */
   readonly key: string
@@ -53,7 +53,7 @@ export interface ResultsFile {
   readonly unsold: readonly UnsoldRow[]
   /** Rows with a word that has no meaning yet. */
   readonly undecided: readonly number[]
-  /** Rows whose buyer is nobody's name. */
+  /** Rows whose buyer is a placeholder, not a person. */
   readonly unnamed: readonly number[]
 }
 
