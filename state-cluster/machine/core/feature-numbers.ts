@@ -64,4 +64,10 @@ export const featureNumbers = {
   outside_checks: 26,
   /** Every refusal of a bid is remembered, and a retry whose refusal may be forgotten is not run. */
   final_refusals: 27,
+  /** Money keeps its origin through corrections, replacements inherit, and debts can be written off. */
+  traced_money: 28,
+  /** A record belongs to one person, and notices follow from changes in a bidder's standing. */
+  own_records: 29,
+  /** The group decides in its log which command to set aside, and failing background work is parked. */
+  agreed_incidents: 30,
 } as const satisfies Readonly<Record<string, number>>
