@@ -2,7 +2,7 @@
  * Restores a continuous backup: a snapshot, the segments after it, and the pictures.
  *
  * A damaged snapshot is passed over for the one before it, and the log is restored as far as it is whole. The summary says
- * what was damaged and what is missing.
+ * what was damaged and what is missing. A failure of this version on intact data is not damage, and ends the restore.
  */
 
 import { setMaxListeners } from 'node:events'
@@ -11,9 +11,15 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { fileNamed, matchesName } from '../../server/index.ts'
 import type { WalWriter } from '../../services/after-sale/index.ts'
-import { decodeLogBatches, type LogBatch, type Restored, StoreError } from '../../state-cluster/index.ts'
+import {
+  decodeLogBatches,
+  type LogBatch,
+  type Restored,
+  StateHashError,
+  StoreError,
+} from '../../state-cluster/index.ts'
 import { fileEntry, readArchive, readEntry } from './archive.ts'
-import { BackupError, describeError, StoreUnavailableError } from './backup-error.ts'
+import { BackupError, describeError, StoreUnavailableError, VersionError } from './backup-error.ts'
 import { findReplaced } from './chain.ts'
 import { decrypt } from './encryption.ts'
 import {
@@ -94,7 +100,8 @@ export async function restoreContinuous(
 
 /** Whether an object's contents are at fault. A store that cannot be reached is no reason to restore less. */
 function isDamage(error: unknown): boolean {
-  if (error instanceof StoreUnavailableError || !(error instanceof Error)) return false
+  if (error instanceof StoreUnavailableError || error instanceof VersionError || !(error instanceof Error))
+    return false
   if (error instanceof StoreError) return error.code === 'corrupt'
   const { cause } = error
   const isOutside = cause instanceof BackupError || cause instanceof StoreError
@@ -122,6 +129,8 @@ async function restoreChain(
         atMs,
       )
     : undefined
+  const chain = prefix.status?.chain
+  const anchor = chain !== undefined && snapshot.key.endsWith(chain.snapshot) ? chain.anchor : undefined
   let segments = all
   let breakReason: string | undefined
   for (;;) {
@@ -135,15 +144,17 @@ async function restoreChain(
       breakReason,
     )
     try {
-      const log = replay.read(segments, snapshot, replaced)
-      return {
-        head,
-        replay,
-        point,
-        restored: await blaming(location, () =>
-          loadState(context, point ? { log: cutLog(log, point), untilMs: Infinity } : { log, untilMs: atMs }),
-        ),
-      }
+      const log = replay.read(segments, snapshot, replaced, anchor)
+      const range = point ? { log: cutLog(log, point), untilMs: Infinity } : { log, untilMs: atMs }
+      const writtenBy = (): string | undefined => (replay.current ? replay.writtenBy : head?.version)
+      const restored = await blaming(location, () =>
+        loadState(context, writtenBy, range).catch((error: unknown) => {
+          // A segment of another chain may continue another history, which explains a different hash.
+          const cause = error instanceof VersionError ? error.cause : undefined
+          throw cause instanceof StateHashError && replay.isOfOtherChain ? cause : error
+        }),
+      )
+      return { head, replay, point, restored }
     } catch (error) {
       if (!isDamage(error) || replay.current === undefined) throw error
       breakReason = describeError((error as Error).cause ?? error)
@@ -166,6 +177,10 @@ class SegmentReplay {
   #breakReason: string | undefined
   /** The segment that is being applied. */
   current: TimedObject | undefined
+  /** The version that wrote `current`. */
+  writtenBy: string | undefined
+  /** Whether nothing links `current` to the snapshot or to a segment that was applied to it. */
+  isOfOtherChain = false
 
   constructor(
     source: ContinuousSource,
@@ -200,7 +215,9 @@ class SegmentReplay {
     segments: readonly TimedObject[],
     snapshot: TimedObject,
     replaced: ReadonlySet<string>,
+    anchor: string | undefined,
   ): AsyncGenerator<LogBatch> {
+    const linked = new Set(anchor === undefined ? [] : [anchor])
     const { atMs, store } = this.#source
     const read = (one: TimedObject) => readSegment(store, one, this.#context).catch(returnDamage)
     for await (const [segment, files] of prefetch(segments, read)) {
@@ -213,7 +230,11 @@ class SegmentReplay {
       }
       this.current = segment
       const head = segmentHead.parse(JSON.parse(String(files.get(segmentEntryNames.head))))
+      const { link } = segment
+      this.writtenBy = head.version
+      this.isOfOtherChain = link === undefined || !linked.has(link.previous)
       if (!isReplaced) yield* decodeLogBatches(files.get(segmentEntryNames.log) as Buffer)
+      if (link !== undefined && (!this.isOfOtherChain || segment.atMs >= snapshot.atMs)) linked.add(link.id)
       if (segment.atMs < snapshot.atMs) continue
       if (segment.atMs <= atMs) {
         if (head.wal !== undefined)

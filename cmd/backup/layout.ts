@@ -30,6 +30,8 @@ export const isPrefix = (name: string): boolean => /^[\da-f]{32}(\.[\w-]+)?$/.te
 export const segmentHead = z.object({
   /** True if this segment and the earlier ones hold every entry that had been applied at the segment's time. */
   isComplete: z.boolean(),
+  /** The version of Martillo that applied the entries. */
+  version: z.string().optional(),
   /** The previous segment's id, which makes this one's digest unique. */
   previous: z.string().optional(),
   wal: z.object({ chain: z.string(), lsn: z.number() }).optional(),

@@ -13,9 +13,16 @@ import pLimit from 'p-limit'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError } from '../../lib/runtime/config.ts'
 import { syncPath } from '../../lib/runtime/sync-path.ts'
-import { type Restored, type RestoreOptions, restoreBackup } from '../../state-cluster/index.ts'
+import {
+  EntryError,
+  isDiskFault,
+  type Restored,
+  type RestoreOptions,
+  restoreBackup,
+  StateHashError,
+} from '../../state-cluster/index.ts'
 import { type ArchiveEntry, gzipMagic, readArchive, readEntry } from './archive.ts'
-import { BackupError, describeError } from './backup-error.ts'
+import { BackupError, describeError, VersionError } from './backup-error.ts'
 import { ageMagic, decrypt } from './encryption.ts'
 import {
   archiveFormat,
@@ -119,7 +126,7 @@ export async function intoEmptyFolder<Result>(
 export async function restoreFile(path: string, context: RestoreContext): Promise<RestoreSummary> {
   return await blaming(path, async () => {
     const unpacked = await unpackSnapshot(streamOfFile(path, context.signal), context)
-    return await summarize(context, unpacked, await loadState(context))
+    return await summarize(context, unpacked, await loadState(context, () => unpacked.head?.version))
   })
 }
 
@@ -128,13 +135,17 @@ export async function blaming<Result>(name: string, read: () => Promise<Result>)
   try {
     return await read()
   } catch (cause) {
-    const { code = '', name: kind, syscall } = cause as NodeJS.ErrnoException
-    if (cause instanceof ConfigError || syscall !== undefined || kind === 'AbortError' || /^disk_/.test(code))
-      throw cause
+    if (isLocalFailure(cause)) throw cause
+    const { code = '' } = cause as NodeJS.ErrnoException
     const isRaw = code.startsWith('Z_') || code === ''
     const reason = isRaw ? `it is truncated or damaged (${describeError(cause)})` : describeError(cause)
     throw new BackupError(`cannot use ${name}: ${reason}`, { cause })
   }
+}
+
+function isLocalFailure(error: unknown): boolean {
+  const { code = '', name, syscall } = error as NodeJS.ErrnoException
+  return error instanceof ConfigError || syscall !== undefined || name === 'AbortError' || /^disk_/.test(code)
 }
 
 /** Writes the files of a snapshot into the folder. The state stays in one file until `loadState`. */
@@ -191,9 +202,14 @@ export async function writeDataEntry(
   if (body !== undefined) await writeFile(path, body, { mode: 0o600 })
 }
 
-/** Turns the unpacked state into a store in a new timeline, which checks every row and the state's hash. */
+/**
+ * Turns the unpacked state into a store in a new timeline, which checks every row and the state's hash. Damage shows as a bad
+ * checksum or a gap, so any other failure is this version's, and rejects with VersionError. `writtenBy` names the version that
+ * wrote the part being read.
+ */
 export async function loadState(
   { folder, node, signal }: RestoreContext,
+  writtenBy: () => string | undefined,
   replay: Pick<RestoreOptions, 'log' | 'untilMs'> = {},
 ): Promise<Restored> {
   const stateFile = join(folder, stateFileName)
@@ -202,6 +218,11 @@ export async function loadState(
     ...replay,
     dataDir: folder,
     nowMs: systemClock.nowMs(),
+  }).catch((error: unknown) => {
+    const isOfData =
+      error instanceof BackupError || (isDiskFault(error) && !(error instanceof StateHashError))
+    if (isOfData || isLocalFailure(error)) throw error
+    throw new VersionError(writtenBy(), error instanceof EntryError ? error.cause : error)
   })
   await rm(stateFile)
   return restored

@@ -1,7 +1,7 @@
 /**
  * The contents of a full backup, in the order in which they are read:
  *
- *   backup.json         format, time, and the data that lives elsewhere
+ *   backup.json         format, version, time, and the data that lives elsewhere
  *   data/NAME           keys, tokens and dead letters
  *   data/after-sale/…   the embedded PostgreSQL
  *   state/000000 …      the replicated state, in pieces; joined, they are a file of `martillo state backup`
@@ -13,6 +13,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { fileNamed } from '../../server/index.ts'
+import { readVersion } from '../wiring/installation.ts'
 import { type ArchiveEntry, fileEntry, jsonEntry } from './archive.ts'
 import type { Bytes } from './streams.ts'
 
@@ -22,6 +23,8 @@ const statePieceBytes = 2 ** 20
 
 export const snapshotHead = z.object({
   format: z.number(),
+  /** The version of Martillo that wrote it. */
+  version: z.string().optional(),
   startedAt: z.string(),
   /** Sentences that tell the operator which data is stored elsewhere and is not in this backup. */
   elsewhere: z.array(z.string()),
@@ -50,7 +53,13 @@ export interface SnapshotOptions extends Deployment {
 export async function* snapshotEntries(options: SnapshotOptions): AsyncGenerator<ArchiveEntry> {
   const { dataDir, elsewhere, nowMs, picturesDir, state, continuous } = options
   const startedAt = new Date(nowMs).toISOString()
-  yield jsonEntry(headName, { format: archiveFormat, startedAt, elsewhere, ...continuous })
+  yield jsonEntry(headName, {
+    format: archiveFormat,
+    version: readVersion(),
+    startedAt,
+    elsewhere,
+    ...continuous,
+  })
   for (const [name, bytes] of await readDataFiles(dataDir, isKeptFile)) yield fileEntry(`data/${name}`, bytes)
   if ((await listFolder(dataDir)).includes('after-sale')) {
     const { copyEmbedded } = await import('../../services/after-sale/index.ts')

@@ -18,6 +18,7 @@ import pLimit from 'p-limit'
 import { DeadlineError, withDeadline } from '../../lib/runtime/services.ts'
 import type { WalPiece, WalReader } from '../../services/after-sale/index.ts'
 import { areHeartbeats, type BackupSource, encodeLogBatches } from '../../state-cluster/index.ts'
+import { readVersion } from '../wiring/installation.ts'
 import { type ArchiveEntry, fileEntry, jsonEntry, writeArchive } from './archive.ts'
 import { BackupError } from './backup-error.ts'
 import { findBreak, ObjectDigest } from './chain.ts'
@@ -86,6 +87,7 @@ export class StateShipper {
   readonly #options: StateShipperOptions
   /** Runs everything that reads or writes the status or the log's head, one at a time. */
   readonly #inTurn = pLimit(1)
+  readonly #version = readVersion()
   readonly #verified = new Set<string>()
   #problem: string | undefined
   #log: LogChain | undefined
@@ -171,6 +173,7 @@ export class StateShipper {
     if (batches.length > 0 || changed.length > 0 || piece !== undefined) {
       const head: SegmentHead = {
         isComplete,
+        version: this.#version,
         previous: log.head,
         wal: piece && { chain: piece.chain, lsn: piece.lsn },
       }

@@ -6,7 +6,7 @@
 import type { GroupId } from '../../protocol/ids.ts'
 import { decodeEntry } from '../machine/index.ts'
 import type { Entry } from '../raft/index.ts'
-import type { AppliedState } from '../replica/applied-state.ts'
+import { type AppliedState, StateHashError } from '../replica/applied-state.ts'
 import { defaultReplicaSettings } from '../replica/settings.ts'
 import { writesOfNewLog } from '../storage/disk-log.ts'
 import { pack, unpack } from '../storage/pack.ts'
@@ -83,6 +83,6 @@ function applyBatch(applied: AppliedState, batch: LogBatch, untilMs: number): bo
   }
   const isAtEnd = applied.appliedIndex === firstIndex + entries.length - 1
   if (isAtEnd && stateHash !== undefined && stateHash !== applied.hash())
-    throw new StoreError('corrupt', `the log of group ${groupId} does not continue this snapshot`)
+    throw new StateHashError(`the log of group ${groupId} does not continue this snapshot`)
   return true
 }

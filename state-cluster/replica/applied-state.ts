@@ -135,6 +135,13 @@ export class EntryError extends Error {
   }
 }
 
+/** A state that was computed from rows or entries with good checksums differs from the state that their writer had. */
+export class StateHashError extends StoreError {
+  constructor(message: string) {
+    super('corrupt', message)
+  }
+}
+
 /**
  * Whether the disk has failed or is damaged. An event that matches its checksum but cannot be decoded is a bug instead, which
  * costs only the requests that need the event.
@@ -177,7 +184,11 @@ export class AppliedState {
     this.#state = state
     const hash = machine.stateHash(state)
     if (hash !== position.stateHash) {
-      throw corrupt('checkpoint', `its state has the hash ${hash} instead of ${position.stateHash}`)
+      const { message } = corrupt(
+        'checkpoint',
+        `its state has the hash ${hash} instead of ${position.stateHash}`,
+      )
+      throw new StateHashError(message)
     }
     this.history = new History<StreamEvent>(store, groupId, historyCodec, (placed) =>
       this.#ledger?.holds(placed),
