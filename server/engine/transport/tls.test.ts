@@ -183,6 +183,17 @@ for (const [name, openEdge] of Object.entries(carriers))
       edge.publish('t', 'last')
       await eventually(() => old.received.at(-1) === 'last')
     })
+
+    test('TLS2 a new certificate resets no connection that waits to be accepted', async () => {
+      const { files } = certificate()
+      const pair = await readTls(files)
+      const { edge } = await open({}, { tls: pair })
+      const waiting = [1, 2, 3].map(() => shownName(edge.port))
+      // The sockets connect in the next tick, and the server cannot accept them before the event loop turns.
+      await new Promise((resolve) => process.nextTick(resolve))
+      await edge.renew(pair)
+      expect(await Promise.all(waiting)).toEqual(['first', 'first', 'first'])
+    })
   })
 
 describe('a server', () => {

@@ -26,7 +26,7 @@ import type {
   WebSocketBehavior,
 } from 'uws-node20'
 import { assert } from '../../../lib/runtime/assert.ts'
-import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
+import { type CancelTimer, type Clock, sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import { discardedBytesMax, headerBytesMax } from '../../../protocol/limits.ts'
 import { carrierProblem, internalProblem } from './carrier-problems.ts'
 import { isMisframed } from './framing.ts'
@@ -421,6 +421,9 @@ interface Generation {
 
 /** How often the apps of replaced certificates are checked, and the minimum time that one is kept. */
 const retireMs = 60_000
+/** A new certificate waits until no connection has arrived for `lullMs`, at most `lullTries` times. */
+const lullMs = 200
+const lullTries = 50
 
 class NativeEdge<SocketSession> implements Edge {
   readonly carrier = 'uws'
@@ -435,6 +438,7 @@ class NativeEdge<SocketSession> implements Edge {
   #generations: Generation[] = []
   #listener: us_listen_socket | undefined
   #cancelRetiring: CancelTimer = () => undefined
+  #arrivals = 0
   #isClosed = false
 
   constructor(native: Native, options: EdgeOptions, handlers: EdgeHandlers<SocketSession>) {
@@ -468,9 +472,11 @@ class NativeEdge<SocketSession> implements Edge {
   }
 
   async renew(tls: TlsPair): Promise<void> {
-    const [current] = this.#generations
-    if (this.#isClosed || this.#listener === undefined || current === undefined) return
+    if (this.#listener === undefined) return
     const next = this.#newGeneration(tls)
+    await this.#waitForLull()
+    const [current] = this.#generations
+    if (this.#listener === undefined || current === undefined) return void next.app.close()
     // A port has only one listener, so no connection is accepted during this synchronous swap.
     this.#native.us_listen_socket_close(this.#listener)
     this.#listener = this.#listen(next.app)
@@ -502,6 +508,17 @@ class NativeEdge<SocketSession> implements Edge {
     this.#isClosed = true
     this.#cancelRetiring()
     for (const { app } of this.#generations) app.close()
+  }
+
+  /** Closing a listener resets the connections that it has not accepted yet, and a browser does not open those again. */
+  async #waitForLull(): Promise<void> {
+    for (let tries = 0; tries < lullTries; tries++) {
+      const before = this.#arrivals
+      await sleep(systemClock, lullMs)
+      // Lets the event loop accept what arrived while it was busy.
+      await new Promise((resolve) => setImmediate(resolve))
+      if (this.#arrivals === before) return
+    }
   }
 
   /** Apps of earlier certificates are closed once they have no WebSocket; requests have ended long before. */
@@ -537,8 +554,9 @@ class NativeEdge<SocketSession> implements Edge {
       app.ws<SocketData<SocketSession>>(path, behavior)
     const { connections } = options
     const look = (response: NativeResponse, change: unknown): void => {
-      if (change === -1) connections?.closed()
-      else if (connections?.opened(addressText.decode(response.getRemoteAddressAsText())) === false)
+      if (change === -1) return connections?.closed()
+      this.#arrivals += 1
+      if (connections?.opened(addressText.decode(response.getRemoteAddressAsText())) === false)
         response.close()
     }
     app.filter(look)
