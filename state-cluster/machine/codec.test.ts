@@ -29,6 +29,7 @@ import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
+import { recordOwnRecords } from './testing/own-records.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
 import { restored } from './testing/restored.ts'
@@ -94,6 +95,7 @@ function entries(count = 1_500, seed = 1) {
       ...letterCommands,
       ...premiumCommands,
       ...linkCommands,
+      ...recordOwnRecords().flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
         .filter((command) => 'bookId' in command),
@@ -445,6 +447,8 @@ describe('entries', () => {
       end_practice: 678,
       hide_sale: 679,
       offer_second: 680,
+      copy_guests: 681,
+      discard_guests: 682,
       set_aside: 352,
       resolve_incident: 353,
       save_intent: 704,

@@ -186,6 +186,7 @@ export class Auditor {
   #atMs = 0
   #hasLedger = false
   #events: ReportedEvent[] = []
+  #followsStandings = false
   #correctsBids = false
   #hasBooks = false
   #outboxCount = 0
@@ -535,6 +536,7 @@ export class Auditor {
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.invoices)
     this.#restoresLastMinutes ||= command.features.includes(featureNumbers.lost_time)
+    this.#followsStandings ||= command.features.includes(featureNumbers.own_records)
     this.#correctsBids ||= command.features.includes(featureNumbers.corrections)
     this.#hasBooks ||= command.features.includes(featureNumbers.invoices)
     this.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
@@ -1306,6 +1308,7 @@ export class Auditor {
 
   #retracted(lot: ModelLot, bidders: readonly string[], before: string | undefined, seqs?: number[]): void {
     const leader = lot.twin.highBid(lot)
+    if (this.#followsStandings) this.#notify(lot.owner, lot)
     lot.undo = undefined
     lot.askedFor = undefined
     for (const bidder of bidders) this.#requests.leave(`bidder ${lot.id} ${bidder}`)

@@ -11,7 +11,7 @@ import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, OutboxKind } from '../../core/domain.ts'
 import { isWanted } from '../buyers/wanted.ts'
 import type { Auction, Bidder } from './auction.ts'
-import { findParty, listPartyIds } from './sales/party.ts'
+import { listPartyIds, listPeopleOf } from './sales/party.ts'
 
 /** The fields that all events of an auction share. */
 export interface Stamp {
@@ -85,8 +85,7 @@ export function notify(
   price?: Amount,
 ): void {
   const { id: auctionId, owner, seq } = auction
-  const party = recipient && findParty(context.state, auction, recipient)
-  for (const one of party ? new Set(party.map(({ person }) => person.bidderId)) : [recipient])
+  for (const one of recipient ? listPeopleOf(context.state, auction, recipient) : [recipient])
     if (one === undefined || isWanted(context.state, kind, owner, one))
       context.queue({ owner: owner.id, kind, atMs: context.atMs, auctionId, seq, recipient: one, price })
 }

@@ -37,7 +37,7 @@ import { AddressIndex, formatEndedKey, WatchIndex } from './directory.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
-import { changeSeat, type Seat, seatCodec } from './seats.ts'
+import { changeSeat, type Seat, storedSeatCodec } from './seats.ts'
 import type { Tags } from './tags.ts'
 
 export const buyerKind = 32
@@ -63,11 +63,13 @@ const row = record('buyer', {
   addedBy: added(id<SubjectId>()),
   retained: added(retainedCodec),
   mailHistory: added(mailHistoryCodec),
-  seats: added(list(seatCodec)),
+  seats: added(list(storedSeatCodec)),
   merged: added(record('merge', { intoId: id<SubjectId>(), atMs: count, serial: count })),
   lastSignIn: added(record('sign-in', { atMs: count, attemptId: id() })),
   invitations: added(list(invitationCodec)),
   bouncedAtMs: added(count),
+  copyOf: added(id<SubjectId>()),
+  isSellersEntry: added(mark),
 })
 
 export class Buyer extends Stored {
@@ -108,6 +110,10 @@ export class Buyer extends Stored {
   invitations: readonly Invitation[] | undefined = undefined
   /** When the mail server refused the current address for good. */
   bouncedAtMs: number | undefined = undefined
+  /** The real person whom this practice guest copies. */
+  copyOf: SubjectId | undefined = undefined
+  /** `addedBy` is an independent seller, and not the organisation's staff. */
+  isSellersEntry: true | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -386,6 +392,8 @@ export class Buyers {
       seats: undefined,
       addedBy: undefined,
       invitations: undefined,
+      copyOf: undefined,
+      isSellersEntry: undefined,
     })
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)
@@ -402,6 +410,26 @@ export class Buyers {
     buyer.requestB = 0
     this.changes.drop(buyer)
     this.keepGone(buyer)
+  }
+
+  /** Like `remove`, but also frees the id, unless tokens or aliases depend on the record. */
+  discard(buyer: Buyer): void {
+    this.retain(buyer, undefined)
+    if (buyer.tokensValidAfterMs === undefined && this.listFamily(buyer.id).length === 1)
+      Object.assign(buyer, { hasBid: false, isKept: undefined })
+    this.remove(buyer)
+  }
+
+  /** The records whose ids begin with `prefix`, by id. */
+  listByPrefix(prefix: string): Buyer[] {
+    const found: Buyer[] = []
+    for (
+      let id = this.ids.firstAfter(prefix as SubjectId);
+      id?.startsWith(prefix);
+      id = this.ids.firstAfter(id)
+    )
+      found.push(this.byId.get(id) as Buyer)
+    return found
   }
 
   /**

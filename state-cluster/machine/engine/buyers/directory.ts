@@ -3,15 +3,22 @@
  *
  * Source: docs/reference/spec.md BUYER8, BUYER12.
  */
+
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
 import type { Contact } from './contact.ts'
 
 interface Claimant {
+  readonly id: SubjectId
   readonly contact: Contact | undefined
 }
 
 export const claimOf = (buyer: Claimant | undefined): number => buyer?.contact?.claim ?? 0
+
+/** The address that leads to this record. No address leads to a practice guest, whose own is a copy of a real person's. */
+export const findClaimedAddress = ({ contact, id }: Claimant): string | undefined =>
+  findRehearsalOf(id) === undefined ? contact?.email : undefined
 
 export class AddressIndex<Buyer extends Claimant> {
   private readonly byEmail = new Map<string, Buyer[]>()
@@ -27,7 +34,7 @@ export class AddressIndex<Buyer extends Claimant> {
   }
 
   add(buyer: Buyer): void {
-    const email = buyer.contact?.email
+    const email = findClaimedAddress(buyer)
     if (email === undefined) return
     const claimants = this.byEmail.get(email)
     if (claimants === undefined) this.byEmail.set(email, [buyer])
@@ -35,7 +42,7 @@ export class AddressIndex<Buyer extends Claimant> {
   }
 
   delete(buyer: Buyer): void {
-    const email = buyer.contact?.email
+    const email = findClaimedAddress(buyer)
     const claimants = email === undefined ? undefined : this.byEmail.get(email)
     if (email === undefined || claimants === undefined) return
     claimants.splice(findPlace(claimants, claimOf(buyer)), 1)

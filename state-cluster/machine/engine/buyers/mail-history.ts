@@ -4,7 +4,7 @@
  *
  * Source: docs/reference/spec.md OUTBOX10.
  */
-import { count, id, list, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, id, list, optional, record, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/mail.ts'
 
@@ -21,6 +21,18 @@ export const mailHistoryFields = {
   ),
   /** Lots that the buyer was reminded of, the latest last. */
   closing: optional(list(id<AuctionId>(), lotsRememberedByMail)),
+  /** What the latest message about each lot said, the latest last. Needs the feature `own_records`. */
+  standings: added(
+    list(
+      record('told standing', {
+        auctionId: id<AuctionId>(),
+        told: word({ leading: 1, outbid: 2, none: 3, lost: 4, withdrawn: 5 }),
+        /** The message covered the lot's events up to this one. */
+        seq: count,
+      }),
+      lotsRememberedByMail,
+    ),
+  ),
 }
 
 export const mailHistoryCodec = record('mail history', mailHistoryFields)

@@ -61,12 +61,17 @@ const noteMailCommand = declareCommand('note_mail', 47, {
   buyerId: id<SubjectId>(),
   ...mailHistoryFields,
 }).as({
-  feature: 'people',
+  feature: ({ standings }) => (standings ? 'own_records' : 'people'),
   mayRepeat: true,
-  run({ state }, { buyerId, closing, outbid }) {
+  run({ state }, { buyerId, closing, outbid, standings }) {
     const buyer = state.buyers.getPresent(buyerId)
     if (buyer !== undefined) {
-      buyer.mailHistory = { ...buyer.mailHistory, ...(outbid && { outbid }), ...(closing && { closing }) }
+      buyer.mailHistory = {
+        ...buyer.mailHistory,
+        ...(outbid && { outbid }),
+        ...(closing && { closing }),
+        ...(standings && { standings }),
+      }
       state.changes.touch(buyer)
     }
     return { ok: true, type: 'done' }

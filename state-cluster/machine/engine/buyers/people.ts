@@ -19,6 +19,7 @@ import {
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { mergeAfter } from '../../core/ordered-set.ts'
@@ -27,7 +28,7 @@ import type { Buyer } from './buyers.ts'
 import { dropEmpty, emailStatusCodec, languageCodec } from './contact.ts'
 import { endedTokens } from './ended-tokens.ts'
 import { invitationCodec } from './mail-history.ts'
-import { seatCodec } from './seats.ts'
+import { storedSeatCodec } from './seats.ts'
 import { chooseAccount } from './sign-in-codes.ts'
 
 /** A search looks at this many records and then returns, so that it does not delay bids. */
@@ -53,11 +54,15 @@ const personCodec = message('person', {
   /** The buyer was removed, and these details remain only to collect an unpaid purchase. Do not contact them. */
   isRetained: optional(mark),
   /** Show each only to the staff of its sale. */
-  seats: added(list(seatCodec)),
+  seats: added(list(storedSeatCodec)),
   /** `id` is an alias of this person, whose details these are. */
   mergedInto: added(id<SubjectId>()),
   invitations: added(list(invitationCodec)),
   bouncedAtMs: added(count),
+  /** The real person whom this practice guest copies. */
+  copyOf: added(id<SubjectId>()),
+  /** An independent seller entered this record. Absent in records from before the feature `own_records`. */
+  isSellersEntry: added(mark),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
@@ -66,7 +71,7 @@ function viewPerson(buyer: Buyer): PersonView {
   const { claim: _, mailOptOut = false, ...details } = contact ?? {}
   const account = { id, hasBid, isKept, tokensValidAfterMs }
   if (buyer.isRemoved) return { ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
-  const { bouncedAtMs, invitations, seats } = buyer
+  const { bouncedAtMs, copyOf, invitations, isSellersEntry, seats } = buyer
   return dropEmpty<PersonView>({
     ...account,
     name,
@@ -76,6 +81,8 @@ function viewPerson(buyer: Buyer): PersonView {
     seats,
     invitations,
     bouncedAtMs,
+    copyOf,
+    isSellersEntry,
   })
 }
 
@@ -125,7 +132,7 @@ const peopleByEmail = readOfGroup({
   },
 })
 
-/** People whose name, address or phone number matches, by id. A page may be short or empty: continue until `next` is absent. */
+/** Real people whose name, address or phone number matches, by id. A page may be short or empty: continue until `next` is absent. */
 const searchPeople = readOfGroup({
   code: 37,
   args: record('search of people', { query: text(512), addedBy: optional(id<SubjectId>()), ...pageArgs }),
@@ -143,6 +150,7 @@ const searchPeople = readOfGroup({
       last = next
       const buyer = buyers.getPresent(next)
       if (buyer?.id !== next || (addedBy !== undefined && buyer.addedBy !== addedBy)) continue
+      if (findRehearsalOf(next) !== undefined) continue
       if (matches({ name: buyer.name, ...buyer.contact })) found.push(viewPerson(buyer))
     }
   },

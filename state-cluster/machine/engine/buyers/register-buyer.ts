@@ -44,9 +44,13 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
   /** `subject` is a staff member who adds this person: the address is vouched for, and the record is kept. */
   byStaff: added(mark),
   ...ownToken,
+  /** With `byStaff`: `subject` is an independent seller. */
+  isSellersEntry: added(mark),
 }).as({
-  feature: (command) =>
-    hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined,
+  feature(command) {
+    if (command.isSellersEntry) return 'own_records'
+    return hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined
+  },
   /** Deduplication rules for registrations. The buyer's row remembers the latest request that registered it. */
   request: {
     content(command) {
@@ -101,6 +105,7 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
     if (hasContactChange(command)) buyers.changeContact(buyer, command)
     if (command.byStaff === true && !isItself) {
       buyer.addedBy = command.subject
+      buyer.isSellersEntry = command.isSellersEntry
       buyers.vouch(buyer)
     }
     expire(context)

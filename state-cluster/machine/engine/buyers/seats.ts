@@ -10,13 +10,17 @@ import { dropEmpty } from './contact.ts'
 /** A record keeps the seats of this many sales, and forgets the oldest. */
 const seatsMax = 20
 
-export const seatCodec = record('seat', {
+const seatShape = {
   /** Absent for a list that an operator imported without a sale. */
   saleId: optional(id<SaleId>()),
   table: optional(text(1_000)),
   party: optional(text(1_000)),
   notes: optional(text(1_000)),
-})
+}
+export const seatCodec = record('seat', seatShape)
+/** A merged person has the notes of up to 32 records. */
+export const storedNotesMax = 33_000
+export const storedSeatCodec = record('seat', { ...seatShape, notes: optional(text(storedNotesMax)) })
 export type Seat = ValueOf<typeof seatCodec>
 
 /** An absent field stays as it is, and an empty text clears it. */

@@ -4,7 +4,9 @@
  *
  * Source: docs/reference/spec.md BUYER5, BUYER8 to BUYER14, LIMIT1.
  */
+
 import type { DomainState } from '../../core/domain.ts'
+import { findClaimedAddress } from './directory.ts'
 
 export function violationsOfBuyers(state: DomainState): string[] {
   const { buyers, limits, tags } = state
@@ -23,7 +25,7 @@ function* checkAddresses({ buyers, group, limits, mailboxes }: DomainState): Gen
   for (const buyer of buyers.sorted()) {
     const { claim, email, emailStatus } = buyer.contact ?? {}
     if ((email === undefined) !== (emailStatus === undefined)) yield 'an address has a status'
-    if (email === undefined) continue
+    if (email === undefined || findClaimedAddress(buyer) === undefined) continue
     claims++
     const others = buyers.addresses.claimants(email).filter((one) => one !== buyer)
     if (others.some(({ contact }) => contact?.claim === claim))

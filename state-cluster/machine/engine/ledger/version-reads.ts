@@ -5,15 +5,18 @@
  *
  * Source: docs/reference/spec.md PROOF3, PROOF5.
  */
+
 import { count, flag, id, integer, list, message, optional, record } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type PlacedEvent, placedEvent } from '../../core/events.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { streamCodes } from '../../core/streams.ts'
-import type { Bidder } from '../auctions/auction.ts'
+import { type Bidder, isUnnamed } from '../auctions/auction.ts'
 import { findCorrected } from '../auctions/binding.ts'
+import { hasBid } from '../auctions/last-bid.ts'
 import { keptAfter } from '../auctions/retention/reads.ts'
+import { listPeopleOf } from '../auctions/sales/party.ts'
 import type { Sale } from '../auctions/sales/sales.ts'
 import { epochOf } from '../auctions/views.ts'
 
@@ -94,4 +97,33 @@ const earlierBidders = readOfGroup({
   },
 })
 
-export const versionReads = { versions, earlierBidders }
+/** The people who have ever bid on a lot, with their partners. One page examines `limit` bidders. */
+const concernedBidders = readOfGroup({
+  code: 184,
+  args: record('concerned bidders', { ...subject, after: count, limit: readLimit }),
+  answer: message('concerned bidders', {
+    /** `hasStake`: a public, sealed, absentee or written bid of theirs has not been removed. */
+    people: list(message('concerned bidder', { id: id<SubjectId>(), hasStake: flag })),
+    /** Bids may have been removed from the lot, or its end undone. */
+    wasCorrected: flag,
+    next: optional(count),
+  }),
+  scope: groupOfSubject,
+  run({ state }, { after, id: key, limit }) {
+    const auction = state.auctions.get(key as AuctionId)
+    if (auction === undefined) return { people: [], wasCorrected: false }
+    const { bidders, lot } = auction
+    const end = after + limit
+    const people = bidders
+      .slice(after, end)
+      .filter((bidder) => !isUnnamed(bidder))
+      .flatMap((bidder) => {
+        const hasStake = hasBid(bidder) || bidder.order > 0 || bidder.onLot?.written !== undefined
+        return listPeopleOf(state, auction, bidder.id).map((one) => ({ id: one, hasStake }))
+      })
+    const wasCorrected = lot ? lot.retractions > 0 : bidders.some((one) => one.withdrawals !== undefined)
+    return { people, wasCorrected, ...(end < bidders.length && { next: end }) }
+  },
+})
+
+export const versionReads = { versions, earlierBidders, concernedBidders }

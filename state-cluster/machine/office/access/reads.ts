@@ -1,7 +1,9 @@
 /** The reads of the access domain. */
+
 import { count, flag, id, list, message, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
+import { belongsTo } from '../../../../protocol/practice.ts'
 import { type Read, readOfGroup } from '../../core/read.ts'
 import { isLedBy } from '../../engine/auctions/sales/sales.ts'
 import { listAccounts } from '../billing/consignors/accounts.ts'
@@ -27,6 +29,7 @@ const isInOtherSales: Read<{ readonly personId: SubjectId; readonly sellerId: Su
   run: (sources, { personId, sellerId }) =>
     sources
       .flatMap(({ state: { sales } }) => sales.after(undefined, sales.size))
+      .filter(({ id: saleId }) => belongsTo(personId, saleId))
       .some(
         (sale) =>
           isLedBy(sale, personId) || (sale.paddleOf(personId) !== undefined && !isLedBy(sale, sellerId)),

@@ -9,10 +9,17 @@ import type { Domain } from '../../core/domain.ts'
 import { lotMoveEvents } from '../billing/lot-moves.ts'
 import { copySaleCommands } from './copy-sale.ts'
 import { moveLotCommands } from './move-lot.ts'
+import { practiceGuestCommands } from './practice-guests.ts'
 import { putAwayCommands } from './put-away.ts'
 import { offerSecondCommand } from './second-one.ts'
 
-const commands = [...copySaleCommands, ...moveLotCommands, ...putAwayCommands, offerSecondCommand] as const
+const commands = [
+  ...copySaleCommands,
+  ...moveLotCommands,
+  ...putAwayCommands,
+  offerSecondCommand,
+  ...practiceGuestCommands,
+] as const
 
 declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}

@@ -1,4 +1,5 @@
 /** The reads for copies, moves and second ones. The server decides who may see their results. */
+
 import {
   count,
   flag,
@@ -13,6 +14,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
+import { practicePrefix } from '../../../../protocol/practice.ts'
 import { type Read, readOfGroup } from '../../core/read.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'
@@ -107,6 +109,19 @@ const presentIds = readOfGroup({
     ids.map((one) => buyers.resolve(one)).map((one) => (buyers.get(one)?.isRemoved ? {} : { id: one })),
 })
 
+/** The practice guests who are copies of this person, or of a record that was merged into them. */
+const practiceCopies = readOfGroup({
+  code: 678,
+  args: record('practice copies', { personId: id<SubjectId>() }),
+  answer: list(id<SubjectId>()),
+  scope: () => 'first',
+  run: ({ state: { buyers } }, { personId }) =>
+    buyers
+      .listByPrefix(practicePrefix)
+      .filter(({ copyOf }) => copyOf !== undefined && buyers.resolve(copyOf) === buyers.resolve(personId))
+      .map((copy) => copy.id),
+})
+
 /** Which of these sales are hidden. */
 const hiddenSales: Read<{ readonly saleIds: readonly SaleId[] }, readonly SaleId[]> = {
   code: 677,
@@ -150,4 +165,12 @@ const underbids = readOfGroup({
   },
 })
 
-export const copyReads = { deletedReceipts, hiddenSales, leftLots, paddlesToCopy, presentIds, underbids }
+export const copyReads = {
+  deletedReceipts,
+  hiddenSales,
+  leftLots,
+  paddlesToCopy,
+  practiceCopies,
+  presentIds,
+  underbids,
+}

@@ -84,6 +84,7 @@ function announce(
   if (byMail && !wasMailed) {
     const guests = sale.paddles
       .filter(({ bidderId, main }) => main.status === 'approved' && !state.sales.blockOf(bidderId))
+      .filter((paddle) => paddle.person === paddle || !state.group.has('own_records'))
       .map(({ bidderId }) => bidderId)
     const book = state.books.open(saleId, () => headerOfSale(sale))
     mailAnnouncement(context, book, { subject: shorten(text), text, by }, guests)

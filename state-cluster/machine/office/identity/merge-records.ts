@@ -10,11 +10,13 @@
 
 import { flag, id } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { lotsRememberedByMail } from '../../../../protocol/mail.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Buyer } from '../../engine/buyers/buyers.ts'
 import { type Contact, dropEmpty } from '../../engine/buyers/contact.ts'
+import { type Seat, storedNotesMax } from '../../engine/buyers/seats.ts'
 
 /** Records of one person, which limits the work of an erasure and of checking a token. */
 const familyMax = 32
@@ -59,7 +61,7 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
 
 /** `into` is one of `first` and `second`. */
 function moveDetails(
-  { atMs, state: { buyers, limits } }: ApplyContext,
+  { atMs, state: { buyers, group, limits } }: ApplyContext,
   into: Buyer,
   first: Buyer,
   second: Buyer,
@@ -71,11 +73,27 @@ function moveDetails(
   buyers.replace(into, { name: first.name, interests, endpoint: into.endpoint }, atMs)
   buyers.changeContact(into, dropEmpty({ language, phone, postalAddress }))
   buyers.setMailOptOut(into, mailOptOut === true)
-  for (const seat of [...(second.seats ?? []), ...(first.seats ?? [])]) buyers.seat(into, seat)
+  const seats = [...(second.seats ?? []), ...(first.seats ?? [])]
+  for (const seat of seats) buyers.seat(into, group.has('own_records') ? withAllNotes(seat, seats) : seat)
+}
+
+function withAllNotes(seat: Seat, all: readonly Seat[]): Seat {
+  const notes = all.flatMap((one) => (one.saleId === seat.saleId && one.notes) || []).reverse()
+  return { ...seat, notes: [...new Set(notes)].join('; ').slice(0, storedNotesMax) }
+}
+
+/** Where both records were told something about a lot, a claim that may no longer be true wins, so that it is corrected. */
+function moveToldStandings(from: Buyer, into: Buyer): void {
+  const told = [...(into.mailHistory?.standings ?? []), ...(from.mailHistory?.standings ?? [])]
+  if (told.length === 0) return
+  const ordered = [...told, ...told.filter((one) => one.told === 'outbid')]
+  const standings = [...new Map(ordered.map((one) => [one.auctionId, one])).values()]
+  into.mailHistory = { ...into.mailHistory, standings: standings.slice(-lotsRememberedByMail) }
 }
 
 function moveHistory({ buyers, limits }: DomainState, from: Buyer, into: Buyer): void {
   if (from.hasBid) buyers.noteBid(into.id)
+  moveToldStandings(from, into)
   // This ends no token, and shows that the person has verified an address.
   if (from.tokensValidAfterMs !== undefined) buyers.endTokens(into, 1)
   if (from.addedBy !== into.addedBy && from.addedBy !== undefined) into.addedBy = undefined

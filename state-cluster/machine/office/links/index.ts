@@ -9,6 +9,7 @@ import type { ByType } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { billShared } from '../billing/shared-bills.ts'
 import { linkPaddleCommands } from './link-paddles.ts'
+import { linkOutboxKinds } from './notices.ts'
 
 const commands = [...linkPaddleCommands] as const
 
@@ -20,5 +21,6 @@ export const links: Domain = {
   name: 'links',
   firstCode: 544,
   commands,
+  outboxKinds: linkOutboxKinds,
   events: { billing: [billShared] },
 }

@@ -31,6 +31,7 @@ import { mergeAccounts } from '../billing/invoices/carry.ts'
 import { refuseField } from '../billing/resale/admission.ts'
 import { billShared } from '../billing/shared-bills.ts'
 import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges } from './move-charges.ts'
+import { tellParty } from './notices.ts'
 import { regroupBids } from './regroup-bids.ts'
 
 type UnlinkPaddle = CommandOf<'unlink_paddle'>
@@ -149,6 +150,7 @@ function unite(context: ApplyContext, book: Book, from: Paddle, into: Paddle, co
   if (command.keepsNumber || main.ownNumber === 0 || main !== into.main) sale.swapNumbers(main, old)
   gather(context, book, main, members)
   regroupLots(context, members, command)
+  tellParty(context, 'PADDLE_SHARED', members)
   publishStaffAct(
     context,
     { ...command, type: command.isMerge ? 'merge_paddles' : command.type },
@@ -239,6 +241,7 @@ const unlinkPaddleCommand = declareBookCommand('unlink_paddle', 545, {
       sale.setLink(paddle, { main: paddle.place, left: main.place })
       if (paddle.ownNumber === 0) sale.renumber(paddle, takeNextNumber(state, sale))
       regroupLots(context, party, command)
+      tellParty(context, 'PADDLE_UNSHARED', party)
       publishStaffAct(context, command, `${sale.id}/${paddle.number}`)
     } else if (leaving.length < party.length) return refuseField('main')
     const payer = sale.paddles[(paddle.link?.left ?? 0) - 1]

@@ -19,6 +19,7 @@ declare module '../../../core/domain.ts' {
     readonly BIDS_REMOVED: true
     readonly WIN_UNDONE: true
     readonly WIN_REPRICED: true
+    readonly STANDING_CHANGED: true
   }
 }
 
@@ -34,6 +35,7 @@ export const bidCorrections: Domain = {
     BIDS_REMOVED: { code: 400, ...always },
     WIN_UNDONE: { code: 401, ...always },
     WIN_REPRICED: { code: 402, ...always },
+    STANDING_CHANGED: { code: 403, ...always },
   },
   parts: () => ({ bidRemovals: new Removals() }),
   rowKinds: [removalsKind],

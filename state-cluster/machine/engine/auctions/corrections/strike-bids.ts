@@ -9,7 +9,7 @@ import { correctedEventsMax } from '../../../../../protocol/retractions.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
-import { publishPrivate, stamp } from '../publish.ts'
+import { notify, publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/admission.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
@@ -133,6 +133,7 @@ export function publishRetraction(
     ...(seqs && { seqs }),
     ...move,
   })
+  if (context.state.group.has('own_records')) notify(context, 'STANDING_CHANGED', auction)
   if (highBidder === before || price === undefined || !context.state.group.has('corrections')) return
   if (highBidder && !isUnnamed(highBidder)) publishPrivate(context, 'leading', highBidder, price, askingBid)
   if (before && before.maxSeq > 0 && !isUnnamed(before))

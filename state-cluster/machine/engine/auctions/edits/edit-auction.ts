@@ -18,7 +18,7 @@ import type { ApplyContext } from '../../../core/domain.ts'
 import { refuseMissing } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { reason } from '../../house/acts.ts'
-import type { Auction } from '../auction.ts'
+import type { Auction, Bidder } from '../auction.ts'
 import { markVoid } from '../binding.ts'
 import { privateFields } from '../commands.ts'
 import { formatOf } from '../formats/registry.ts'
@@ -135,7 +135,9 @@ export function applyEdit(
     reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),
   }
   keepFirstVersion(context, auction)
-  if (plan.voidsBids || plan.fields.includes('format')) voidBids(context, auction)
+  const isSameLot = !['format', 'formatTerms', 'currency'].some((field) => plan.fields.includes(field))
+  if (plan.voidsBids || plan.fields.includes('format'))
+    voidBids(context, auction, isSameLot && state.group.has('own_records'))
   const { durationMs: oldDurationMs, ordinal, section: oldSection, sellerId } = old
   state.auctions.replaceTerms(
     auction,
@@ -163,14 +165,18 @@ function publicFields({ terms: old }: Auction, { fields, terms }: EditPlan): rea
   return [...new Set(named)].filter((field) => field !== 'related' && (field !== 'reserve' || showsReserve))
 }
 
-/** Removes every bid. The bidders keep their rows, so that they are notified and their aliases stay unique. */
-export function voidBids({ state }: ApplyContext, auction: Auction): void {
+/**
+ * Removes every bid. The bidders keep their rows, so that they are notified and their aliases stay unique. With `keepsCalls`,
+ * telephone bids stay, because their bidders decide during the call.
+ */
+export function voidBids({ state }: ApplyContext, auction: Auction, keepsCalls = false): void {
   const { bidders, lot } = auction
+  const hasCall = ({ onLot }: Bidder): boolean => keepsCalls && onLot?.written?.kind === 'telephone'
   for (const bidder of bidders) {
-    markVoid(bidder)
+    if (!hasCall(bidder) || bidder.order > 0) markVoid(bidder)
     Object.assign(bidder, { maxBid: 0, maxSeq: 0, order: 0, offers: [], commitment: undefined })
     Object.assign(bidder, { requestA: 0, requestB: 0 })
-    if (bidder.onLot !== undefined) {
+    if (bidder.onLot !== undefined && !hasCall(bidder)) {
       const { written: _, ...rest } = bidder.onLot
       bidder.onLot = rest
     }
@@ -179,7 +185,11 @@ export function voidBids({ state }: ApplyContext, auction: Auction): void {
   auction.bidCount = 0
   auction.price = undefined
   auction.highBidder = undefined
-  if (lot !== undefined) auction.lot = { retractions: lot.retractions + 1 }
+  if (lot !== undefined)
+    auction.lot = {
+      retractions: lot.retractions + 1,
+      ...(bidders.some(hasCall) && lot.left !== undefined && { left: lot.left }),
+    }
   for (const bidder of bidders) noteClaims(state, auction, bidder)
 }
 

@@ -14,6 +14,7 @@ import { added, count, flag, id, mark, number, optional } from '../../../../../l
 import type { SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
+import { findRehearsalOf } from '../../../../../protocol/practice.ts'
 import { declareCommand, runOnce } from '../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
@@ -191,6 +192,7 @@ export function paddleFor(
   if (sale.sellerId === bidderId) return refuse('own_auction')
   const known = sale.paddleOf(bidderId)
   if (known !== undefined) return known
+  if (isPracticeGuestElsewhere(state, sale, bidderId)) return refuse('not_admitted')
   if (isUnnamedId(bidderId) && (sale.terms.mode ?? sale.terms.sections) !== undefined)
     return refuse('not_admitted')
   if (sale.paddles.length >= limits.paddlesPerSaleMax || sales.rowCount >= limits.saleRowsMax)
@@ -200,6 +202,9 @@ export function paddleFor(
   const fields = { bidderId, status, won: 0, number, ...(group.has('people') && { hasJoined: false }) }
   return sales.addPaddle(new Paddle(sale, sale.paddles.length + 1, fields))
 }
+
+const isPracticeGuestElsewhere = ({ group }: DomainState, sale: Sale, bidderId: SubjectId): boolean =>
+  group.has('own_records') && (findRehearsalOf(bidderId) ?? sale.id) !== sale.id
 
 /** Call before a number is chosen: from then on, the count of paddles does not give the next automatic number. */
 export function startCounting({ changes }: DomainState, sale: Sale): void {

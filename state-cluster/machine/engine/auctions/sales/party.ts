@@ -23,6 +23,12 @@ export function findParty(
 export const listPartyIds = (state: DomainState, auction: Auction, id: SubjectId): SubjectId[] =>
   findParty(state, auction, id)?.map(({ bidderId }) => bidderId) ?? [id]
 
+/** Like `listPartyIds`, but a person with several records is listed once. */
+export function listPeopleOf(state: DomainState, auction: Auction, id: SubjectId): SubjectId[] {
+  const party = findParty(state, auction, id)
+  return party ? [...new Set(party.map(({ person }) => person.bidderId))] : [id]
+}
+
 function rankRow(row: Bidder): number {
   if (row === row.auction.highBidder) return 3
   if (hasBid(row) || row.order > 0) return 2

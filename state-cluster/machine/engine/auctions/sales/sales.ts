@@ -104,6 +104,7 @@ export const paddleRow = record('paddle', {
   hasAsked: added(mark),
   accepted: added(acceptance),
   link: added(paddleLink),
+  insteadOf: added(count),
 })
 
 /** key: sale id/number */
@@ -360,6 +361,8 @@ export class Paddle extends Stored {
   ownNumber: number
   /** Absent: the paddle was never linked. Change it only with `Sale.setLink`. */
   link: PaddleFields['link']
+  /** The place of the absent guest whose seat this bidder has taken. */
+  insteadOf: number | undefined
   readonly bidderId: SubjectId
   /** Whether the staff may see who the bidder is (joining.ts). Absent: the paddle is older than the feature `people`. */
   hasJoined: boolean | undefined
@@ -389,6 +392,7 @@ export class Paddle extends Stored {
     this.place = place
     this.ownNumber = number
     this.link = fields.link
+    this.insteadOf = fields.insteadOf
     this.hasJoined = hasJoined
     this.hasOwnBid = hasOwnBid
     this.isTaxExempt = fields.isTaxExempt
@@ -443,6 +447,7 @@ export class Paddle extends Stored {
       ...(this.hasAsked && { hasAsked: true }),
       ...(this.accepted && { accepted: this.accepted }),
       ...(this.link && { link: this.link }),
+      ...(this.insteadOf !== undefined && { insteadOf: this.insteadOf }),
     })
   }
 }

@@ -1,13 +1,15 @@
 /**
- * check_in: marks a guest as arrived and hands over a paddle, or takes the mark back.
+ * check_in: marks a guest as arrived and hands over a paddle, or takes the mark back. The guest may be a substitute.
  *
- * Replies: done · sale_not_found · not_admitted (no paddle, or a refused one) · state_changed (`arrived`) · bidder_blocked ·
+ * Replies: done · sale_not_found · not_admitted (no paddle, or a refused one) · state_changed (`arrived`, `substituted`) · bidder_blocked ·
  * terms_invalid · paddle_taken. Events: arrival_recorded, and act_done if the paddle changes.
  * Source: docs/reference/spec.md GUEST1.
  */
-import { count, flag, id, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'
+
+import { added, count, flag, id, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, CommandOf, Reply } from '../../../core/domain.ts'
+import { paddleNumberMax } from '../../../../../protocol/limits.ts'
+import type { ApplyContext, CommandOf, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'
 import { admitBidder } from '../../../engine/auctions/sales/paddles.ts'
@@ -15,6 +17,7 @@ import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book, BookPart } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { bookEvent } from '../events.ts'
+import { findAbsentGuest, giveSeatBack, takeSeat } from './substitutes.ts'
 
 const arrival = { guestId: id<SubjectId>(), hasArrived: flag }
 
@@ -38,39 +41,79 @@ const part: BookPart<Map<SubjectId, number>> = {
   },
 }
 
-/** A merged record's arrival counts for the person who remains. */
-export const listArrivals = (book: Book): { guestId: SubjectId; atMs: number }[] =>
-  [...book.part(part)].map(([id, atMs]) => ({ guestId: book.paddleOf(id)?.person.bidderId ?? id, atMs }))
+interface Arrival {
+  readonly guestId: SubjectId
+  readonly atMs: number
+  readonly insteadOf?: SubjectId
+}
 
-export const checkInCommand = declareBookCommand('check_in', 576, {
-  ...arrival,
-  /** The number on the printed paddle. Absent: it stays. */
-  number: optional(count),
-  /** Approves a paddle that is waiting. */
-  approves: flag,
-  /** The sender knows that the guest has arrived. */
-  again: flag,
-}).as({
-  feature: 'one_account',
-  run(context, command) {
-    const { again, guestId, hasArrived, subject: by } = command
-    return withStaffBook(context, command, (book) => {
-      const paddle = book.paddleOf(guestId)
-      if (paddle === undefined) return refuse('not_admitted')
-      const marked = paddle.party.filter(
-        (one) => one.person === paddle.person && book.part(part).has(one.bidderId),
-      )
-      const wasThere = marked.length > 0
-      if (hasArrived && wasThere && !again) return refuseState('arrived')
-      const handed = hasArrived ? handOver(context, paddle.main, command) : undefined
-      if (handed?.ok === false) return handed
-      if (hasArrived !== wasThere)
-        for (const { bidderId } of wasThere ? marked : [paddle])
-          book.append(context, arrivalRecorded, { guestId: bidderId, hasArrived, by })
-      return { ok: true, type: 'done' }
-    })
+/** A merged record's arrival counts for the person who remains. */
+export const listArrivals = (book: Book): Arrival[] =>
+  [...book.part(part)].map(([id, atMs]) => {
+    const paddle = book.paddleOf(id)
+    const insteadOf = paddle && findAbsentGuest(paddle)?.bidderId
+    return { guestId: paddle?.person.bidderId ?? id, atMs, ...(insteadOf && { insteadOf }) }
+  })
+
+const listMarked = (book: Book, { party, person }: Paddle): Paddle[] =>
+  party.filter((one) => one.person === person && book.part(part).has(one.bidderId))
+
+export const checkInCommand = declareBookCommand(
+  'check_in',
+  576,
+  {
+    ...arrival,
+    /** The number on the printed paddle. Absent: it stays. */
+    number: optional(count),
+    /** Approves a paddle that is waiting. */
+    approves: flag,
+    /** The sender knows that the guest has arrived. */
+    again: flag,
+  },
+  {
+    /** `guestId` is new to the sale, and takes the seat of this guest. */
+    insteadOf: added(id<SubjectId>()),
+  },
+).inBook(withStaffBook, {
+  feature: ({ insteadOf }) => (insteadOf === undefined ? 'one_account' : 'own_records'),
+  run(context, book, command) {
+    const { again, guestId, hasArrived, insteadOf, subject: by } = command
+    const paddle =
+      insteadOf === undefined
+        ? (book.paddleOf(guestId) ?? refuse('not_admitted'))
+        : seatSubstitute(context, book, insteadOf, command)
+    if ('ok' in paddle) return paddle
+    const marked = listMarked(book, paddle)
+    const wasThere = marked.length > 0
+    if (hasArrived && wasThere && !again) return refuseState('arrived')
+    const handed = hasArrived ? handOver(context, paddle.main, command) : undefined
+    if (handed?.ok === false) return handed
+    if (hasArrived !== wasThere)
+      for (const one of wasThere ? marked : [paddle]) {
+        book.append(context, arrivalRecorded, { guestId: one.bidderId, hasArrived, by })
+        if (wasThere) giveSeatBack(context.state, one)
+      }
+    return { ok: true, type: 'done' }
   },
 })
+
+/** Checks everything that `handOver` could refuse afterwards. */
+function seatSubstitute(
+  context: ApplyContext,
+  book: Book,
+  absentId: SubjectId,
+  { guestId, hasArrived, number }: CheckIn,
+): Paddle | Rejected {
+  const { state } = context
+  const absent = book.paddleOf(absentId)?.person
+  if (absent === undefined || absent.main.status === 'refused') return refuse('not_admitted')
+  if (!hasArrived || number === 0 || (number ?? 1) > paddleNumberMax) return refuse('terms_invalid')
+  if (absent.main.status === 'blocked' || [absentId, guestId].some((one) => refuseBlocked(state, one)))
+    return refuse('bidder_blocked')
+  if (listMarked(book, absent).length > 0) return refuseState('arrived')
+  context.searched(absent.sale.paddles.length)
+  return takeSeat(state, absent, guestId, number)
+}
 
 function handOver(context: ApplyContext, paddle: Paddle, command: CheckIn): Reply | undefined {
   const { approves, guestId, number = paddle.number, operator, requestId, subject } = command

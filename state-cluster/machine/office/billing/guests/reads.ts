@@ -1,6 +1,6 @@
 /** The reads of arrivals, of what waits for staff, and of a guest's own bill. */
 
-import { count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import { added, count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { listBilledInvoices, sumOpenInvoices } from '../cards/charge.ts'
@@ -20,7 +20,7 @@ const waitingShown = 100
 const arrivals = readOfGroup({
   code: 576,
   args: record('arrivals', { bookId }),
-  answer: list(message('arrival', { guestId: person, atMs: count })),
+  answer: list(message('arrival', { guestId: person, atMs: count, insteadOf: added(person) })),
   scope: ofBook,
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)

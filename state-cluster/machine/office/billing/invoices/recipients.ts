@@ -95,6 +95,14 @@ export class Recipients {
     }
   }
 
+  deleteOf(personId: SubjectId): void {
+    for (const one of this.byPerson.get(personId) ?? []) {
+      this.byExpiry.delete(one)
+      this.changes.drop(one)
+    }
+    this.byPerson.delete(personId)
+  }
+
   *rows(): Iterable<Stored> {
     for (let one = this.byExpiry.firstAfter(undefined); one; one = this.byExpiry.firstAfter(one)) yield one
   }

@@ -3,13 +3,15 @@
  *
  * Events, at the end of any log entry: wins_announced. Source: docs/reference/spec.md LETTER4.
  */
+
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Sale } from '../../../engine/auctions/sales/sales.ts'
 import { listUnfinishedLots } from '../../../engine/auctions/sales/sections/terms.ts'
-import type { BookPart } from '../book.ts'
+import type { Book, BookPart } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { isWinHeld } from '../resale/notices.ts'
+import { listSharers } from '../shared-bills.ts'
 import { winsAnnounced } from './records.ts'
 import { queueLetters } from './send.ts'
 
@@ -17,6 +19,7 @@ interface Win {
   readonly id: string
   readonly auctionId: AuctionId
   readonly bidderId: SubjectId
+  readonly replaces?: string
 }
 
 /** Both are by the id of the purchase. A correction of an announced win is not announced again. */
@@ -72,6 +75,13 @@ function announceInSale(context: ApplyContext, sale: Sale): void {
     const won = open.has(id) ? [] : waiting.filter((_, at) => sectionOf[at] === id)
     if (won.length === 0) continue
     const cause = book.write(context, winsAnnounced, { title, purchaseIds: won.map((one) => one.id) })
-    queueLetters(context, 'SECTION_WON', cause, [...new Set(won.map(({ bidderId }) => bidderId))])
+    const news = state.group.has('own_records') ? won.filter((one) => !wasToldBefore(book, one)) : won
+    queueLetters(context, 'SECTION_WON', cause, [...new Set(news.map(({ bidderId }) => bidderId))])
   }
+}
+
+/** Whether a merge or a link has only moved a win that was announced under another id. */
+function wasToldBefore(book: Book, { bidderId, replaces = '' }: Win): boolean {
+  const toldId = book.part(wins).told.get(replaces)
+  return toldId !== undefined && listSharers(book, bidderId).includes(toldId)
 }

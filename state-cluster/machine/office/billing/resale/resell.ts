@@ -11,7 +11,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { carryDiscount } from '../invoices/carry.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
 import { refuseOffered } from './admission.ts'
-import { correctWinNotice, sendWinNotice, setWinHeld } from './notices.ts'
+import { correctWinNotice, isWinHeld, sendWinNotice, setWinHeld } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded } from './offers.ts'
 import { tellBuyer } from './outcome.ts'
 
@@ -59,6 +59,11 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
   if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
   if (keepsLot && replaced.price !== price) correctWinNotice(context, book, 'WIN_REPRICED', purchase)
+  // A hold follows a merged purchase, so that the win is announced when staff confirm it.
+  if (replaced && resale.isMerge && context.state.group.has('own_records') && isWinHeld(book, replaced)) {
+    setWinHeld(context, book, purchase, true)
+    return purchase
+  }
   const isKnown = keepsLot || (resale.isMerge && book.paddleOf(bidderId)?.link !== undefined)
   const auction = isKnown ? undefined : context.state.auctions.get(lot.auctionId)
   if (auction === undefined) return purchase

@@ -1,0 +1,30 @@
+/** Tells the people on a paddle that somebody has joined or left it. Source: docs/reference/spec.md RECORD3. */
+import type { ApplyContext } from '../../core/domain.ts'
+import type { Paddle } from '../../engine/auctions/sales/sales.ts'
+import { queueMailEntry } from '../../engine/buyers/mail.ts'
+
+declare module '../../core/domain.ts' {
+  interface OutboxKinds {
+    readonly PADDLE_SHARED: true
+    readonly PADDLE_UNSHARED: true
+  }
+}
+
+const always = { isReplaceable: false, isDroppable: false }
+
+export const linkOutboxKinds = {
+  PADDLE_SHARED: { code: 544, ...always },
+  PADDLE_UNSHARED: { code: 545, ...always },
+}
+
+export function tellParty(
+  context: ApplyContext,
+  kind: keyof typeof linkOutboxKinds,
+  members: readonly Paddle[],
+): void {
+  const { group, servers } = context.state
+  const through = servers.leastLoaded()?.id
+  if (through === undefined || !group.has('own_records')) return
+  for (const { bidderId: recipient, sale } of members)
+    if (sale.stage !== 'draft') queueMailEntry(context, { kind, recipient, about: sale.id, through })
+}
