@@ -140,6 +140,8 @@ const unsimulated = [
   'delete_lot',
   'begin_copy',
   'copy_paddles',
+  'copy_guests',
+  'discard_guests',
   'release_lot',
   'receive_lot',
   'recall_lot',
