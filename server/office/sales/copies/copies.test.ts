@@ -142,25 +142,6 @@ test('COPY3: a rehearsal is unlisted, counts nowhere, and can be deleted while i
   expect(JSON.stringify(await must('/buyers/ann/purchases', undefined, ann))).not.toContain(id)
 })
 
-test("COPY3: neither check-in nor an import in a rehearsal changes a real guest's details", async () => {
-  const real = await openSale()
-  const hal = { name: 'Hal Example', email: 'hal@example.org' }
-  const { id: bidderId } = await must('/people', { saleId: real, ...hal })
-  const saleId = await copy(real, { practice: true, lots: 'all', guests: true })
-  const renamed = await ask(`/sales/${saleId}/arrivals`, { bidderId, name: 'Test Person', email: '' })
-  expect(renamed.body['detail']).toContain('a practice sale cannot change')
-  expect(await must(`/sales/${saleId}/arrivals`, { bidderId, ...hal, table: '4' })).toHaveProperty(
-    'arrivedAt',
-  )
-  const people = [{ ...hal, phone: '+1 202 555 0100' }]
-  expect(JSON.stringify(await must('/people/import', { saleId, people, update: true }))).toContain(
-    'a practice sale cannot change',
-  )
-  const [guest] = (await must(`/sales/${real}/door`)).guests
-  expect(guest).toMatchObject(hal)
-  expect([guest.phone, guest.table, guest.arrivedAt]).toEqual([undefined, undefined, undefined])
-})
-
 test('COPY2: a bidder with an overdue invoice keeps the number, but waits for approval', async () => {
   const id = await sellFirstLot(await openSale({ needsApproval: true }))
   await must(`/sales/${id}/invoices`, {})

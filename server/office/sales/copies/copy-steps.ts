@@ -2,9 +2,13 @@
 
 import { letterKinds } from '../../../../protocol/billing/letter-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
+import { belongsTo, formatPracticeGuestId } from '../../../../protocol/practice.ts'
+import { type Cluster, type Command, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
+import { derive } from '../../../engine/http/derived-ids.ts'
 import { isDebt, readItems } from '../../billing/customers/positions.ts'
+import { readPeople } from '../../directory/contacts.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
 import { type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
 
@@ -88,13 +92,48 @@ async function copySomeGuests(cluster: Cluster, work: Copying) {
   const owingNumbers = new Set(
     page.filter(({ bidderId }) => debtors.has(bidderId)).map(({ number }) => number),
   )
-  const paddles = page.flatMap((paddle, at) => {
+  const kept = page.flatMap((paddle, at) => {
     const bidderId = people[at]?.id
     const isKept =
       paddle.status === 'approved' || (paddle.status === 'blocked' && bidderId === paddle.bidderId)
     const status = paddle.status === 'approved' && owingNumbers.has(paddle.number) ? 'waiting' : paddle.status
     return bidderId !== undefined && isKept ? [{ ...paddle, bidderId, status }] : []
   })
+  const paddles = await (work.wishes.practice ? giveToCopies : giveToOriginals)(cluster, work, kept)
+  if ('ok' in paddles) return giveUp(work, paddles)
   const reply = await proposeStep(cluster, to, { type: 'copy_paddles', saleId: to, paddles })
   return reply.ok ? { state: { ...work, afterPaddle: last.number }, isDone: false } : giveUp(work, reply)
+}
+
+type Paddles = Extract<Command, { readonly type: 'copy_paddles' }>['paddles']
+
+/** A practice sale gets its own copy of each guest's record. */
+async function giveToCopies(
+  cluster: Cluster,
+  { from, to }: Copying,
+  paddles: Paddles,
+): Promise<Paddles | Rejected> {
+  if (!(await isFeatureOn(cluster, 'own_records'))) return paddles
+  const nameCopy = (id: SubjectId): SubjectId => formatPracticeGuestId(to, derive('practice guest', to, id))
+  const guests = paddles.map(({ bidderId }) => ({ fromId: bidderId, id: nameCopy(bidderId) }))
+  const reply = await cluster.propose(firstGroup(cluster), { type: 'copy_guests', from, guests })
+  return reply.ok ? paddles.map((paddle) => ({ ...paddle, bidderId: nameCopy(paddle.bidderId) })) : reply
+}
+
+/** A real copy of a practice sale gets the real guests, and none of those who were made up in it. */
+async function giveToOriginals(cluster: Cluster, { to }: Copying, paddles: Paddles): Promise<Paddles> {
+  const copies = await readPeople(
+    cluster,
+    paddles.map(({ bidderId }) => bidderId).filter((id) => !belongsTo(id, to)),
+  )
+  const originals = await readPeople(
+    cluster,
+    copies.flatMap(({ copyOf }) => copyOf ?? []),
+  )
+  return paddles.flatMap((paddle) => {
+    if (belongsTo(paddle.bidderId, to)) return [paddle]
+    const copyOf = copies.find(({ id }) => id === paddle.bidderId)?.copyOf
+    const original = originals.find(({ id }) => id === copyOf)
+    return original ? [{ ...paddle, bidderId: original.mergedInto ?? original.id }] : []
+  })
 }

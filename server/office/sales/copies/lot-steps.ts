@@ -3,6 +3,8 @@
  *
  * Source: docs/reference/spec.md MOVE1 to MOVE3.
  */
+
+import { omit } from 'es-toolkit'
 import type { LotChanges, LotsChangedBody } from '../../../../protocol/copies.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import { lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
@@ -14,6 +16,9 @@ import {
   type LeftLot,
   type Reply,
   reads,
+  type SaleView,
+  type StaffTerms,
+  termsOfSection,
 } from '../../../../state-cluster/index.ts'
 import { copyLotTerms } from './copied-terms.ts'
 
@@ -34,6 +39,8 @@ export interface Carrying extends LotWork {
   readonly to: SaleId
   readonly lots: 'all' | 'unsold' | readonly string[]
   readonly changes: LotChanges
+  /** The reserves that the sender may not see: all, or those outside live sections. Absent: none. */
+  readonly hiddenReserves?: 'all' | 'timed'
 }
 
 export interface Marking extends LotWork {
@@ -60,6 +67,7 @@ const causes: Readonly<Record<string, string>> = {
   sale_not_found: 'the other sale no longer exists',
   not_the_seller: 'you no longer work on the other sale',
   limit_exceeded: 'the other sale has no room for more lots',
+  hidden_reserve: 'it has a reserve that you cannot see: ask a manager, the seller or an operator',
   terms_invalid: 'its terms do not fit the other sale',
 }
 
@@ -124,6 +132,16 @@ async function readPage(cluster: Cluster, { after, from: saleId }: LotWork) {
   return { lots, left: new Map(left.lots.map((one) => [one.lot, one])), next }
 }
 
+/** In the other sale, the sender may have more rights, or could arrange to. A practice sale gets no reserves. */
+function wouldShowReserve(
+  { hiddenReserves, to }: Carrying,
+  source: SaleView,
+  lot: StaffTerms['terms'],
+): boolean {
+  if (lot.reserve === undefined || hiddenReserves === undefined || isPractice(to)) return false
+  return hiddenReserves === 'all' || termsOfSection(source.terms, lot.section).mode !== 'live'
+}
+
 export async function carrySomeLots<Work extends Carrying>(
   { cluster, serverId }: StepContext,
   work: Work,
@@ -138,20 +156,25 @@ export async function carrySomeLots<Work extends Carrying>(
     .filter(({ way }) => way !== undefined)
   // All releases come first, so that the lots arrive in catalogue order.
   const refusals = await Promise.all(
-    chosen.map(async ({ id: auctionId, way }) =>
-      way === 'move'
-        ? readRefusal(
-            await proposeStep(cluster, from, { type: 'release_lot', auctionId, sender, moveId, to }),
-          )
-        : undefined,
-    ),
+    chosen.map(async ({ id: auctionId, terms, way }) => {
+      if (wouldShowReserve(work, source, terms)) return 'hidden_reserve'
+      if (way !== 'move') return undefined
+      return readRefusal(
+        await proposeStep(cluster, from, { type: 'release_lot', auctionId, sender, moveId, to }),
+      )
+    }),
   )
   const outcomes = chosen.map(async ({ id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
     if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
     const reply = await proposeStep(cluster, to, {
       type: 'receive_lot',
       ...{ saleId: to, sender, moveId, from: id, serverId, private: fields },
-      terms: copyLotTerms(terms, source.terms, (target ?? source).terms, changes),
+      terms: copyLotTerms(
+        isPractice(to) ? omit(terms, ['reserve', 'hidesReserve']) : terms,
+        source.terms,
+        (target ?? source).terms,
+        changes,
+      ),
       ...(changes.firstLot !== undefined && { firstLot: changes.firstLot }),
     })
     if (!reply.ok && way === 'move') await restore(cluster, work, lot, { moveId, to })

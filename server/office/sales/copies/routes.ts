@@ -53,7 +53,13 @@ export function copyHandlers(
     listUnsoldLots: (call, _, { id }) => listUnsold(call, id),
     moveLots: async (call, { lots, to, ...changes }, sale) =>
       (await refuseTarget(call, sale, to)) ??
-      changeLots(moving, call, { ...beginWork(call, sale.id), to, lots: lots ?? 'unsold', changes }),
+      changeLots(moving, call, {
+        ...beginWork(call, sale.id),
+        ...limitReserves(call, sale),
+        to,
+        lots: lots ?? 'unsold',
+        changes,
+      }),
     returnLots: (call, { lots }, { id }) =>
       changeLots(marking, call, { ...beginWork(call, id), action: 'return', lots }),
     restoreLots: (call, { lots }, { id }) =>
@@ -70,6 +76,11 @@ export function copyHandlers(
 function beginWork(call: Call, from: SaleId): LotWork {
   const { operator, requestId, subject } = actorOf(call)
   return { sender: { subject, requestId, operator }, from, result: nothingChanged }
+}
+
+function limitReserves({ identity }: Call, sale: SaleView): Pick<Carrying, 'hiddenReserves'> {
+  if (may(identity, 'reserves.read', sale)) return {}
+  return { hiddenReserves: may(identity, 'desk.read', sale) ? 'timed' : 'all' }
 }
 
 /** The content is part of the id, so another request with the same key is not mistaken for a retry. */
@@ -103,6 +114,7 @@ async function copySale(
   const to = `${practice ? practicePrefix : ''}${derive('copy', id)}` as SaleId
   const { refusal, result } = await job.run(id, {
     ...{ ...work, to, askedAtMs, wishes: body, changes: body },
+    ...limitReserves(call, sale),
     lots: lots === 'none' ? [] : lots,
     parts: [
       'settings',
@@ -158,11 +170,14 @@ async function listUnsold({ cluster }: Call, saleId: SaleId): Promise<HttpAnswer
   return jsonAnswer(200, { lots })
 }
 
+/** Runs while the sale still exists, so that a retry can finish it. */
 async function endPractice(cluster: Cluster, saleId: SaleId): Promise<void> {
   for (;;) {
     const reply = await proposeStep(cluster, saleId, { type: 'end_practice', saleId })
-    if (!reply.ok || reply.type !== 'sale_progress' || reply.isDone) return
+    if (!reply.ok || reply.type !== 'sale_progress' || reply.isDone) break
   }
+  if (await isFeatureOn(cluster, 'own_records'))
+    for (const groupId of cluster.groups) await cluster.propose(groupId, { type: 'discard_guests', saleId })
 }
 
 /** If the server dies before this, the old sale still lists the lots as moved, and staff can restore them there. */
