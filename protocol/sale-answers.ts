@@ -142,7 +142,7 @@ export const paddleBody = z.strictObject({
   status: z.enum(paddleStatuses),
   limit: amount.exactOptional().describe('Absent: no limit'),
   exposure: amount.describe(
-    'The sum of `won` and the open bids, as hammer prices. For the bidder, open bids count at their hidden amounts. For the staff, lots that the bidder leads count at their current prices',
+    'The sum of `won` and the open bids, as hammer prices. For the bidder, open bids count at their hidden amounts. For the staff, lots that the bidder leads count at their current prices. This and `won` are 0 for staff who hold neither `money.read` nor `desk.read`',
   ),
   won: amount,
   accepted: z

@@ -14,9 +14,11 @@ export const typedCode = z
   .refine((code) => /^\d{6,8}$/.test(code), { error: codeError })
 
 const staffRole = z
-  .enum(['operator', 'seller', 'bookkeeper'], { error: 'must be operator, seller or bookkeeper' })
+  .enum(['operator', 'seller', 'volunteer', 'bookkeeper'], {
+    error: 'must be operator, seller, volunteer or bookkeeper',
+  })
   .describe(
-    'An operator works on every sale. A seller works on their own sales and those in which they have a job. A bookkeeper reads all money, and changes nothing',
+    'An operator works on every sale. A seller works on their own sales and those in which they have a job. A volunteer has only their jobs. A bookkeeper reads all money, and changes nothing',
   )
 export type StaffRole = z.infer<typeof staffRole>
 
@@ -35,7 +37,14 @@ export const signInBodies = {
   inviteStaff: z.object({
     name: line(nameLengthMax),
     email: email.exactOptional(),
-    role: staffRole.default('operator'),
+    role: staffRole
+      .exactOptional()
+      .describe(
+        'Without it, the person is an operator until an operator gives them a job, and a volunteer from then on',
+      ),
+  }),
+  signOutStaff: z.object({
+    saleId: saleId.exactOptional().describe('For a manager: the sale in which the person has a job'),
   }),
 }
 
@@ -103,3 +112,18 @@ export const staffInvited = signInLink.extend({
   mailed: z.boolean().describe('Whether the mail server accepted a message with the link'),
 })
 export type StaffInvitedBody = z.infer<typeof staffInvited>
+
+const named = z.strictObject({ id: subjectId, name: z.string() })
+
+export const staffSetUp = z.strictObject({
+  sales: list(z.strictObject({ id: saleId, title: z.string(), isOwn: z.boolean() })).describe(
+    'The sales that they created or have a job in. These stay',
+  ),
+  staff: list(named).describe('Staff for whom they made a sign-in link. A removal ends those sessions'),
+  tokens: list(z.string()).describe('The subjects for which they issued tokens. A removal ends those tokens'),
+  guestLinks: count.describe('Guests for whom they made a sign-in link. A removal ends those sessions'),
+  guestsWithAddress: list(named).describe(
+    'Other people to whom they gave their own e-mail address. A removal deletes that address, and signs those people out',
+  ),
+})
+export type StaffSetUpBody = z.infer<typeof staffSetUp>

@@ -4,4 +4,4 @@
  * `server/engine/dispatch/resent-writes.test.ts` finds such writes.
  */
 export const unkeyedWrites =
-  /\/((buyers|invoices|statements)\/[^/]+\/(invitation|send)|mail\/test|email\/start|endpoints\/[^/]+\/rotate|house(\/clock|\/setup\/mail)?|tokens\/revoke|guest-links)(\?|$)/
+  /\/((buyers|invoices|statements)\/[^/]+\/(invitation|send)|mail\/test|email\/start|endpoints\/[^/]+\/rotate|house(\/clock|\/setup\/mail)?|tokens\/(revoke|end-others)|guest-links|sign-out)(\?|$)/

@@ -118,6 +118,14 @@ function reconnect(): void {
   follow()
 }
 
+/** All tabs of a browser act for the same person. */
+function followOtherTabs(): void {
+  if (identities.read()?.id === house.identity?.id) return
+  unsavedForms.clear()
+  reconnect()
+  render()
+}
+
 /** Starts what belongs to an identity and its session. */
 function follow(): void {
   revealElsewhere({
@@ -197,6 +205,8 @@ window.addEventListener('hashchange', async () => {
   window.scrollTo(0, 0)
   main.focus({ preventScroll: true })
 })
+// A page that the browser has frozen or cached misses the first of these.
+for (const type of ['storage', 'pageshow', 'focus']) window.addEventListener(type, followOtherTabs)
 heedBrowser(() => house)
 await waitForNextTask()
 showFrame()

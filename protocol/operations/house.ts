@@ -201,6 +201,20 @@ export const houseOperations = {
     status: 201,
     answer: tokenIssued,
   },
+  endOtherSessions: {
+    method: 'POST',
+    path: '/tokens/end-others',
+    summary:
+      "Ends all of the caller's tokens, and issues a new one. Guests whom they signed in stay signed in",
+    allow: ['seller', 'operator', 'auditor', 'bookkeeper'],
+    resource: 'none',
+    permission: 'token',
+    audit: byCommand(outsideSales, plain),
+    body: 'renewToken',
+    status: 201,
+    answer: tokenIssued,
+    refusals: ['limit_exceeded'],
+  },
   revokeTokens: {
     method: 'POST',
     path: '/tokens/revoke',

@@ -1,7 +1,14 @@
 /** Operations for e-mail sign-in, sign-in links and staff. */
 
 import { saleHistoryBody, saleStaffBody } from '../sale-staff.ts'
-import { emailSignedIn, emailSignInStarted, signInLink, staffInvited, staffList } from '../sign-in.ts'
+import {
+  emailSignedIn,
+  emailSignInStarted,
+  signInLink,
+  staffInvited,
+  staffList,
+  staffSetUp,
+} from '../sign-in.ts'
 import { byCommand, outsideSales, plain } from './effects.ts'
 import { identityOperations } from './identity.ts'
 import { decided, type Operation } from './operation.ts'
@@ -97,10 +104,36 @@ export const signInOperations = {
     answer: signInLink,
     refusals: ['limit_exceeded'],
   },
+  signOutStaff: {
+    method: 'POST',
+    path: '/staff/:id/sign-out',
+    summary:
+      'Signs a member of staff out on all devices. They can sign in again, and their guests stay signed in',
+    allow: ['seller', 'operator'],
+    resource: 'chosen-sale',
+    permission: 'sale.staff',
+    audit: byCommand(outsideSales, plain),
+    body: 'signOutStaff',
+    status: 204,
+    refusals: ['not_found', 'limit_exceeded'],
+  },
+  showStaffSetUp: {
+    method: 'GET',
+    path: '/staff/:id/set-up',
+    summary: 'What a member of staff has set up, and what their removal would end',
+    allow: ['operator'],
+    resource: 'none',
+    permission: 'staff.manage',
+    audit: 'none',
+    status: 200,
+    answer: staffSetUp,
+    refusals: ['not_found'],
+  },
   removeStaff: {
     method: 'DELETE',
     path: '/staff/:id',
-    summary: 'Removes a member of staff and revokes their tokens',
+    summary:
+      'Removes a member of staff, and revokes their tokens and those that they handed out. It is final',
     allow: ['operator'],
     resource: 'none',
     permission: 'staff.manage',

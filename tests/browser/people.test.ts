@@ -263,6 +263,21 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)('SIGNIN9 a registration and a sign-out reach the other tabs', async () => {
+  const { id } = await addLot(withoutMail, 'A shared tablet')
+  const tablet = await browser.newContext({ locale: 'en-US' })
+  const [first, second] = [await tablet.newPage(), await tablet.newPage()]
+  await second.goto(`${withoutMail.url}/#/auction/${id}`)
+  await sees(second, 'Register to bid')
+  await first.goto(`${withoutMail.url}/#/account`)
+  await register(first, 'Tabitha', 'tabitha@example.org')
+  await second.getByRole('button', { name: /Place bid/ }).waitFor()
+  await go(first, '#/account')
+  await press(first, 'Sign out')
+  await press(first.getByRole('dialog'), 'Sign out')
+  await sees(second, 'Register to bid')
+})
+
 test.runIf(here)('a staff session is renewed after half of its life', async () => {
   const wanted = { subject: 'clerk' as SubjectId, roles: ['seller' as const], ttlSeconds: 30 }
   const { token } = await operatorOf(withoutMail).issueToken(wanted)

@@ -106,9 +106,17 @@ test.runIf(hasChromium())(
 
     await openSaleAs(house.operatorToken())
     await go('#/office/staff')
+    await press(/Sign out devices.*Dora/)
+    await page.getByRole('dialog').getByRole('button', { name: 'Sign out', exact: true }).click()
+    await page.getByText('Dora is signed out.').waitFor()
+    await ann.get('/bids')
     await press(/Revoke guest links.*Dora/)
     await page.getByRole('button', { name: 'Revoke guest links', exact: true }).click()
     await page.getByText('The links are revoked.').waitFor()
     await expect(ann.get('/bids')).rejects.toThrow('revoked')
+    await press(/Remove.*Dora/)
+    await page.getByText('Guests who used their QR codes are signed out too: 1 at most.').waitFor()
+    await page.getByRole('dialog').getByRole('button', { name: 'Remove', exact: true }).click()
+    await page.getByRole('row', { name: /Dora/ }).waitFor({ state: 'detached' })
   },
 )

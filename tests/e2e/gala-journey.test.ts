@@ -445,7 +445,7 @@ describe.runIf(canRun).each([
   step('a volunteer joins as a cashier', async () => {
     await openOfficeTab(organiser, 'Staff')
     await organiser.getByLabel('Name', { exact: true }).fill(volunteer)
-    await organiser.getByLabel('Role').selectOption('Seller or clerk')
+    await organiser.getByLabel('Role').selectOption('Volunteer or clerk')
     await findButton(organiser, 'Invite').click()
     cashier = await journey.visit(
       'laptop',

@@ -144,7 +144,7 @@ describe.runIf(hasChromium())('saleroom', () => {
   async function inviteStaff(name: string, email: string): Promise<Page> {
     await manager.getByLabel('Name', { exact: true }).fill(name)
     await manager.getByLabel(/^E-mail/).fill(email)
-    await manager.getByLabel('Role').selectOption('Seller or clerk')
+    await manager.getByLabel('Role').selectOption('Volunteer or clerk')
     await findButton(manager, 'Invite').click()
     const { text } = await mail.next(email)
     await waitForText(manager, `Ask ${name} to scan this code`)

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/page-answers.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
-import { type Identity, identityOf, nameOf } from '../base/identity.ts'
+import { type Identity, identityOf, nameOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
@@ -17,6 +17,7 @@ import { awaitCode } from './code-prompt.tsx'
 import { stopPush } from './push.ts'
 import { WaysIn } from './ways-in.tsx'
 import './account.css'
+import { callRoute } from '../../core/api/call.ts'
 
 export function AccountPage(): JSX.Element {
   const { identity } = useApp()
@@ -108,6 +109,16 @@ function SessionPanel({
     awaitCode()
     app.signOut()
   }
+  async function signOutOthers(): Promise<void> {
+    const question = t`Sign out everywhere except here? Guests whom you checked in stay signed in.`
+    if (!(await app.ask(question, t`Sign out my other devices`))) return
+    const request = callRoute(app.http, 'POST /tokens/end-others', { body: {} })
+    await app.signInWith(
+      request.then(({ token }) => ({ token, name: identity.name ?? '' })),
+      '#/account',
+    )
+    app.say(t`Your other devices are signed out.`, 'good')
+  }
   return (
     <div class="actions">
       <a class="button" href="#/watching">{t`Watch list`}</a>
@@ -118,6 +129,7 @@ function SessionPanel({
           <a class="button" href="#/reports">{t`Reports`}</a>
         </>
       )}
+      {usesOffice(identity) && <ActionButton label={t`Sign out my other devices`} onPress={signOutOthers} />}
       <ActionButton label={t`Sign out`} class="button button-danger" onPress={signOut} />
     </div>
   )

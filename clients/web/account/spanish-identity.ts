@@ -28,4 +28,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Not {0}? Close this and register under your own name.':
     '¿No eres {0}? Cierra esto y regístrate con tu nombre.',
   'End my sessions on all other devices': 'Cerrar mis sesiones en los demás dispositivos',
+  'Sign out my other devices': 'Cerrar sesión en mis otros dispositivos',
+  'Sign out everywhere except here? Guests whom you checked in stay signed in.':
+    '¿Cerrar la sesión en todas partes menos aquí? Los invitados a los que registraste siguen con la sesión abierta.',
+  'Your other devices are signed out.': 'Se cerró la sesión en tus otros dispositivos.',
 }

@@ -14,6 +14,8 @@ export interface Identity {
   readonly expiresAtMs?: number
   /** Epoch ms. */
   readonly issuedAtMs?: number
+  /** A volunteer has jobs in other people's sales, and creates none. */
+  readonly jobsOnly?: true
   /** The display name given at registration. */
   readonly name?: string
 }
@@ -26,6 +28,9 @@ export interface IdentityStore {
 
 export const maySell = (identity: Identity | undefined): boolean =>
   identity?.roles.some((role) => role === 'seller' || role === 'operator') === true
+
+export const mayCreateSales = (identity: Identity | undefined): boolean =>
+  maySell(identity) && !identity?.jobsOnly
 
 export const usesOffice = (identity: Identity | undefined): boolean =>
   maySell(identity) || identity?.roles.includes('bookkeeper') === true
@@ -47,6 +52,7 @@ export function identityOf(token: string, name?: string): Identity | undefined {
     token: trimmed,
     id: claims['sub'],
     roles,
+    ...(claims['jobsOnly'] === true && { jobsOnly: true }),
     ...(typeof expires === 'number' ? { expiresAtMs: expires * 1_000 } : {}),
     ...(typeof issued === 'number' ? { issuedAtMs: issued * 1_000 } : {}),
     ...(name === undefined || name === '' ? {} : { name }),

@@ -15,6 +15,7 @@ import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { describeSavedCard } from '../invoices/words.ts'
 import { confirmDespiteDebts, DebtWarning } from '../staff/debt-warning.tsx'
 import { Contact, Name, Panel } from '../staff/parts.tsx'
+import { useMay } from '../staff/permissions.tsx'
 import { RemovalForm } from '../staff/remove-bids.tsx'
 import { Table } from '../staff/table.tsx'
 import { useAreCardsOn } from './cards/state.ts'
@@ -40,6 +41,7 @@ async function loadPaddles({ http }: App, { id }: SaleBody): Promise<PaddleBody[
 
 export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element {
   const app = useApp()
+  const may = useMay()
   const { currency, id } = sale
   const hasCards = useAreCardsOn()
   const limited = useSignal<PaddleBody | undefined>(undefined)
@@ -93,7 +95,7 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
               paddles.some(({ otherDebts }) => otherDebts) && debtsColumn,
               hasCards && [t`Saved card`, ({ card }) => (card ? describeSavedCard(card) : t`No card`)],
               [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],
-              [
+              (may('money.read') || may('desk.read')) && [
                 t`Committed at current prices`,
                 ({ exposure, linkedTo }) => !linkedTo && money(exposure, currency),
                 'end',

@@ -12,7 +12,7 @@ import { titleLengthMax } from '../../../protocol/limits.ts'
 import type { LotImage } from '../../../protocol/lot-details.ts'
 import { LotCard } from '../auction/lot-card.tsx'
 import { InputError } from '../base/errors.ts'
-import { maySell } from '../base/identity.ts'
+import { mayCreateSales } from '../base/identity.ts'
 import { zoneName } from '../base/local-moment.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -39,9 +39,9 @@ export function SellPage(): JSX.Element {
   const { identity } = useApp()
   useTitle(t`Sell`)
   return (
-    <section class={maySell(identity) ? 'page' : 'page page-narrow'}>
+    <section class={mayCreateSales(identity) ? 'page' : 'page page-narrow'}>
       <PageHead title={t`Sell something`} />
-      {maySell(identity) ? (
+      {mayCreateSales(identity) ? (
         <SellForm />
       ) : (
         <div class="empty">

@@ -31,8 +31,29 @@ export const spanish: Readonly<Record<string, string>> = {
   'The links are revoked.': 'Los enlaces se han revocado.',
   'Sign out every guest who used a QR code from {0}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.':
     '¿Cerrar la sesión de todos los invitados que usaron un código QR de {0}? No se puede deshacer. Quienes hayan pujado necesitarán un código por correo o un código QR de un operador.',
-  'Guests who used their QR codes are signed out too.':
-    'También se cierra la sesión de los invitados que usaron sus códigos QR.',
+  'Volunteer or clerk': 'Voluntario o asistente',
+  'They can do only the jobs that they get on a sale’s Jobs page.':
+    'Solo puede hacer las funciones que se le asignen en la página Funciones de un remate.',
+  'A seller creates and publishes sales of their own, and can have jobs in others.':
+    'Un vendedor crea y publica sus propios remates, y puede tener funciones en otros.',
+  'An operator can do everything that you can.': 'Un operador puede hacer todo lo que tú puedes.',
+  'You have no job yet. Ask a manager to give you one.':
+    'Aún no tienes ninguna función. Pide una a un responsable.',
+  'Sign out devices': 'Cerrar sesiones',
+  'Sign {0} out on all devices? They keep their jobs, and can sign in again by e-mail or with a new QR code. Guests whom they checked in stay signed in.':
+    '¿Cerrar la sesión de {0} en todos sus dispositivos? Conserva sus funciones y puede volver a entrar por correo o con un código QR nuevo. Los invitados a los que registró siguen con la sesión abierta.',
+  '{0} is signed out.': 'Se cerró la sesión de {0}.',
+  'Remove {0} from the staff?': '¿Quitar a {0} del personal?',
+  'They are signed out everywhere. This cannot be undone. For a lost phone, sign their devices out instead.':
+    'Se cierra su sesión en todas partes. No se puede deshacer. Si perdió el teléfono, basta con cerrar sus sesiones.',
+  'Guests who used their QR codes are signed out too: {0} at most.':
+    'También se cierra la sesión de los invitados que usaron sus códigos QR: {0} como máximo.',
+  'Staff who used a link from them must sign in again: {0}.':
+    'Quienes usaron un enlace suyo tendrán que volver a entrar: {0}.',
+  'The tokens that they issued stop working: {0}.': 'Los tokens que emitió dejan de funcionar: {0}.',
+  'These guests were given their e-mail address, which is deleted: {0}.':
+    'A estos invitados les puso su propio correo, que se borra: {0}.',
+  'The sales that they worked on stay: {0}.': 'Los remates en los que trabajó se conservan: {0}.',
   'A bookkeeper reads all money, and changes nothing.':
     'Un contable consulta todo el dinero y no cambia nada.',
   'These people can do almost everything. To give somebody one job, such as the door, use the sale’s Jobs page.':

@@ -10,8 +10,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Already here': 'Ya está',
   'An earlier guest has this e-mail address, so this one is imported without it.':
     'Un invitado anterior tiene este correo, así que este se importa sin él.',
-  'An operator can do everything that you can. A seller or clerk works only on their own sales and those that list them as a clerk.':
-    'Un operador puede hacer todo lo que tú puedes. Un vendedor o asistente solo trabaja en sus remates y en los que figura como asistente.',
   'Ask {0} to scan this code with their phone’s camera.':
     'Pide a {0} que escanee este código con la cámara de su teléfono.',
   'Block in': 'Bloquear en',
@@ -84,8 +82,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Check the address, or show their QR code.': 'Comprueba la dirección o muéstrale su código QR.',
   'Recent failures': 'Fallos recientes',
   Refresh: 'Actualizar',
-  'Remove {0} from the staff? They are signed out everywhere.':
-    '¿Quitar a {0} del personal? Se cerrarán todas sus sesiones.',
   Row: 'Fila',
   'Row {0}: {1}': 'Fila {0}: {1}',
   'same e-mail': 'mismo correo',

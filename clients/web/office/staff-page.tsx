@@ -11,12 +11,21 @@ import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { Contact, Name, PageHead, Panel, SelectField, SignInLink } from '../staff/parts.tsx'
 import { Table } from '../staff/table.tsx'
+import { RemovalDialog, SignOutButton } from './jobs/end-access.tsx'
 import { blameField } from './people/fields.tsx'
 
 const roleWords: Readonly<Record<StaffRole, string>> = {
+  volunteer: t`Volunteer or clerk`,
+  seller: t`Seller`,
   operator: t`Operator`,
-  seller: t`Seller or clerk`,
   bookkeeper: t`Bookkeeper`,
+}
+
+const roleHints: Readonly<Record<StaffRole, string>> = {
+  volunteer: t`They can do only the jobs that they get on a sale’s Jobs page.`,
+  seller: t`A seller creates and publishes sales of their own, and can have jobs in others.`,
+  operator: t`An operator can do everything that you can.`,
+  bookkeeper: t`A bookkeeper reads all money, and changes nothing.`,
 }
 
 interface Invitation {
@@ -34,11 +43,10 @@ export function StaffPage(): JSX.Element {
     shown.value = invitation
     void list.reload()
   }
-  async function remove({ id, name, role }: StaffMemberBody): Promise<void> {
-    const question = t`Remove ${name} from the staff? They are signed out everywhere.`
-    const warning = role === 'seller' ? ` ${t`Guests who used their QR codes are signed out too.`}` : ''
-    if (!(await app.ask(question + warning, t`Remove`))) return
-    await app.http.removeStaff(id).finally(list.reload)
+  const removed = useSignal<StaffMemberBody | undefined>(undefined)
+  function closeRemoval(): void {
+    removed.value = undefined
+    void list.reload()
   }
   async function revokeLinks({ id, name }: StaffMemberBody): Promise<void> {
     const question = t`Sign out every guest who used a QR code from ${name}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.`
@@ -56,7 +64,8 @@ export function StaffPage(): JSX.Element {
           show({ name: member.name, link: await app.http.createStaffSignInLink(member.id) })
         }
       />
-      {member.role === 'seller' && (
+      <SignOutButton {...member} />
+      {(member.role === 'seller' || member.role === 'volunteer') && (
         <ActionButton
           class="button button-small"
           label={t`Revoke guest links`}
@@ -68,7 +77,9 @@ export function StaffPage(): JSX.Element {
         class="button button-small"
         label={t`Remove`}
         about={member.name}
-        onPress={() => remove(member)}
+        onPress={async () => {
+          removed.value = member
+        }}
       />
     </div>
   )
@@ -93,6 +104,7 @@ export function StaffPage(): JSX.Element {
         </Loaded>
       </Panel>
       <InvitePanel onInvited={show} />
+      {removed.value && <RemovalDialog {...removed.value} onClose={closeRemoval} />}
       {shown.value !== undefined && (
         <Dialog title={shown.value.name} onClose={() => show(undefined)}>
           {shown.value.note !== undefined && <p>{shown.value.note}</p>}
@@ -107,12 +119,14 @@ function InvitePanel({ onInvited }: { readonly onInvited: (invitation: Invitatio
   const { http } = useApp()
   const name = useSignal('')
   const email = useSignal('')
-  const role = useSignal<string>('seller')
+  const hasVolunteers = useLoad(() => http.signInMethods()).data?.upgradeWaits !== true
+  const role = useSignal<string>('volunteer')
+  const chosen = (role.value === 'volunteer' && !hasVolunteers ? 'seller' : role.value) as StaffRole
   async function invite(): Promise<void> {
     const address = email.value.trim()
     const member = {
       name: name.value.trim(),
-      role: role.value as StaffRole,
+      role: chosen,
       ...(address !== '' && { email: address }),
     }
     const link = await http.inviteStaff(member).catch(blameField)
@@ -134,12 +148,8 @@ function InvitePanel({ onInvited }: { readonly onInvited: (invitation: Invitatio
           label={t`Role`}
           name="role"
           value={role}
-          options={Object.entries(roleWords)}
-          hint={
-            role.value === 'bookkeeper'
-              ? t`A bookkeeper reads all money, and changes nothing.`
-              : t`An operator can do everything that you can. A seller or clerk works only on their own sales and those that list them as a clerk.`
-          }
+          options={Object.entries(roleWords).filter(([one]) => hasVolunteers || one !== 'volunteer')}
+          hint={roleHints[chosen]}
         />
       </Form>
     </Panel>

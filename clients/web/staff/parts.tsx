@@ -1,7 +1,7 @@
 /** The page frame and small components that the office pages share. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { SignInLinkBody } from '../../../protocol/sign-in.ts'
-import { maySell } from '../base/identity.ts'
+import { mayCreateSales } from '../base/identity.ts'
 import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -59,7 +59,7 @@ export function OfficeTabs({ current }: { readonly current: string }): JSX.Eleme
   // A seller without a sale is about to create one, and will have every job in it.
   const holds = (permission: string): boolean =>
     sales?.length === 0
-      ? maySell(app.identity)
+      ? mayCreateSales(app.identity)
       : sales?.some(({ permissions }) => permissions?.includes(permission)) === true
   const shown: Readonly<Record<string, boolean>> = {
     office: true,

@@ -2,7 +2,7 @@
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 import { bookkeeperPermissions, type Permission } from '../../../protocol/permissions.ts'
-import { maySell } from '../base/identity.ts'
+import { mayCreateSales, maySell } from '../base/identity.ts'
 import { useApp } from '../base/ui/app-context.ts'
 
 /** `undefined` outside a sale, and for operators. The role then decides. */
@@ -11,8 +11,10 @@ export const SalePermissions = createContext<readonly string[] | undefined>(unde
 export function useMay(): (permission: Permission) => boolean {
   const { identity } = useApp()
   const held = useContext(SalePermissions)
-  return (permission) =>
-    held?.includes(permission) ?? (maySell(identity) || bookkeeperPermissions.includes(permission))
+  return (permission) => {
+    if (permission === 'sales.create') return mayCreateSales(identity)
+    return held?.includes(permission) ?? (maySell(identity) || bookkeeperPermissions.includes(permission))
+  }
 }
 
 export function Permitted({

@@ -96,7 +96,7 @@ export const isKeptByPlatform = (permission: Permission, within: Staffed): boole
 /** Whether `who` holds the permission: by a role, or as staff of `within`. */
 export function may(who: Principal, permission: Permission, within?: Staffed): boolean {
   if (permission === 'public' || who === theServer) return true
-  if (who === undefined) return false
+  if (who === undefined || (who.jobsOnly && permission === 'sales.create')) return false
   if (permission === 'token' || holders[permission]?.some((role) => hasRole(who, role))) return true
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
   if (within !== undefined && isKeptByPlatform(permission, within)) return false

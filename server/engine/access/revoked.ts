@@ -9,6 +9,7 @@
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, featureNameOf, type RevokedTokens, reads } from '../../../state-cluster/index.ts'
 import { endedSessionMessage, type Identity, isEndedSession } from '../auth/auth.ts'
+import { findNewestSerial, type Sponsor } from '../auth/sign-outs.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
@@ -26,14 +27,36 @@ export async function awaitRevoked(cluster: Cluster): Promise<RevokedTokens> {
   return await readRevoked(cluster)
 }
 
+/** The time up to which the subject's tokens are ended, or 0. A change of role spares the subject's unused sign-in link. */
+function findCutoff(revoked: RevokedTokens, subject: SubjectId, isOwnLink = false): number {
+  const { allUntilMs, signOuts = [], subjects } = revoked
+  const own = signOuts.filter((one) => one.subject === subject && !(isOwnLink && one.kind === 'role'))
+  return Math.max(
+    allUntilMs,
+    subjects.find(([one]) => one === subject)?.[1] ?? 0,
+    ...own.map(({ atMs }) => atMs),
+  )
+}
+
 /** Whether a credential of this subject, issued at this time, is revoked. */
 export function isRevoked(
-  { allUntilMs, subjects }: RevokedTokens,
+  revoked: RevokedTokens,
   { subject, issuedAtMs }: { readonly subject: SubjectId; readonly issuedAtMs: number },
+  isOwnLink = false,
 ): boolean {
-  const untilMs = Math.max(allUntilMs, subjects.find(([one]) => one === subject)?.[1] ?? 0)
+  const untilMs = findCutoff(revoked, subject, isOwnLink)
   return untilMs > 0 && issuedAtMs <= untilMs
 }
+
+/** The time for a token that must outlive what is revoked so far. It adds 2 ms, because a token's time may be read back one lower. */
+export const dateAfter = (revoked: RevokedTokens, subject: SubjectId, startedMs: number): number =>
+  Math.max(startedMs, findCutoff(revoked, subject) + 2)
+
+/** Only invited staff can be removed. Tokens that other operators issue are for programs, and outlive their issuer's. */
+export const toSponsor = (revoked: RevokedTokens, id: SubjectId): Sponsor | undefined =>
+  id.startsWith(invitedPrefix) ? { id, seen: findNewestSerial(revoked) } : undefined
+
+export const invitedPrefix = 'staff:'
 
 export const revokedAnswer = (): HttpAnswer =>
   problemAnswer('token_invalid', { detail: 'the token was revoked' })

@@ -80,6 +80,10 @@ export function createEnginePolicy(admission: Pick<Admission, 'isFromOperator'>)
             'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
           )
         : undefined,
+    endOtherSessions: (call) =>
+      identityOf(call).isOwn
+        ? undefined
+        : refuseRole('end your sessions at the identity provider that issued this token'),
     renewToken(call) {
       const { isOwn, subject } = identityOf(call)
       return isOwn && !isOutside(subject)

@@ -11,13 +11,16 @@ import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid, propose, senderOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { endSessions } from './end-sessions.ts'
 import {
   awaitRevoked,
+  dateAfter,
   firstGroup,
   isRevoked,
   readRevoked,
   refuseEndedSession,
   revokedAnswer,
+  toSponsor,
 } from './revoked.ts'
 
 interface TokenContext {
@@ -33,6 +36,7 @@ export function tokenHandlers(context: TokenContext) {
   return {
     issueToken: (call, body) => issueToken(context, call, body),
     renewToken: (call) => renewToken(context, call),
+    endOtherSessions: (call) => endOtherSessions(context, call),
     revokeTokens: (call, body) => revokeTokens(context, call, body),
   } satisfies Partial<Handlers>
 }
@@ -56,9 +60,11 @@ async function issueToken(
     role: 'operator',
     ...by,
   })
-  if (isRevoked(await readRevoked(cluster), identityOf(call))) return revokedAnswer()
+  const revoked = await readRevoked(cluster)
+  if (isRevoked(revoked, identityOf(call))) return revokedAnswer()
   const ttlSeconds = body.ttlSeconds ?? config.tokenTtlSeconds
-  const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs)
+  const sponsor = toSponsor(revoked, actor) ?? identityOf(call).sponsor
+  const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs, { sponsor })
   const answer: TokenIssuedBody = { token, subject, roles, expiresAt: expiresAtMs }
   return jsonAnswer(201, answer)
 }
@@ -68,15 +74,41 @@ async function issueToken(
  * there.
  */
 async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
-  const { subject, roles, issuedAtMs, expiresAtMs, link } = identityOf(call)
+  const { subject, roles, issuedAtMs, expiresAtMs } = identityOf(call)
   const startedMs = clock.nowMs()
   if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
   const ended = await refuseEndedSession(cluster, identityOf(call))
   if (ended !== undefined) return ended
   const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
   const ttlSeconds = roles.includes('operator') ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
-  const { token, expiresAtMs: until } = await tokens.issue(subject, roles, ttlSeconds, startedMs, link)
+  const { token, expiresAtMs: until } = await tokens.issue(
+    subject,
+    roles,
+    ttlSeconds,
+    startedMs,
+    identityOf(call),
+  )
   const answer: TokenIssuedBody = { token, subject, roles, expiresAt: until }
+  return jsonAnswer(201, answer)
+}
+
+/** Ends all of the caller's tokens, and issues one that expires when the caller's would have. */
+async function endOtherSessions(
+  { clock, cluster, revoked, tokens }: TokenContext,
+  call: Call,
+): Promise<HttpAnswer> {
+  const caller = identityOf(call)
+  const { expiresAtMs, roles, subject } = caller
+  if (isRevoked(await awaitRevoked(cluster), caller)) return revokedAnswer()
+  const refusal = await endSessions(cluster, subject, senderOf(call, undefined))
+  if (refusal !== undefined) return refusal
+  const after = await readRevoked(cluster)
+  // A revocation that came in between must end the new token too.
+  if (isRevoked({ ...after, signOuts: [] }, caller)) return revokedAnswer()
+  await revoked()
+  const ttlSeconds = Math.max(1, Math.floor((expiresAtMs - clock.nowMs()) / 1000))
+  const issued = await tokens.issue(subject, roles, ttlSeconds, dateAfter(after, subject, 0), caller)
+  const answer: TokenIssuedBody = { token: issued.token, subject, roles, expiresAt: issued.expiresAtMs }
   return jsonAnswer(201, answer)
 }
 

@@ -10,7 +10,7 @@ import type { LinkScope } from './link-scope.ts'
 interface Session {
   readonly subject: SubjectId
   readonly issuedAtMs: number
-  readonly link?: LinkScope
+  readonly link?: LinkScope | undefined
 }
 
 export interface Alias {

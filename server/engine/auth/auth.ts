@@ -31,14 +31,15 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { tokenLengthMax } from '../../../protocol/limits.ts'
 import { type Role, roles } from '../../../protocol/server-frames.ts'
-import { limits } from '../../../state-cluster/index.ts'
+import { limits, type RevokedTokens } from '../../../state-cluster/index.ts'
 import { Aliases } from './aliases.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
 import { isOutside, outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
+import { SignOuts, type Sponsor } from './sign-outs.ts'
 
 /** The subject and the roles of a verified token. */
-export interface Identity {
+export interface Identity extends SessionLimits {
   readonly subject: SubjectId
   /** Distinct roles, in the protocol's order. A client without roles may only watch. */
   readonly roles: readonly Role[]
@@ -47,14 +48,24 @@ export interface Identity {
   readonly issuedAtMs: number
   /** True if this deployment signed the token, and false if an identity provider did. */
   readonly isOwn: boolean
+  /** The newest sign-out that the issuing server knew (sign-outs.ts). */
+  readonly seen?: number
+}
+
+/** The claims that confine a session. A renewal keeps them. */
+export interface SessionLimits {
   /** Present if the token came from a clerk's sign-in link. */
-  readonly link?: LinkScope
+  readonly link?: LinkScope | undefined
+  /** The session ends when this person is removed or their tokens are revoked. */
+  readonly sponsor?: Sponsor | undefined
+  /** A volunteer has jobs in other people's sales, and creates none. */
+  readonly jobsOnly?: true | undefined
 }
 
 /**
  * Revocation cut-offs in epoch ms, for everyone and per subject. Tokens issued up to a cut-off are invalid.
  */
-export interface Revoked {
+export interface Revoked extends Pick<RevokedTokens, 'signOuts'> {
   readonly allUntilMs: number
   readonly subjects: Iterable<readonly [subject: SubjectId, untilMs: number]>
 }
@@ -145,6 +156,7 @@ interface HouseKey {
 
 export class Tokens {
   readonly aliases = new Aliases()
+  readonly signOuts: SignOuts
   /** For the identity of a merged person, the identity that its token states. */
   readonly #stated = new WeakMap<Identity, Identity>()
   readonly #options: TokenOptions
@@ -165,6 +177,7 @@ export class Tokens {
   constructor(options: TokenOptions) {
     const { authority, clock, logger } = options
     this.#options = options
+    this.signOuts = new SignOuts(clock)
     this.useSecrets(options)
     if (authority === undefined) return
     this.#authorityKeys = new KeySource({
@@ -254,7 +267,8 @@ export class Tokens {
   }
 
   /** Replaces the set of revocations. */
-  revoke({ allUntilMs, subjects }: Revoked): void {
+  revoke({ allUntilMs, subjects, ...others }: Revoked): void {
+    this.signOuts.replace(others)
     this.#revokedAllMs = allUntilMs
     this.#revoked = new Map(subjects)
   }
@@ -303,7 +317,8 @@ export class Tokens {
     if (identity.link && this.#isLinkOver(subject, identity.link))
       return 'the sign-in link was replaced or revoked'
     const revokedMs = Math.max(this.#revokedAllMs, this.#revoked.get(subject) ?? 0)
-    return revokedMs > 0 && issuedAtMs <= revokedMs ? 'the token was revoked' : undefined
+    const isRevoked = (revokedMs > 0 && issuedAtMs <= revokedMs) || this.signOuts.ends(identity)
+    return isRevoked ? 'the token was revoked' : undefined
   }
 
   /** Signs a token that is valid for `ttlSeconds` from now. A revocation at or after `issuedAtMs` ends it. */
@@ -312,11 +327,17 @@ export class Tokens {
     granted: readonly Role[],
     ttlSeconds: number,
     issuedAtMs = this.#options.clock.nowMs(),
-    link?: LinkScope,
+    { jobsOnly, link, sponsor }: SessionLimits = {},
   ): Promise<IssuedToken> {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000)
     const expiresAtSeconds = nowSeconds + ttlSeconds
-    const token = await new SignJWT({ roles: [...granted], link })
+    const token = await new SignJWT({
+      roles: [...granted],
+      link,
+      sponsor,
+      jobsOnly,
+      seen: this.signOuts.seen,
+    })
       .setProtectedHeader({ alg: 'HS256', typ: 'JWT' })
       .setIssuer(houseIssuer)
       .setSubject(subject)
@@ -643,13 +664,16 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
   if (!isId(sub)) return undefined
   const claimed: unknown = payload['roles']
   const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
-  const link = payload['link'] as LinkScope | undefined
+  const { jobsOnly, link, seen, sponsor } = payload as Partial<Identity>
   return {
     ...datesOf(payload),
     subject: sub as SubjectId,
     roles: granted,
     isOwn: true,
     ...(link?.saleId && { link }),
+    ...(sponsor?.id && { sponsor }),
+    ...(jobsOnly && { jobsOnly }),
+    ...(typeof seen === 'number' && { seen }),
   }
 }
 

@@ -14,5 +14,7 @@ export interface LinkScope {
 export const findHomeId = (id: string): string => bookIdOfRecord(id) ?? bookIdOfAuction(id as AuctionId)
 
 /** Whether a token may be used for this sale, lot or record. */
-export const reaches = (identity: { readonly link?: LinkScope } | undefined, id: string): boolean =>
-  identity?.link === undefined || findHomeId(id) === identity.link.saleId
+export const reaches = (
+  identity: { readonly link?: LinkScope | undefined } | undefined,
+  id: string,
+): boolean => identity?.link === undefined || findHomeId(id) === identity.link.saleId

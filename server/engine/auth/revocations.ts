@@ -46,12 +46,14 @@ export class Revocations {
 
   /** Polls once. Resolves when the result is in force, or when the read has failed. */
   async look(): Promise<void> {
-    const { changed, cluster, fault } = this.#options
+    const { changed, clock, cluster, fault, tokens } = this.#options
     const [groupId] = cluster.groups
     if (groupId === undefined) return
     try {
+      const startedMs = clock.monotonicMs()
       const house = await cluster.read(reads.house, { groupId })
       await this.#apply(house.revoked)
+      tokens.signOuts.confirm(startedMs)
       if (await this.#ended.catchUp(house)) changed()
     } catch (error) {
       if (!(error instanceof ClusterError)) fault(error, 'revocations')
@@ -86,7 +88,12 @@ export class Revocations {
     await keepOperatorToken()
     // A token issued at the moment of a revocation, by this clock or the leader's, is revoked too, so check
     // again.
-    const latestMs = Math.max(revoked.allUntilMs, ...revoked.subjects.map(([, untilMs]) => untilMs))
+    const { allUntilMs, signOuts = [], subjects } = revoked
+    const latestMs = Math.max(
+      allUntilMs,
+      ...subjects.map(([, ms]) => ms),
+      ...signOuts.map(({ atMs }) => atMs),
+    )
     this.#isTokenDue = madeMs <= latestMs
   }
 }

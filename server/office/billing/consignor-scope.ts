@@ -57,12 +57,12 @@ export async function findScope(
     for (const id of pages.flatMap(({ ids }) => ids)) known.add(id)
   }
   return {
-    mayAdd: assigned.length === 0 || managed.length > 0,
+    mayAdd: (assigned.length === 0 && may(caller, 'sales.create')) || managed.length > 0,
     includes: ({ id, ownerId }) => ownerId === subject || (ownerId === undefined && known.has(id)),
   }
 }
 
-async function readSales(cluster: Cluster): Promise<SaleView[]> {
+export async function readSales(cluster: Cluster): Promise<SaleView[]> {
   const pages = await Promise.all(
     cluster.groups.map((groupId) =>
       readPages((after?: string) => cluster.read(reads.sales, { groupId, limit, ...(after && { after }) })),

@@ -36,6 +36,7 @@ export const peoplePolicy: Policy = {
     addPerson: refuseWithoutSale,
     importPeople: refuseWithoutSale,
     createBuyerSignInLink: refuseBuyerLink,
+    signOutStaff: (call, _, sale) => refuseSignOut(call, sale),
     createOwnSignInLink: (call) => (isOutside(identityOf(call).subject) ? outsideAnswer() : undefined),
   },
 }
@@ -43,6 +44,21 @@ export const peoplePolicy: Policy = {
 function refuseWithoutSale({ identity }: Call, _: unknown, sale: SaleView | undefined): Verdict {
   if (sale !== undefined || may(identity, 'people.manage')) return undefined
   return refuseStaff('a seller adds people to one of their sales: choose the sale (saleId)')
+}
+
+/** A marketplace's independent seller manages a sale too, and could give anybody a job in it. */
+async function refuseSignOut(call: Call, sale: SaleView | undefined): Promise<Verdict> {
+  if (may(call.identity, 'staff.manage')) return undefined
+  const staff = await call.cluster.read(reads.invitedStaff, {})
+  const isColleague = staff.some(({ id }) => id === identityOf(call).subject)
+  const member = staff.find(
+    ({ id, role }) => id === idOf(call) && (role === 'volunteer' || role === 'seller'),
+  )
+  return isColleague && member && sale?.terms.staff?.some(({ id }) => id === member.id)
+    ? undefined
+    : refuseStaff(
+        'a manager signs out only those who have a job in their sale: name it (saleId), or ask an operator',
+      )
 }
 
 /** An address or a webhook would outlast a token from a clerk's link. */

@@ -1,10 +1,14 @@
 /** The conditions on a sale's operations that go beyond their permissions. */
 import { may } from '../../engine/access/policy.ts'
-import { type Policy, refuseStaff } from '../../engine/access/rules.ts'
+import { type Policy, refuseRole, refuseStaff } from '../../engine/access/rules.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 
 export const salesPolicy: Policy = {
   rules: {
+    copySale: ({ identity }) =>
+      may(identity, 'sales.create')
+        ? undefined
+        : refuseRole('a volunteer cannot create a sale: ask an operator'),
     async moveLots(call, { to }, source) {
       const { identity } = call
       const target = await findSale(call, to)

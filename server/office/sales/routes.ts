@@ -325,7 +325,7 @@ async function listPaddles(
   const holders = await readPaddleHolders(sources, identityOf(call), id, views)
   const erased = await findErasedHolders(cluster, views, holders)
   const paddles = found.map(({ paddle, ...alias }) => ({
-    ...staffPaddleBody(id, paddle),
+    ...staffPaddleBody(call.identity, sale, paddle),
     ...pickContact(holders.get(paddle.bidderId)),
     ...(erased.has(paddle.bidderId) && { isErased: true as const }),
     ...alias,
@@ -355,11 +355,14 @@ async function showPaddleToStaff(
   saleId: SaleId,
   bidderId: SubjectId,
 ): Promise<HttpAnswer> {
-  const paddle = await sources.cluster.read(reads.paddle, { saleId, bidderId })
+  const [sale, paddle] = await Promise.all([
+    sources.cluster.read(reads.sale, { saleId }),
+    sources.cluster.read(reads.paddle, { saleId, bidderId }),
+  ])
   // A paddle disappears only with its sale.
-  if (paddle === undefined) return problemAnswer('sale_not_found')
+  if (sale === undefined || paddle === undefined) return problemAnswer('sale_not_found')
   const holders = await readPaddleHolders(sources, identityOf(call), saleId, [paddle])
-  const [body] = await addCards(call.cluster, [staffPaddleBody(saleId, paddle)])
+  const [body] = await addCards(call.cluster, [staffPaddleBody(call.identity, sale, paddle)])
   return jsonAnswer(200, { ...body, ...pickContact(holders.get(bidderId)) })
 }
 

@@ -16,7 +16,7 @@ import {
   type SaleView,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
-import { isStaff, listPermissions, type Principal } from '../../engine/access/policy.ts'
+import { isStaff, listPermissions, may, type Principal } from '../../engine/access/policy.ts'
 import { buildSoftClose } from '../../engine/auctions/auction-terms.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -24,11 +24,14 @@ import { describeCard, readSavedCards } from '../billing/provider-payments.ts'
 
 /**
  * A paddle as staff see it, with its exposure at public prices. An older state node does not report that, so
- * only won lots count.
+ * only won lots count. The door does not see what a guest has spent.
  */
-export function staffPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+export function staffPaddleBody(who: Principal, sale: SaleView, paddle: PaddleView): PaddleBody {
   const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
-  return { ...ownPaddleBody(saleId, paddle), exposure, openLots }
+  const body = { ...ownPaddleBody(sale.id, paddle), exposure, openLots }
+  if (may(who, 'money.read', sale) || may(who, 'desk.read', sale)) return body
+  const { deposit: _, ...atDoor } = body
+  return { ...atDoor, exposure: 0, won: 0, openLots: [] }
 }
 
 export function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {

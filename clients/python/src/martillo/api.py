@@ -846,8 +846,16 @@ class Api:
         """Creates a new one-time link for a member of staff."""
         return cast(models.SignInLink, await self._house.request("POST", path_of("staff", id, "sign-in-link"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def sign_out_staff(self, id: str, body: models.SignOutStaffRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
+        """Signs a member of staff out on all devices. They can sign in again, and their guests stay signed in."""
+        return cast(None, await self._house.request("POST", path_of("staff", id, "sign-out"), result="none", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def show_staff_set_up(self, id: str) -> models.StaffSetUp:
+        """What a member of staff has set up, and what their removal would end."""
+        return cast(models.StaffSetUp, await self._house.request("GET", path_of("staff", id, "set-up"), result="json"))
+
     async def remove_staff(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
-        """Removes a member of staff and revokes their tokens."""
+        """Removes a member of staff, and revokes their tokens and those that they handed out. It is final."""
         return cast(None, await self._house.request("DELETE", path_of("staff", id), result="none", key=idempotency_key, headers=headers))
 
     async def list_sale_staff(self, id: str) -> models.ListSaleStaffResponse:
@@ -1153,6 +1161,10 @@ class Api:
     async def renew_token(self, body: models.RenewTokenRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.TokenIssued:
         """Issues a new token with the same subject, roles and lifetime as the caller's."""
         return cast(models.TokenIssued, await self._house.request("POST", path_of("tokens", "renew"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def end_other_sessions(self, body: models.RenewTokenRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.TokenIssued:
+        """Ends all of the caller's tokens, and issues a new one. Guests whom they signed in stay signed in."""
+        return cast(models.TokenIssued, await self._house.request("POST", path_of("tokens", "end-others"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def revoke_tokens(self, body: models.RevokeTokensRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.TokensRevoked:
         """Revokes the tokens of one subject or of everyone, issued up to a given time or up to now."""

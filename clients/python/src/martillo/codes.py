@@ -61,7 +61,7 @@ PRIVATE_EVENTS = frozenset(
 )
 
 # The paths of the writes that their idempotency key does not protect.
-UNKEYED_WRITES = r"\/((buyers|invoices|statements)\/[^/]+\/(invitation|send)|mail\/test|email\/start|endpoints\/[^/]+\/rotate|house(\/clock|\/setup\/mail)?|tokens\/revoke|guest-links)(\?|$)"
+UNKEYED_WRITES = r"\/((buyers|invoices|statements)\/[^/]+\/(invitation|send)|mail\/test|email\/start|endpoints\/[^/]+\/rotate|house(\/clock|\/setup\/mail)?|tokens\/(revoke|end-others)|guest-links|sign-out)(\?|$)"
 
 # Decimal places of the currencies that do not have two.
 MINOR_DIGITS: dict[str, int] = {

@@ -3054,7 +3054,7 @@ CreateSignInLinkRequest = TypedDict("CreateSignInLinkRequest", {
 InviteStaffRequest = TypedDict("InviteStaffRequest", {
     "name": "str",
     "email": "NotRequired[str]",
-    "role": "NotRequired[Literal['operator', 'seller', 'bookkeeper']]",
+    "role": "NotRequired[Literal['operator', 'seller', 'volunteer', 'bookkeeper']]",
 })
 
 StaffInvited = TypedDict("StaffInvited", {
@@ -3070,12 +3070,35 @@ _StaffList_staff = TypedDict("_StaffList_staff", {
     "id": "str",
     "name": "str",
     "email": "NotRequired[str]",
-    "role": "Literal['operator', 'seller', 'bookkeeper']",
+    "role": "Literal['operator', 'seller', 'volunteer', 'bookkeeper']",
     "invitedAt": "int",
 })
 
 StaffList = TypedDict("StaffList", {
     "staff": "list[_StaffList_staff]",
+})
+
+SignOutStaffRequest = TypedDict("SignOutStaffRequest", {
+    "saleId": "NotRequired[str]",
+})
+
+_StaffSetUp_sales = TypedDict("_StaffSetUp_sales", {
+    "id": "str",
+    "title": "str",
+    "isOwn": "bool",
+})
+
+_StaffSetUp_staff = TypedDict("_StaffSetUp_staff", {
+    "id": "str",
+    "name": "str",
+})
+
+StaffSetUp = TypedDict("StaffSetUp", {
+    "sales": "list[_StaffSetUp_sales]",
+    "staff": "list[_StaffSetUp_staff]",
+    "tokens": "list[str]",
+    "guestLinks": "int",
+    "guestsWithAddress": "list[_StaffSetUp_staff]",
 })
 
 _ListSaleStaffResponse_staff = TypedDict("_ListSaleStaffResponse_staff", {
@@ -3085,14 +3108,9 @@ _ListSaleStaffResponse_staff = TypedDict("_ListSaleStaffResponse_staff", {
     "isAuctioneer": "bool",
 })
 
-_ListSaleStaffResponse_available = TypedDict("_ListSaleStaffResponse_available", {
-    "id": "str",
-    "name": "str",
-})
-
 ListSaleStaffResponse = TypedDict("ListSaleStaffResponse", {
     "staff": "list[_ListSaleStaffResponse_staff]",
-    "available": "list[_ListSaleStaffResponse_available]",
+    "available": "list[_StaffSetUp_staff]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 

@@ -383,7 +383,9 @@ function ClerkFields({ clerks }: { readonly clerks: Bound<string> }): JSX.Elemen
   const { http } = useApp()
   const isOperator = useIsOperator()
   const invited = useLoad(async () =>
-    isOperator ? (await http.staff()).staff.filter(({ role }) => role === 'seller') : [],
+    isOperator
+      ? (await http.staff()).staff.filter(({ role }) => role === 'seller' || role === 'volunteer')
+      : [],
   )
   const bindClerk = (id: string): Bound<boolean> => ({
     get value() {

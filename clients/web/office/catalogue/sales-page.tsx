@@ -50,7 +50,11 @@ export function SalesPage(): JSX.Element {
             <Table
               rows={rows}
               keyOf={({ id }) => id}
-              empty={t`You have no sales yet. Create one below.`}
+              empty={
+                app.identity?.jobsOnly
+                  ? t`You have no job yet. Ask a manager to give you one.`
+                  : t`You have no sales yet. Create one below.`
+              }
               columns={[
                 [
                   t`Sale`,

@@ -55,8 +55,10 @@ export function SaleCopyActions({
   }
   return (
     <div class="actions">
-      <ActionButton label={t`Copy this sale`} onPress={open('copy')} />
-      {!sale.practice && <ActionButton label={t`Rehearse`} onPress={open('practice')} />}
+      {may('sales.create') && <ActionButton label={t`Copy this sale`} onPress={open('copy')} />}
+      {may('sales.create') && !sale.practice && (
+        <ActionButton label={t`Rehearse`} onPress={open('practice')} />
+      )}
       {!sale.practice && (isOver || sale.hidden) && (
         <ActionButton
           label={sale.hidden ? t`List this sale again` : t`Hide this sale`}

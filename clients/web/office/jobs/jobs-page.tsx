@@ -12,6 +12,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { SaleFrame } from '../checkout/sale-frame.tsx'
+import { SignOutButton } from './end-access.tsx'
 import { describeJobs, jobWords } from './words.ts'
 
 interface Member {
@@ -60,12 +61,17 @@ export function JobsPage({ saleId }: { readonly saleId: string }): JSX.Element {
                 [
                   t`Actions`,
                   (member) => (
-                    <ActionButton
-                      class="button button-small"
-                      label={t`Choose jobs`}
-                      about={member.name ?? member.id}
-                      onPress={edit(member)}
-                    />
+                    <div class="actions">
+                      <ActionButton
+                        class="button button-small"
+                        label={t`Choose jobs`}
+                        about={member.name ?? member.id}
+                        onPress={edit(member)}
+                      />
+                      {member.name !== undefined && member.jobs?.[0] && (
+                        <SignOutButton id={member.id} name={member.name} saleId={saleId} />
+                      )}
+                    </div>
                   ),
                   'end',
                 ],

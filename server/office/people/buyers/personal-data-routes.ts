@@ -14,6 +14,7 @@ import {
   reads,
   type SaleView,
 } from '../../../../state-cluster/index.ts'
+import { theServer } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { wireStanding } from '../../../engine/frames/frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
@@ -78,7 +79,6 @@ async function exportBuyer(sources: DebtSources, call: Call, nowMs: number): Pro
   const offers = isReady ? await readOffersTo(cluster, id, nowMs) : []
   const { invoices = [], pledges = [] } = isReady ? await readBillsOf(call, id) : {}
   const { endpoint, endpoints = [], interests = [] } = buyer ?? {}
-  const paddleBody = isOwn ? ownPaddleBody : staffPaddleBody
   const answer: BuyerExportBody = {
     id,
     ...(person && (await describePerson(sources, person))),
@@ -93,7 +93,7 @@ async function exportBuyer(sources: DebtSources, call: Call, nowMs: number): Pro
     endpoints: endpoints.map((one) => endpointBody(one)),
     watching,
     paddles: paddles.map(({ paddle, sale }) => ({
-      ...paddleBody(sale.id, paddle),
+      ...(isOwn ? ownPaddleBody(sale.id, paddle) : staffPaddleBody(theServer, sale, paddle)),
       saleTitle: sale.terms.title,
     })),
     bids: bids.entries,

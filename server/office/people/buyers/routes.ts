@@ -132,7 +132,7 @@ async function registerBuyer(
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
   const ttlSeconds = ttlOf(context, identity)
-  const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity?.link)
+  const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity)
   context.emailSignIn.tellOldAddress(call, known, person)
   context.emailSignIn.confirmNewAddress(call, known, person)
   const answer: BuyerRegisteredBody = {

@@ -110,7 +110,7 @@ export async function checkCode(
 ): Promise<EmailCodeCheckedBody | HttpAnswer> {
   const { clock, cluster, emailSignIn, tokens } = context
   const atMs = clock.nowMs()
-  const proved = await emailSignIn.proveAddress(call, { code, email })
+  const proved = await emailSignIn.proveAddress(call, { code, email, signOutOthers })
   if ('status' in proved) return proved
   const { buyerIds, ...staff } = proved
   const ids = buyerIds.filter((id) => id !== proved.staff?.id)

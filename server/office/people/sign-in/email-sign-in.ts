@@ -15,8 +15,9 @@ import type { EmailCodeCheckedBody } from '../../../../protocol/identity.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { EmailSignInStartedBody, SignedInAccount } from '../../../../protocol/sign-in.ts'
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../../../state-cluster/index.ts'
+import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
-import { firstGroup } from '../../../engine/access/revoked.ts'
+import { dateAfter, firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
 import type { Admission } from '../../../engine/auth/admission.ts'
 import { bearerToken, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
@@ -157,7 +158,7 @@ export class EmailSignIn {
   /** Uses a code up, and returns everybody who has the address. */
   async proveAddress(
     call: Call,
-    { email, code }: HttpBodyOf<'finishEmailSignIn'>,
+    { email, code, signOutOthers = false }: HttpBodyOf<'checkEmailCode'>,
     command: { type: 'prove_address' } | { type: 'try_sign_in_code'; nowMs: number } = {
       type: 'prove_address',
     },
@@ -179,7 +180,8 @@ export class EmailSignIn {
     if (!reply.ok || (reply.type !== 'code_tried' && reply.type !== 'address_proved'))
       return wrongCodeAnswer()
     const buyerIds = reply.type === 'address_proved' ? reply.buyerIds : reply.buyerId ? [reply.buyerId] : []
-    const staff = await this.#signInStaff(call, reply.staffId, startedMs)
+    const staff = await this.#signInStaff(call, reply.staffId, startedMs, signOutOthers)
+    if (staff !== undefined && 'status' in staff) return staff
     if (buyerIds.length === 0 && staff === undefined) return wrongCodeAnswer()
     for (const buckets of [this.#attempts, this.#starts, this.#confirmations])
       buckets.charge(client, clock.monotonicMs(), -1)
@@ -198,13 +200,27 @@ export class EmailSignIn {
   async #signInStaff(
     { cluster }: Call,
     id: SubjectId | undefined,
-    issuedAtMs: number,
-  ): Promise<SignedInAccount | undefined> {
-    const member = id && (await cluster.read(reads.invitedStaff, {})).find((one) => one.id === id)
-    if (!member) return undefined
-    const { roles } = grantFor(member.id, member.role)
-    const { token } = await this.#context.tokens.issue(member.id, roles, staffSessionSeconds, issuedAtMs)
-    return { token, id: member.id, name: member.name }
+    startedMs: number,
+    signsOutOthers: boolean,
+  ): Promise<SignedInAccount | HttpAnswer | undefined> {
+    if (id === undefined) return undefined
+    const { revoked, tokens } = this.#context
+    let issuedAtMs = startedMs
+    if (signsOutOthers && (await isFeatureOn(cluster, 'own_records'))) {
+      const refusal = await endSessions(cluster, id, { subject: id })
+      if (refusal !== undefined) return refusal
+      await revoked()
+      const ended = await readRevoked(cluster)
+      // A removal that came in between must end the new token too.
+      if (isRevoked({ ...ended, signOuts: [] }, { subject: id, issuedAtMs })) return undefined
+      issuedAtMs = dateAfter(ended, id, startedMs)
+    }
+    const member = (await cluster.read(reads.invitedStaff, {})).find((one) => one.id === id)
+    if (member === undefined) return undefined
+    const { roles } = grantFor(id, member.role)
+    const jobsOnly = member.role === 'volunteer' || undefined
+    const { token } = await tokens.issue(id, roles, staffSessionSeconds, issuedAtMs, { jobsOnly })
+    return { token, id, name: member.name }
   }
 
   /** For the proven owner of a record. `startedMs` is a time before the command that proved it (revoked.ts). */

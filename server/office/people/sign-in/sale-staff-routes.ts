@@ -2,39 +2,63 @@
 import { type AuctionId, isId, type SubjectId } from '../../../../protocol/ids.ts'
 import type { SaleStaffBody } from '../../../../protocol/sale-staff.ts'
 import { limits, reads, type SaleView } from '../../../../state-cluster/index.ts'
+import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
 import { readStaffNames } from '../../../engine/access/staff-names.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
-import { actorOf, invalid } from '../../../engine/http/call-parts.ts'
+import { actorOf, invalid, senderOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { findMember, type StaffAccessContext } from './staff-access.ts'
 
 const details = {
   terms_invalid: 'the seller of a sale has every job in it',
   limit_exceeded: `a sale can have ${limits.auctioneersMax} staff: take somebody's jobs away first`,
 }
 
-export const saleStaffHandlers = {
-  listSaleStaff: (call, _, sale) => listSaleStaff(call, sale),
-  async setSaleStaff(call, { jobs }, { id: saleId }) {
-    const { cluster, params } = call
-    const staffId = params['subject'] as SubjectId
-    if (!isId(staffId)) return invalid('the path must end with the id of a member of staff')
-    if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
-    const groupId = cluster.groupOf(saleId as string as AuctionId)
-    const reply = await cluster.propose(groupId, {
-      type: 'set_sale_staff',
-      ...actorOf(call),
-      saleId,
-      staffId,
-      jobs,
-    })
-    if (!reply.ok) return rejectionAnswer(reply, { details })
-    const sale = await cluster.read(reads.sale, { saleId })
-    return sale === undefined ? problemAnswer('sale_not_found') : listSaleStaff(call, sale)
-  },
-} satisfies Partial<Handlers>
+export const saleStaffHandlers = (context: StaffAccessContext) =>
+  ({
+    listSaleStaff: (call, _, sale) => listSaleStaff(call, sale),
+    async setSaleStaff(call, { jobs }, { id: saleId }) {
+      const { cluster, params } = call
+      const staffId = params['subject'] as SubjectId
+      if (!isId(staffId)) return invalid('the path must end with the id of a member of staff')
+      if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
+      const groupId = cluster.groupOf(saleId as string as AuctionId)
+      const reply = await cluster.propose(groupId, {
+        type: 'set_sale_staff',
+        ...actorOf(call),
+        saleId,
+        staffId,
+        jobs,
+      })
+      if (!reply.ok) return rejectionAnswer(reply, { details })
+      const refusal = jobs.length > 0 ? await limitToJobs(context, call, staffId) : undefined
+      if (refusal !== undefined) return refusal
+      const sale = await cluster.read(reads.sale, { saleId })
+      return sale === undefined ? problemAnswer('sale_not_found') : listSaleStaff(call, sale)
+    },
+  }) satisfies Partial<Handlers>
+
+/** An operator holds every job. So one who was invited without a role, and now gets a job from an operator, was meant as a volunteer. */
+async function limitToJobs(
+  { revoked }: StaffAccessContext,
+  call: Call,
+  staffId: SubjectId,
+): Promise<HttpAnswer | undefined> {
+  const { cluster, identity } = call
+  if (!may(identity, 'staff.manage') || identity?.subject === staffId) return undefined
+  const member = await findMember(call, staffId)
+  if (!member?.hasDefaultRole) return undefined
+  const { hasDefaultRole: _, invitedAtMs: __, ...details } = member
+  const by = senderOf(call, undefined)
+  await cluster.propose(firstGroup(cluster), { type: 'add_staff', ...details, role: 'volunteer', by })
+  const refusal = await endSessions(cluster, staffId, by, 'role')
+  await revoked()
+  return refusal
+}
 
 async function listSaleStaff({ cluster, identity }: Call, sale: SaleView): Promise<HttpAnswer> {
   const { auctioneers, staff: withJobs = [] } = sale.terms
@@ -48,7 +72,9 @@ async function listSaleStaff({ cluster, identity }: Call, sale: SaleView): Promi
   // A marketplace's independent sellers must not learn who works for the operator.
   const isColleague = may(identity, 'staff.manage') || invited.some(({ id }) => id === identity?.subject)
   const available = (isColleague && may(identity, 'sale.staff', sale) ? invited : [])
-    .filter(({ id, role }) => role === 'seller' && id !== sale.sellerId && !ids.has(id))
+    .filter(
+      ({ id, role }) => (role === 'seller' || role === 'volunteer') && id !== sale.sellerId && !ids.has(id),
+    )
     .map(({ id, name }) => ({ id, name }))
   return jsonAnswer(200, { staff, available } satisfies SaleStaffBody)
 }

@@ -12,11 +12,13 @@ import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
 import { type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import {
+  dateAfter,
   firstGroup,
   isRevoked,
   readRevoked,
   readTokensValidAfter,
   revokedAnswer,
+  toSponsor,
 } from '../../../engine/access/revoked.ts'
 import { hasRole, type Tokens } from '../../../engine/auth/auth.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
@@ -119,7 +121,11 @@ export async function redeemLink(
   const { sinceMs = 0 } = reply
   if (sinceMs > 0) tokens.endLinkSessions(holder, sinceMs)
   const revoked = await readRevoked(cluster)
-  if ([holder, issuer].some((subject) => isRevoked(revoked, { subject, issuedAtMs }))) return undefined
+  if (
+    isRevoked(revoked, { subject: holder, issuedAtMs }, true) ||
+    isRevoked(revoked, { subject: issuer, issuedAtMs })
+  )
+    return undefined
   const isGuest = roles.every((role) => role === 'bidder')
   const person = isGuest
     ? await cluster.read(reads.buyer, { buyerId: holder })
@@ -127,13 +133,18 @@ export async function redeemLink(
   if (isGuest && (person === undefined || issuedAtMs <= (await readTokensValidAfter(cluster, holder))))
     return undefined
   if (issuerRole === 'seller' && (await needsOperator(cluster, issuer, holder))) return undefined
+  const isVolunteer = person !== undefined && 'role' in person && person.role === 'volunteer'
   const ttlSeconds = isGuest ? config.tokenTtlSeconds : staffSessionSeconds
   const { token } = await tokens.issue(
     holder,
-    roles,
+    isVolunteer ? ['seller'] : roles,
     ttlSeconds,
-    startedMs,
-    saleId && { saleId, issuer, sinceMs },
+    dateAfter(revoked, holder, startedMs),
+    {
+      link: saleId && { saleId, issuer, sinceMs },
+      sponsor: issuer === holder ? undefined : toSponsor(revoked, issuer),
+      jobsOnly: isVolunteer || undefined,
+    },
   )
   return { token, ...(person !== undefined && { name: person.name }) }
 }

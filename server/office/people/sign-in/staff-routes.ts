@@ -1,9 +1,9 @@
-/** HTTP handlers that invite, list and remove staff. */
+/** HTTP handlers that invite and list staff. */
 import { isolate, layOutMail } from '../../../../lib/mail/layout.ts'
 import type { Mailer } from '../../../../lib/mail/mailer.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { StaffInvitedBody, StaffListBody, StaffRole } from '../../../../protocol/sign-in.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import {
@@ -12,42 +12,49 @@ import {
   isPeopleOn,
   peopleOffAnswer,
 } from '../../../engine/access/features.ts'
-import { firstGroup } from '../../../engine/access/revoked.ts'
+import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
-import { identityOf, senderOf } from '../../../engine/http/call-parts.ts'
+import { senderOf } from '../../../engine/http/call-parts.ts'
 import { buyerIdOf } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { saleStaffHandlers } from './sale-staff-routes.ts'
 import { createLink, type LinkContext, respondWithLink } from './sign-in-links.ts'
+import {
+  findMember,
+  noSuchMember,
+  readStaff,
+  type StaffAccessContext,
+  staffAccessHandlers,
+} from './staff-access.ts'
 
 const invitationDays = 7
 /** How long the response waits for the mail server. It contains the link either way. */
 const mailWaitMs = 5_000
 
-interface StaffContext extends LinkContext {
+interface StaffContext extends LinkContext, StaffAccessContext {
   readonly logger: Logger
   readonly mailer: Mailer | undefined
-  /** Applies the latest revocations to this server. */
-  readonly revoked: () => Promise<void>
 }
+
+const tokenRoles = {
+  operator: ['operator', 'seller'],
+  seller: ['seller'],
+  volunteer: ['seller'],
+  bookkeeper: ['bookkeeper'],
+} as const
 
 export const grantFor = (holder: SubjectId, role: StaffRole) => ({
   holder,
-  roles: role === 'operator' ? (['operator', 'seller'] as const) : [role],
+  roles: tokenRoles[role],
   lifeMs: invitationDays * 86_400_000,
 })
-
-const readStaff = async ({ cluster }: Call) =>
-  (await isPeopleOn(cluster)) ? cluster.read(reads.invitedStaff, {}) : []
-
-const findMember = async (call: Call) => (await readStaff(call)).find(({ id }) => id === call.params['id'])
 
 export function staffHandlers(context: StaffContext) {
   return {
     inviteStaff: (call, body) => inviteStaff(context, call, body),
     listStaff: async (call) => {
-      const staff = (await readStaff(call)).map(({ invitedAtMs, ...member }) => ({
+      const staff = (await readStaff(call)).map(({ hasDefaultRole: _, invitedAtMs, ...member }) => ({
         ...member,
         invitedAt: invitedAtMs,
       }))
@@ -55,13 +62,11 @@ export function staffHandlers(context: StaffContext) {
     },
     createStaffSignInLink: async (call) => {
       const member = await findMember(call)
-      if (member === undefined)
-        return problemAnswer('not_found', { detail: 'there is no such member of staff' })
+      if (member === undefined) return noSuchMember()
       return respondWithLink(context, call, grantFor(member.id, member.role))
     },
-    ...saleStaffHandlers,
-    revokeGuestLinks: (call) => revokeGuestLinks(context, call),
-    removeStaff: (call) => removeStaff(context, call),
+    ...saleStaffHandlers(context),
+    ...staffAccessHandlers(context),
   } satisfies Partial<Handlers>
 }
 
@@ -74,11 +79,18 @@ async function inviteStaff(
   if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
   if (body.role === 'bookkeeper' && !(await isFeatureOn(cluster, 'staff_jobs')))
     return featureOffAnswer('staff_jobs')
-  const id = `staff:${buyerIdOf(identityOf(call).subject, call.requestId, JSON.stringify(body))}` as SubjectId
+  const hasVolunteers = await isFeatureOn(cluster, 'own_records')
+  if (body.role === 'volunteer' && !hasVolunteers) return featureOffAnswer('own_records')
+  const member = { ...body, role: body.role ?? 'operator' }
   const by = senderOf(call, undefined)
-  const reply = await cluster.propose(firstGroup(cluster), { type: 'add_staff', id, ...body, by })
+  const id = (invitedPrefix + buyerIdOf(by.subject, call.requestId, JSON.stringify(member))) as SubjectId
+  const reply = await cluster.propose(firstGroup(cluster), {
+    type: 'add_staff',
+    ...{ id, ...member, by },
+    ...(hasVolunteers && body.role === undefined && { hasDefaultRole: true }),
+  })
   if (!reply.ok) return problemAnswer(reply.code, { detail: 'the staff list is full: remove someone first' })
-  const link = await createLink(context, call, grantFor(id, body.role))
+  const link = await createLink(context, call, grantFor(id, member.role))
   if (!('url' in link)) return link
   // Mail scanners open links and run their scripts, so this form of the link makes the page wait for a button.
   const mailed = await mailInvitation(context, body, `${link.url}/confirm`)
@@ -114,29 +126,4 @@ async function mailInvitation(
     const cancel = clock.setTimer(mailWaitMs, () => resolve(false))
     void sent.then(resolve).finally(cancel)
   })
-}
-
-async function revokeGuestLinks({ cluster, revoked }: StaffContext, call: Call): Promise<HttpAnswer> {
-  const issuer = call.params['id'] as SubjectId
-  if (!isId(issuer)) return problemAnswer('not_found')
-  if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
-  await cluster.propose(firstGroup(cluster), { type: 'revoke_links', issuer, by: senderOf(call, undefined) })
-  await revoked()
-  return { status: 204, headers: {}, body: '' }
-}
-
-/** Revokes first, so that a failure leaves the person on the list and the request can be retried. */
-async function removeStaff({ cluster, revoked }: StaffContext, call: Call): Promise<HttpAnswer> {
-  const member = await findMember(call)
-  if (member !== undefined) {
-    const [groupId, by] = [firstGroup(cluster), senderOf(call, undefined)]
-    const reply = await cluster.propose(groupId, { type: 'revoke_tokens', subject: member.id, by })
-    if (!reply.ok)
-      return problemAnswer(reply.code, {
-        detail: "too many subjects have revoked tokens: revoke everyone's tokens first",
-      })
-    await cluster.propose(groupId, { type: 'remove_staff', id: member.id, by })
-    await revoked()
-  }
-  return { status: 204, headers: {}, body: '' }
 }

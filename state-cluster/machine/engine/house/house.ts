@@ -6,7 +6,19 @@
  * Source: docs/reference/spec.md HOUSE1, HOUSE7, TIMELINE1.
  */
 
-import { count, id, list, type Plain, pair, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  list,
+  optional,
+  type Plain,
+  pair,
+  record,
+  text,
+  type ValueOf,
+  word,
+} from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
 import { type HouseSettings, houseSettings } from './commands.ts'
@@ -16,6 +28,20 @@ export const houseKind = 16
 /** Pairs of a subject and the time (epoch ms) up to which its issued tokens are revoked. */
 export const revokedSubjects = list(pair(id<SubjectId>(), count))
 
+/** What a sign-out ends besides the subject's sessions: what they handed out, their unused links, or nothing. */
+export const signOutKind = word({ revocation: 1, devices: 2, role: 3 })
+
+/** The end of all tokens that existed at that moment, whichever clock dated them. Without a subject, it is everybody's. */
+export const signOuts = list(
+  record('sign-out', {
+    subject: optional(id<SubjectId>()),
+    kind: signOutKind,
+    atMs: count,
+    /** Rises from one sign-out to the next, also when cluster time is set back. */
+    serial: count,
+  }),
+)
+
 /** key: house */
 const row = record('house', {
   settings: houseSettings,
@@ -23,6 +49,7 @@ const row = record('house', {
   revoked: revokedSubjects,
   timeline: text(128),
   timelineEpoch: count,
+  signOuts: added(signOuts),
 })
 
 const defaultSettings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -36,6 +63,8 @@ export class House extends Stored {
   revokedAllMs = 0
   /** Revocations of single subjects that are later than `revokedAllMs`, sorted by subject. */
   revoked: ValueOf<typeof revokedSubjects> = []
+  /** In order of their serial numbers. Absent until the first one. */
+  declare signOuts?: ValueOf<typeof signOuts>
   /** The random id from the latest restore or recovery. Empty in the original timeline. */
   timeline = ''
   /** No epoch of this timeline is below it. */

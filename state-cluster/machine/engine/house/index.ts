@@ -63,5 +63,7 @@ function shiftClock({ atMs: toMs, state }: ApplyContext): void {
   const { changes, house } = state
   house.revokedAllMs = Math.min(house.revokedAllMs, toMs)
   house.revoked = house.revoked.map(([subject, untilMs]) => [subject, Math.min(untilMs, toMs)])
+  if (house.signOuts)
+    house.signOuts = house.signOuts.map((one) => ({ ...one, atMs: Math.min(one.atMs, toMs) }))
   changes.touch(house)
 }

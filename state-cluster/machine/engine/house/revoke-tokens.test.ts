@@ -23,8 +23,8 @@ describe('revoke_tokens', () => {
         [bob, bobMs],
       ],
     }
-    expect(houseView(one.state).revoked).toEqual(revoked)
-    expect(houseView(one.restart().state).revoked).toEqual(revoked)
+    expect(houseView(one.state).revoked).toMatchObject(revoked)
+    expect(houseView(one.restart().state).revoked).toMatchObject(revoked)
   })
 
   it('HOUSE7: a moment never goes back, and none lies in the future', () => {
@@ -36,7 +36,7 @@ describe('revoke_tokens', () => {
     expect(one.state.house.revoked).toEqual([[ann, nowMs]])
     one.pass(10_000).ask({ type: 'revoke_tokens' })
     const allMs = one.state.group.lastAtMs
-    expect(houseView(one.state).revoked).toEqual({ allUntilMs: allMs, subjects: [] })
+    expect(houseView(one.state).revoked).toMatchObject({ allUntilMs: allMs, subjects: [] })
     one.ask({ type: 'revoke_tokens', untilMs: 5 })
     expect(one.state.house.revokedAllMs).toBe(allMs)
     one.ask({ type: 'revoke_tokens', subject: ann })

@@ -1,7 +1,7 @@
 /**
  * revoke_tokens: revokes the tokens that were issued up to a given time.
  *
- * Input: a subject (default: everybody) and a time (default: now). Replies: done · limit_exceeded (too many
+ * Input: a subject (default: everybody), a time (default: now) and a kind. Replies: done · limit_exceeded (too many
  * subjects). Events: act_done. Servers read the revocations and enforce them.
  *
  * This command never moves a revocation time back, or past the entry's timestamp.
@@ -9,11 +9,13 @@
  * Source: docs/reference/spec.md HOUSE7.
  */
 
-import { count, id, optional } from '../../../../lib/wire/codec.ts'
+import { added, count, id, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
+import type { ApplyContext } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishOperatorAct, sender } from './acts.ts'
+import { signOutKind } from './house.ts'
 
 /** Safe to repeat, except that a repeat may also revoke tokens issued in between. */
 export const revokeTokensCommand = declareCommand('revoke_tokens', 18, {
@@ -22,23 +24,57 @@ export const revokeTokensCommand = declareCommand('revoke_tokens', 18, {
   /** Revokes tokens issued up to this time (epoch ms). Default and maximum: the entry's timestamp. */
   untilMs: optional(count),
   by: optional(sender),
+  /** Absent for a revocation. The other kinds leave the sessions that the subject handed out. */
+  kind: added(signOutKind),
 }).as({
+  feature: ({ kind }) => kind && 'own_records',
   mayRepeat: true,
-  run(context, { by, subject, type: act, untilMs }) {
-    const { changes, house, limits } = context.state
-    const moment = Math.min(untilMs ?? context.atMs, context.atMs)
-    if (subject === undefined) house.revokedAllMs = Math.max(house.revokedAllMs, moment)
-    // Older revocations can be dropped, because no token lives longer than `tokenLifeMsMax`.
-    const horizonMs = Math.max(house.revokedAllMs, context.atMs - limits.tokenLifeMsMax)
-    const revoked = new Map(house.revoked.filter(([, ms]) => ms > horizonMs))
-    if (subject !== undefined && moment > horizonMs) {
-      const isNew = !revoked.has(subject)
-      if (isNew && revoked.size >= limits.revokedSubjectsMax) return refuse('limit_exceeded')
-      revoked.set(subject, Math.max(revoked.get(subject) ?? 0, moment))
-    }
-    house.revoked = [...revoked].sort(([a], [b]) => (a < b ? -1 : 1))
+  run(context, { by, kind = 'revocation', subject, type, untilMs }) {
+    const { changes, group, house } = context.state
+    const isDone =
+      kind === 'revocation' ? revoke(context, subject, untilMs) : hasRoomForSignOut(context, subject)
+    if (!isDone) return refuse('limit_exceeded')
+    if (untilMs === undefined && group.has('own_records')) noteSignOut(context, kind, subject)
     changes.touch(house)
+    const act = kind === 'revocation' ? type : 'end_sessions'
     publishOperatorAct(context, subject === undefined ? { act } : { act, object: subject }, by)
     return { ok: true, type: 'done' }
   },
 })
+
+/** Returns false if there is no room for another subject. */
+function revoke({ atMs, state }: ApplyContext, subject: SubjectId | undefined, untilMs = atMs): boolean {
+  const { house, limits } = state
+  const moment = Math.min(untilMs, atMs)
+  if (subject === undefined) house.revokedAllMs = Math.max(house.revokedAllMs, moment)
+  // Older revocations can be dropped, because no token lives longer than `tokenLifeMsMax`.
+  const horizonMs = Math.max(house.revokedAllMs, atMs - limits.tokenLifeMsMax)
+  const revoked = new Map(house.revoked.filter(([, ms]) => ms > horizonMs))
+  if (subject !== undefined && moment > horizonMs) {
+    if (!revoked.has(subject) && revoked.size >= limits.revokedSubjectsMax) return false
+    revoked.set(subject, Math.max(revoked.get(subject) ?? 0, moment))
+  }
+  house.revoked = [...revoked].sort(([a], [b]) => (a < b ? -1 : 1))
+  return true
+}
+
+const listSignOuts = ({ atMs, state: { house, limits } }: ApplyContext) =>
+  house.signOuts?.filter((one) => one.atMs > atMs - limits.tokenLifeMsMax) ?? []
+
+const hasRoomForSignOut = (context: ApplyContext, subject: SubjectId | undefined): boolean =>
+  listSignOuts(context).filter((one) => one.kind !== 'revocation' && one.subject !== subject).length <
+  context.state.limits.revokedSubjectsMax
+
+function noteSignOut(
+  context: ApplyContext,
+  kind: ValueOf<typeof signOutKind>,
+  subject: SubjectId | undefined,
+): void {
+  const { atMs, state } = context
+  const serial = Math.max(atMs, (state.house.signOuts?.at(-1)?.serial ?? 0) + 1)
+  const kept = subject === undefined ? [] : listSignOuts(context)
+  state.house.signOuts = [
+    ...kept.filter((one) => one.subject !== subject || one.kind !== kind),
+    { ...(subject !== undefined && { subject }), kind, atMs, serial },
+  ]
+}

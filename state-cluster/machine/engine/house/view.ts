@@ -6,12 +6,13 @@
 import { added, count, list, mark, message, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { houseSettings } from './commands.ts'
-import { revokedSubjects } from './house.ts'
+import { revokedSubjects, signOuts } from './house.ts'
 
 const revokedTokens = message('revoked tokens', {
   /** All tokens issued up to this time (epoch ms) are revoked; 0 if none are. */
   allUntilMs: count,
   subjects: revokedSubjects,
+  signOuts: added(signOuts),
 })
 /** The revoked tokens, identified by their time of issue. */
 export type RevokedTokens = ValueOf<typeof revokedTokens>
@@ -27,7 +28,11 @@ export const houseViewCodec = message('house', {
 export type HouseView = ValueOf<typeof houseViewCodec>
 
 export function houseView({ group, house, ledger }: DomainState): HouseView {
-  const revoked = { allUntilMs: house.revokedAllMs, subjects: house.revoked }
+  const revoked = {
+    allUntilMs: house.revokedAllMs,
+    subjects: house.revoked,
+    ...(house.signOuts && { signOuts: house.signOuts }),
+  }
   return {
     settings: house.settings,
     features: group.features,

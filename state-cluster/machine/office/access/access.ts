@@ -4,6 +4,7 @@ import {
   count,
   id,
   list,
+  mark,
   optional,
   type Plain,
   pair,
@@ -21,9 +22,14 @@ export const staffFields = {
   id: id<SubjectId>(),
   name: text(512),
   email: optional(text(320)),
-  role: word({ operator: 1, seller: 2, bookkeeper: 3 }),
+  role: word({ operator: 1, seller: 2, bookkeeper: 3, volunteer: 4 }),
 }
-export const staffMember = record('member of staff', { ...staffFields, invitedAtMs: count })
+export const staffMember = record('member of staff', {
+  ...staffFields,
+  invitedAtMs: count,
+  /** The invitation named no role. Such an operator becomes a volunteer with their first job. */
+  hasDefaultRole: added(mark),
+})
 
 export const linkFields = {
   /** SHA-256 of the link's code. The code itself is never stored. */

@@ -9,7 +9,16 @@
  * | use_sign_in_link | sign_in_link · state_changed (unknown, used or expired) | act_done |
  * | revoke_links | done | act_done, unless it is for one check-in |
  */
-import { added, count, id, record, text, type ValueOf, type VariantOf } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  mark,
+  record,
+  text,
+  type ValueOf,
+  type VariantOf,
+} from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import { type ApplyContext, accepted, type Reply } from '../../core/domain.ts'
@@ -32,14 +41,28 @@ declare module '../../core/domain.ts' {
 
 const done = { ok: true, type: 'done' } as const
 
-const addStaffCommand = declareCommand('add_staff', 208, { ...staffFields, by: sender }).as({
-  feature: ({ role }) => (role === 'bookkeeper' ? 'staff_jobs' : 'people'),
+/** For somebody who was invited without a role, it sets the role. */
+const addStaffCommand = declareCommand('add_staff', 208, {
+  ...staffFields,
+  by: sender,
+  hasDefaultRole: added(mark),
+}).as({
+  feature({ hasDefaultRole, role }) {
+    if (hasDefaultRole || role === 'volunteer') return 'own_records'
+    return role === 'bookkeeper' ? 'staff_jobs' : 'people'
+  },
   mayRepeat: true,
   run(context, { type: act, by, ...member }) {
-    const { access, changes } = context.state
-    if (access.staff.some((other) => other.id === member.id)) return done
-    if (access.staff.length >= context.state.limits.staffMax) return refuse('limit_exceeded')
-    access.staff = [...access.staff, { ...member, invitedAtMs: context.atMs }]
+    const { access, changes, limits } = context.state
+    const known = access.staff.find((other) => other.id === member.id)
+    if (known === undefined) {
+      if (access.staff.length >= limits.staffMax) return refuse('limit_exceeded')
+      access.staff = [...access.staff, { ...member, invitedAtMs: context.atMs }]
+    } else if (known.hasDefaultRole && !member.hasDefaultRole)
+      access.staff = access.staff.map((one) =>
+        one === known ? { ...member, invitedAtMs: one.invitedAtMs } : one,
+      )
+    else return done
     changes.touch(access)
     publishOperatorAct(context, { act, object: member.id }, by)
     return done

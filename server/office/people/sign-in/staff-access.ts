@@ -1,0 +1,152 @@
+/**
+ * HTTP handlers that end the access of a member of staff: a sign-out, a revocation of guests' links, or a removal.
+ *
+ * Source: docs/reference/spec.md SIGNIN6, SIGNIN8.
+ */
+import { uniq } from 'es-toolkit'
+import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import { orderedNameKey } from '../../../../protocol/same-guest.ts'
+import type { StaffSetUpBody } from '../../../../protocol/sign-in.ts'
+import { type Cluster, type PersonView, reads, type StreamEvent } from '../../../../state-cluster/index.ts'
+import { endSessions, tooManyRevoked } from '../../../engine/access/end-sessions.ts'
+import { featureOffAnswer, isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'
+import { isStaff } from '../../../engine/access/policy.ts'
+import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
+import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
+import { senderOf } from '../../../engine/http/call-parts.ts'
+import type { Call, Handlers } from '../../../engine/http/route.ts'
+import { placesFrom } from '../../../engine/streams/stream-pages.ts'
+import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readSales } from '../../billing/consignor-scope.ts'
+import { readPages } from '../../billing/read-pages.ts'
+
+export interface StaffAccessContext {
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
+}
+
+type Act = Extract<StreamEvent, { readonly type: 'act_done' }>
+type Member = Awaited<ReturnType<typeof readStaff>>[number]
+
+const perRead = 500
+const done: HttpAnswer = { status: 204, headers: {}, body: '' }
+
+export const readStaff = async ({ cluster }: Pick<Call, 'cluster'>) =>
+  (await isPeopleOn(cluster)) ? cluster.read(reads.invitedStaff, {}) : []
+
+export const findMember = async (call: Call, id = call.params['id']): Promise<Member | undefined> =>
+  (await readStaff(call)).find((member) => member.id === id)
+
+export const noSuchMember = (): HttpAnswer =>
+  problemAnswer('not_found', { detail: 'there is no such member of staff' })
+
+export function staffAccessHandlers({ revoked }: StaffAccessContext) {
+  /** Responds once this server refuses the tokens. */
+  async function respond(refusal?: HttpAnswer): Promise<HttpAnswer> {
+    await revoked()
+    return refusal ?? done
+  }
+  return {
+    async signOutStaff(call) {
+      const member = await findMember(call)
+      if (member === undefined) return noSuchMember()
+      return respond(await endSessions(call.cluster, member.id, senderOf(call, undefined)))
+    },
+    async revokeGuestLinks(call) {
+      const { cluster, params } = call
+      const issuer = params['id'] as SubjectId
+      if (!isId(issuer)) return problemAnswer('not_found')
+      if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
+      await cluster.propose(firstGroup(cluster), {
+        type: 'revoke_links',
+        issuer,
+        by: senderOf(call, undefined),
+      })
+      return respond()
+    },
+    async showStaffSetUp(call) {
+      const member = await findMember(call)
+      return member === undefined ? noSuchMember() : jsonAnswer(200, await describeSetUp(call, member))
+    },
+    async removeStaff(call) {
+      const member = await findMember(call)
+      return respond(member && (await remove(call, member)))
+    },
+  } satisfies Partial<Handlers>
+}
+
+/** The person leaves the list last, so that a failed request can be repeated. */
+async function remove(call: Call, member: Member): Promise<HttpAnswer | undefined> {
+  const { cluster } = call
+  const [groupId, by] = [firstGroup(cluster), senderOf(call, undefined)]
+  const revoke = (subject: SubjectId) => cluster.propose(groupId, { type: 'revoke_tokens', subject, by })
+  const reply = await revoke(member.id)
+  if (!reply.ok) return problemAnswer(reply.code, { detail: tooManyRevoked })
+  for (const { id: buyerId } of await findReadableGuests(cluster, member, () => readActs(cluster, member))) {
+    await revoke(buyerId)
+    await cluster.propose(groupId, { type: 'change_buyer', buyerId, email: '' })
+  }
+  await cluster.propose(groupId, { type: 'remove_staff', id: member.id, by })
+  return undefined
+}
+
+async function describeSetUp(call: Call, member: Member): Promise<StaffSetUpBody> {
+  const { cluster } = call
+  const acts = await readActs(cluster, member)
+  const listObjects = (name: string): string[] =>
+    uniq(
+      acts.flatMap(({ act, object = member.id }) => (act === name && object !== member.id ? [object] : [])),
+    )
+  const linked = listObjects('add_sign_in_link')
+  const asMember = { subject: member.id, roles: [], expiresAtMs: 0, issuedAtMs: 0, isOwn: true }
+  const guests = await findReadableGuests(cluster, member, async () => acts)
+  return {
+    sales: (await readSales(cluster))
+      .filter((sale) => isStaff(asMember, sale))
+      .map(({ id, sellerId, terms }) => ({ id, title: terms.title, isOwn: sellerId === member.id })),
+    staff: (await readStaff(call))
+      .filter(({ id }) => linked.includes(id))
+      .map(({ id, name }) => ({ id, name })),
+    tokens: listObjects('issue_token'),
+    guestLinks: linked.filter((id) => !id.startsWith(invitedPrefix)).length,
+    guestsWithAddress: guests.map(({ id, name }) => ({ id, name })),
+  }
+}
+
+/** Other people to whom the member gave their own address, and as whom they could therefore sign in. */
+async function findReadableGuests(
+  cluster: Cluster,
+  { email, id, name }: Member,
+  loadActs: () => Promise<readonly Act[]>,
+): Promise<PersonView[]> {
+  if (email === undefined) return []
+  const pages = await readPages((after?: SubjectId) =>
+    cluster.read(reads.searchPeople, { query: email, limit: perRead, ...(after && { after }) }),
+  )
+  const others = pages
+    .flatMap(({ people }) => people)
+    .filter(
+      (one) => one.email === email && one.id !== id && orderedNameKey(one.name) !== orderedNameKey(name),
+    )
+  if (others.length === 0) return []
+  const readdressed = (await loadActs()).filter(({ fields }) => fields?.includes('email'))
+  return others.filter(
+    (one) =>
+      one.addedBy === id || readdressed.some(({ object, person }) => [object, person].includes(one.id)),
+  )
+}
+
+async function readActs(cluster: Cluster, { id, invitedAtMs }: Member): Promise<Act[]> {
+  const stream = { kind: 'house', key: '' } as const
+  const acts: Act[] = []
+  for (const groupId of cluster.groups) {
+    const [start] = await placesFrom(cluster, { ...stream, groups: [groupId] }, invitedAtMs)
+    for (let after = start?.position; after !== undefined; ) {
+      const events =
+        (await cluster.read(reads.stream, { ...stream, groupId, after, limit: perRead }))?.events ?? []
+      for (const { event } of events) if (event.type === 'act_done' && event.actor === id) acts.push(event)
+      after = events.at(-1)?.position
+    }
+  }
+  return acts
+}
