@@ -27,6 +27,21 @@ describe('revoke_tokens', () => {
     expect(houseView(one.restart().state).revoked).toMatchObject(revoked)
   })
 
+  it('HOUSE7: a sign-out revokes nothing, and serial numbers rise when the clock is set back', () => {
+    const one = new Sale()
+    one.ask({ type: 'revoke_tokens', subject: ann, kind: 'devices' })
+    const serial = one.state.group.lastAtMs
+    const toMs = serial - 86_400_000
+    one.ask({ type: 'shift_clock', toMs })
+    expect(houseView(one.restart().state).revoked).toEqual({
+      allUntilMs: 0,
+      subjects: [],
+      signOuts: [{ subject: ann, kind: 'devices', atMs: toMs, serial }],
+    })
+    one.ask({ type: 'revoke_tokens' })
+    expect(one.state.house.signOuts).toMatchObject([{ kind: 'revocation', serial: serial + 1 }])
+  })
+
   it('HOUSE7: a moment never goes back, and none lies in the future', () => {
     const one = new Sale()
     one.pass(10_000).ask({ type: 'revoke_tokens', subject: ann, untilMs: Number.MAX_SAFE_INTEGER })
@@ -43,8 +58,8 @@ describe('revoke_tokens', () => {
     one.pass(10_000).ask({ type: 'revoke_tokens', subject: ann })
     one.ask({ type: 'shift_clock', toMs: allMs - 1_000 })
     const shifted = { allUntilMs: allMs - 1_000, subjects: [[ann, allMs - 1_000]] }
-    expect(houseView(one.state).revoked, 'house time had been ahead').toEqual(shifted)
-    expect(houseView(one.restart().state).revoked).toEqual(shifted)
+    expect(houseView(one.state).revoked, 'house time had been ahead').toMatchObject(shifted)
+    expect(houseView(one.restart().state).revoked).toMatchObject(shifted)
   })
 
   it('HOUSE7: subjects are bounded; those whose tokens have all expired make room', () => {
