@@ -22,7 +22,7 @@ const version = '4.32.5'
  * The first three would invalidate the run's tokens or move the server's clock. The last needs a WebSocket
  * upgrade.
  */
-const excluded = ['revokeTokens', 'shiftClock', 'removeBuyer', 'openSocket']
+const excluded = ['revokeTokens', 'endOtherSessions', 'shiftClock', 'removeBuyer', 'openSocket']
 
 const checks = [
   'not_a_server_error',

@@ -87,6 +87,7 @@ const paths = [
   '/tokens',
   '/tokens/renew',
   '/tokens/revoke',
+  '/tokens/end-others',
   '/house',
   '/clock/shift',
   '/metrics',

@@ -109,7 +109,9 @@ export class AccessServer {
     })
     const text = await response.text()
     const isJson = response.headers.get('content-type')?.includes('json') && text !== ''
-    return { status: response.status, body: isJson ? JSON.parse(text) : {} }
+    const answer = isJson ? JSON.parse(text) : {}
+    if (path === '/tokens/end-others' && response.ok) this.#tokens.set(caller, answer.token)
+    return { status: response.status, body: answer }
   }
 
   /** Sends a request that must succeed: a POST, or a GET if there is no body. */
