@@ -12,7 +12,12 @@ const incidentBody = z.strictObject({
   at: instantMs,
   source: text.describe('The type of the command, or the part of the server that failed'),
   held: z.boolean().describe('Similar commands are refused until staff resume'),
-  paused: z.boolean().describe('The lot is paused because of this incident'),
+  paused: z.boolean().describe('A lot is paused because of this incident'),
+  job: z
+    .literal(true)
+    .exactOptional()
+    .describe('`source` is a background job, which is parked while the incident is held'),
+  lots: z.number().int().exactOptional().describe('How many lots of the sale it concerns, if more than one'),
   auctionId: auctionId.exactOptional(),
   saleId: text.exactOptional(),
   title: text.exactOptional().describe('The title of the lot or sale'),

@@ -82,10 +82,12 @@ export {
   type StateNodeOptions,
 } from './node/node.ts'
 export { type Recovered, recoverFolder } from './node/recover.ts'
-export { type FailingCommand, setAsideInFolder } from './node/set-aside.ts'
+export { setAsideInFolder } from './node/set-aside.ts'
 export { openSingleNode, type SingleNode, type SingleNodeOptions } from './node/single-node.ts'
 export { stallKinds } from './node/stall-watch.ts'
 export { EntryError, isDiskFault, StateHashError } from './replica/applied-state.ts'
+export type { FailingCommand } from './replica/containment.ts'
+export type { Standstill } from './replica/failed-entries.ts'
 export type { ChangeOutcome, MemberChange } from './replica/membership.ts'
 export { snapshotReasons } from './replica/rare-events.ts'
 export { defaultReplicaSettings, type ReplicaSettings } from './replica/settings.ts'

@@ -17,7 +17,7 @@ const examples = [
   'state backup backups --health http://127.0.0.1:8101',
   'state restore FILE --data data/state-1 --cluster restored',
   'state recover --data data/state-1 --cluster recovered',
-  'state set-aside --data data/state-1',
+  'state set-aside --state 10.0.0.1:7001',
   'state drop-entry --data data/state-1 --index 4711 --term 3',
   'server --id server-1 --port 9081 --state 127.0.0.1:7101',
   'monitor status --page http://127.0.0.1:8201',

@@ -19,6 +19,7 @@ import {
   type MembersByGroup,
   MembershipClient,
   type NewMember,
+  type RemoteCluster,
   readClusterView,
   reasonLengthMax,
 } from '../../state-cluster/index.ts'
@@ -63,6 +64,18 @@ const toolPrincipal = 'tool:members'
  */
 const refusedMsMax = 2_000
 
+/** Rejects with ConfigError or ClusterError. */
+export async function connectAsTool(config: LoadedConfig<typeof memberSections>): Promise<RemoteCluster> {
+  return await connectCluster({
+    nodes: stateNodesOf(config.link),
+    dial: tcpDial(await tcpOptionsOf(config)),
+    timing: createTiming(systemClock, config.process),
+    instance: `members.${randomBytes(4).toString('hex')}`,
+    principal: toolPrincipal,
+    limits: { refusedMsMax },
+  })
+}
+
 /** Resolves with the members and the cluster after the change. Rejects with MembershipError, ConfigError or ClusterError. */
 export async function runMemberVerb(
   verb: MemberVerb,
@@ -72,14 +85,7 @@ export async function runMemberVerb(
   if (reason !== undefined && reason.length > reasonLengthMax)
     throw new ConfigError([`--reason must be at most ${reasonLengthMax} characters`])
   const timing = createTiming(systemClock, config.process)
-  const cluster = await connectCluster({
-    nodes: stateNodesOf(config.link),
-    dial: tcpDial(await tcpOptionsOf(config)),
-    timing,
-    instance: `members.${randomBytes(4).toString('hex')}`,
-    principal: toolPrincipal,
-    limits: { refusedMsMax },
-  })
+  const cluster = await connectAsTool(config)
   const by = { subject: personHere(), ...(reason !== undefined && { reason }) }
   const client = new MembershipClient({ cluster, timing, say, by })
   try {

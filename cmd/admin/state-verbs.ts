@@ -56,15 +56,24 @@ export function registerStateVerbs(state: Command, shell: Shell): void {
   registerLastResorts(state, shell)
 }
 
-async function changeMembers(verb: MemberVerb, options: MemberOptions, shell: Shell): Promise<void> {
-  const { io } = shell
-  const [{ memberSections, runMemberVerb }, { loadConfig }, known] = await Promise.all([
+/** The settings of a subcommand that connects to running nodes. */
+async function loadLinkConfig({ state }: MemberOptions, { io }: Shell) {
+  const [{ memberSections }, { loadConfig }, known] = await Promise.all([
     import('./members.ts'),
     import('../../lib/runtime/config.ts'),
     knownVariables(),
   ])
-  const overrides = options.state === undefined ? {} : { stateNodes: options.state }
-  const config = loadConfig(memberSections, { env: io.env, known, overrides })
+  return loadConfig(memberSections, {
+    env: io.env,
+    known,
+    overrides: state === undefined ? {} : { stateNodes: state },
+  })
+}
+
+async function changeMembers(verb: MemberVerb, options: MemberOptions, shell: Shell): Promise<void> {
+  const { io } = shell
+  const config = await loadLinkConfig(options, shell)
+  const { runMemberVerb } = await import('./members.ts')
   const say = (text: string): void => {
     if (options.json !== true) io.stderr.write(`martillo: ${text}\n`)
   }
@@ -204,14 +213,22 @@ function registerLastResorts(state: Command, shell: Shell): void {
     )
   state
     .command('set-aside')
-    .description('set aside the commands that stop a node at every start; run on each stopped node')
-    .requiredOption('--data <folder>', "the node's data folder; the node must be stopped")
+    .description(
+      'set aside the commands that the nodes fail on, where they cannot agree on that by themselves',
+    )
+    .option('--state <list>', 'addresses of running state nodes: host:port,host:port')
+    .option('--data <folder>', "a stopped node's data folder, instead of --state; run this on each node")
     .option('--accept-loss', 'refuse the commands for good; without this option they are only listed')
     .option('--json', 'print machine-readable lines')
-    .action((options: Pick<DropOptions, 'data' | 'acceptLoss' | 'json'>) =>
+    .action((options: MemberOptions & Partial<Pick<DropOptions, 'data' | 'acceptLoss'>>) =>
       asFailures(async () => {
-        const { setAside } = await import('./set-aside.ts')
-        print(shell, options, await setAside(options.data, options.acceptLoss === true))
+        const { setAside, setAsideOnline } = await import('./set-aside.ts')
+        const isAccepted = options.acceptLoss === true
+        const outcome =
+          options.data === undefined
+            ? await setAsideOnline(await loadLinkConfig(options, shell), isAccepted)
+            : await setAside(options.data, isAccepted)
+        print(shell, options, outcome)
       }),
     )
   state

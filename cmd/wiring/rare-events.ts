@@ -30,7 +30,7 @@ export function rareEvents({ metrics, logger, clock }: Needs): OnRare {
     const { type, ...facts } = event
     // A fork or an incident is reported once, and its line is the evidence, so it is never rate-limited.
     if (type === 'ledger_fork') return logger.error(type, { groupId, ...facts })
-    if (type === 'incident') return logger.error(type, { groupId, ...facts })
+    if (type === 'incident' || type === 'entry_stalled') return logger.error(type, { groupId, ...facts })
     const omitted = type === 'link_fault' ? undefined : limit.pass(`${type} ${groupId}`)
     if (omitted === undefined) return
     logger[type === 'ledger_mismatch' ? 'error' : 'info'](type, {
@@ -83,13 +83,15 @@ export function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
   )
   const incidents = metrics.counter({
     name: 'martillo_incidents_total',
-    help: 'Commands that the state machine failed on: set aside, or transient if they succeeded on a clean replay.',
-    labels: { kind: ['command', 'transient'] },
+    help: 'Commands that the state machine failed on: set aside, transient if they succeeded on a clean replay, or stalled if the node needs an operator.',
+    labels: { kind: ['command', 'transient', 'stalled'] },
   })
   return (event) => {
     switch (event.type) {
       case 'incident':
         return incidents.add(1, { kind: event.kind })
+      case 'entry_stalled':
+        return incidents.add(1, { kind: 'stalled' })
       case 'ledger_mismatch':
       case 'ledger_fork':
         return alarms.add(1, { kind: event.type })

@@ -44,6 +44,8 @@ export const frameKinds = {
   logNeeded: 28,
   /** A node's signature of a checkpoint of a group's ledger. */
   cosignature: 29,
+  /** The sender cannot get past an entry of a group's log. */
+  failureReport: 30,
 
   /** From the state node, first on a link: the groups of this cluster. */
   linkWelcome: 32,

@@ -23,7 +23,7 @@ export const incidentOperations = {
     ...forStaff,
     method: 'POST',
     path: '/incidents/:id/resume',
-    summary: "Lets an incident's lot or sale continue, and lists the open incidents",
+    summary: "Lets an incident's lots, sale or job continue, and lists the open incidents",
     audit: byCommand(outsideSales, plain),
   },
   closeIncident: {

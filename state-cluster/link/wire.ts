@@ -43,6 +43,7 @@ import {
 import { decodeEvent, encodeEvent, laneCodec, replyCodec } from '../machine/index.ts'
 import { groupIdMax } from '../peers/raft-codec.ts'
 import { batchBytesMax, batchCommandsMax } from '../replica/command-batch.ts'
+import type { Standstill } from '../replica/failed-entries.ts'
 import type { LeaderView } from '../replica/feed.ts'
 import type { Member, ProposeOutcome } from './backend.ts'
 import { address, memberChange } from './member-wire.ts'
@@ -96,6 +97,7 @@ const reportWatchers = variant('reportWatchers', 10, {
 const countWatchers = variant('countWatchers', 11, { id: count, auctionId: id<AuctionId>() })
 const report = variant('report', 12, { id: count })
 const announce = variant('announce', 13, { id: count, announcement })
+const setAside = variant('setAside', 14, { ...ofGroup, isAccepted: flag })
 
 export type Request =
   | VariantOf<typeof propose>
@@ -111,6 +113,7 @@ export type Request =
   | VariantOf<typeof countWatchers>
   | VariantOf<typeof report>
   | VariantOf<typeof announce>
+  | VariantOf<typeof setAside>
 
 const requests: UnionCodec<Request> = union<Request>('link request', [
   propose,
@@ -126,6 +129,7 @@ const requests: UnionCodec<Request> = union<Request>('link request', [
   countWatchers,
   report,
   announce,
+  setAside,
 ])
 
 export function encodeRequest(request: Request): Uint8Array {
@@ -240,6 +244,16 @@ export const statusAnswer = message('status', { status: statusCodec, members: li
 
 /** The node's connected clients, each with the features that its version knows. */
 export const clientsAnswer = list(message('client', { name: text(160), features: list(count) }))
+
+/** `undefined`: the group does not wait at a failed entry. */
+export const standstillAnswer: Codec<Standstill | undefined> = optional(
+  message('standstill', {
+    index: count,
+    commands: list(message('failing command', { incident: text(), command: text(), reason: text() })),
+    unproven: list(count),
+    obstacle: optional(text()),
+  }),
+)
 
 // ── Pushed frames: state node → client ───────────────────────────────────────────────────────────────────
 

@@ -8,6 +8,7 @@
 import type { AuctionId, ServerId } from '../../protocol/ids.ts'
 import type {
   ApplyContext,
+  Job,
   OutboxFacts,
   Rejected,
   Reply,
@@ -23,6 +24,7 @@ import { idHash, type RequestRecord } from './request-memory.ts'
 import type { State } from './state.ts'
 
 const noServers: readonly ServerId[] = []
+const noJobs: readonly Job[] = []
 const noTraces: readonly string[] = []
 /** Scanning this many items costs about as much as storing, hashing and sending one event. */
 const itemsPerEvent = 32
@@ -35,6 +37,9 @@ export class EntryContext implements ApplyContext {
   /** The position of the running command in the entry. */
   position: number | undefined = undefined
   conducting: AuctionId | undefined = undefined
+  /** The job whose step is running, and all jobs that have run in this entry. */
+  job: Job | undefined = undefined
+  jobs: readonly Job[] = noJobs
   /** The servers that gained work. Nearly all entries have none, and share one empty array. */
   gained: readonly ServerId[] = noServers
   /** Trace contexts of this entry: mostly none. */
@@ -48,6 +53,15 @@ export class EntryContext implements ApplyContext {
   constructor(state: State, atMs: number) {
     this.state = state
     this.atMs = atMs
+  }
+
+  runJob<Result>(job: Job, step: () => Result): Result | undefined {
+    if (this.state.incidents.isParked(this.state.group, job)) return undefined
+    this.job = job
+    if (this.jobs.at(-1) !== job) this.jobs = [...this.jobs, job]
+    const result = step()
+    this.job = undefined
+    return result
   }
 
   publish(event: StreamEvent): void {

@@ -27,6 +27,7 @@ import { hashPlain, type Lanes } from './core/plain.ts'
 import { refuse } from './core/refuse.ts'
 import { paceArchive } from './engine/auctions/archive-pace.ts'
 import { refuseHeld } from './engine/incidents/holds.ts'
+import { parkJob } from './engine/incidents/set-aside.ts'
 import { domains } from './registry.ts'
 import { digestOf, idHash } from './request-memory.ts'
 import { digestCommand } from './stand-in.ts'
@@ -60,7 +61,8 @@ export function apply(state: State, entry: MachineEntry): Applied {
   try {
     return runEntry(context, entry, silentMs)
   } catch (error) {
-    state.failedAt = { position: context.position, conducting: context.conducting }
+    const { conducting, job, jobs, position } = context
+    state.failedAt = { position, conducting, job, jobs }
     throw error
   }
 }
@@ -68,6 +70,7 @@ export function apply(state: State, entry: MachineEntry): Applied {
 function runEntry(context: EntryContext, entry: MachineEntry, silentMs: number): Applied {
   const { state } = context
   const { group } = state
+  if (entry.parks !== undefined) for (const park of entry.parks) parkJob(context, park)
   for (const beginEntry of atBeginOfEntry) beginEntry(context, silentMs)
   const replies = answerInOrder(context, entry)
   context.position = undefined
@@ -129,9 +132,8 @@ function answer(context: EntryContext, command: Command): Reply {
 
 /** Runs a command, unless an incident holds it back. */
 function run(context: EntryContext, command: Command, definition: CommandDefinition): Reply {
-  const { state } = context
-  if (state.incidents.open.length === 0) return definition.run(context, command)
-  return refuseHeld(state, command, digestCommand) ?? definition.run(context, command)
+  if (context.state.incidents.open.length === 0) return definition.run(context, command)
+  return refuseHeld(context, command, digestCommand) ?? definition.run(context, command)
 }
 
 function answerOnce(

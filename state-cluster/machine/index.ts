@@ -15,6 +15,7 @@ export type { Applied } from './apply.ts'
 export { apply, entryVersion } from './apply.ts'
 export type { TracedEvent } from './apply-context.ts'
 export {
+  addPark,
   type Bounded,
   decodeCommand,
   decodeEntry,
@@ -29,6 +30,7 @@ export type { Row, RowChange } from './core/changes.ts'
 export type {
   BookEvent,
   Command,
+  Job,
   OutboxKind,
   PrivateEvent,
   PublicEvent,
@@ -169,7 +171,7 @@ export type { ExportCursor } from './office/exports/scan.ts'
 export { type OutboxEntry, outboxEntry as outboxEntryCodec, outboxPage } from './outbox.ts'
 export { readOfCode, reads } from './reads.ts'
 export { restoring } from './restore.ts'
-export { buildStandIn } from './stand-in.ts'
+export { buildPark, buildStandIn } from './stand-in.ts'
 export type { FailurePlace } from './state.ts'
 export {
   dirtyCount,

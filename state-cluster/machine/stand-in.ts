@@ -1,15 +1,15 @@
 /**
- * Builds the `set_aside` command that stands in for a command that threw.
+ * Builds the `set_aside` command that stands in for a command that threw, and the record that parks a job.
  *
  * Source: docs/reference/spec.md INCIDENT2, INCIDENT5.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 import { encodeCommand } from './commands.ts'
 import { InvariantError } from './core/assert.ts'
-import type { Command, CommandDefinition, CommandOf } from './core/domain.ts'
+import type { Command, CommandDefinition, CommandOf, Job } from './core/domain.ts'
 import { hashPlain, type Lanes } from './core/plain.ts'
 import { describeCommand } from './engine/incidents/holds.ts'
-import { causeLengthMax } from './engine/incidents/incidents.ts'
+import { causeLengthMax, type Park } from './engine/incidents/incidents.ts'
 import { digestOf } from './request-memory.ts'
 import { definitionOf } from './tables.ts'
 
@@ -58,6 +58,10 @@ export function buildStandIn({ command, conducting, error, incident }: FailedCom
     pauses: true,
     original: encodeCommand(command),
   }
+}
+
+export function buildPark(incident: string, job: Job, error: unknown): Park {
+  return { id: incident, cause: describeCause(error).slice(0, causeLengthMax), ...job }
 }
 
 /** Leaves out the error's message, which may contain hidden amounts and differs between versions of Node. */

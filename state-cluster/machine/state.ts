@@ -10,7 +10,7 @@
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 import { Changes, type Row, type RowChange, type Stored } from './core/changes.ts'
-import type { StateParts } from './core/domain.ts'
+import type { Job, StateParts } from './core/domain.ts'
 import { Group } from './core/group.ts'
 import { type Limits, limits as productionLimits } from './core/limits.ts'
 import { office } from './office/index.ts'
@@ -38,6 +38,9 @@ export interface FailurePlace {
   /** The position of the command in its entry. `undefined` before the first command and after the last. */
   readonly position?: number | undefined
   readonly conducting?: AuctionId | undefined
+  /** The job whose step threw, and all jobs that had run in the entry. */
+  readonly job?: Job | undefined
+  readonly jobs?: readonly Job[]
 }
 
 export interface State extends Trunk, StateParts {}

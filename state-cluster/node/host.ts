@@ -29,6 +29,7 @@ import { groupCountMax, groupOf, groupsOf, groupsOfRead } from '../groups.ts'
 import type { LedgerAlarm } from '../ledger/cosigner.ts'
 import { type Command, knownFeatures, type Lane, type Read, type Reply, stats } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
+import type { FailureReport } from '../peers/failure-report.ts'
 import { PeerClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'
 import { type Machine, writeOfNewState } from '../replica/applied-state.ts'
@@ -100,6 +101,7 @@ export interface HostKind {
   readonly onMembers?: (groupId: GroupId, members: Members) => void
   readonly onHash?: (groupId: GroupId, index: number, hash: string) => void
   readonly onNeeded?: (groupId: GroupId, index: number) => void
+  readonly onFailure?: (groupId: GroupId, report: FailureReport) => void
   readonly onCosignature?: (groupId: GroupId, cosignature: Cosignature) => void
   /** See `ReplicaPorts`. */
   readonly features?: () => readonly number[]
@@ -243,6 +245,7 @@ function openReplica(
     onMembers: (members) => kind.onMembers?.(groupId, members),
     ...(kind.onHash && { onHash: (index, hash) => kind.onHash?.(groupId, index, hash) }),
     ...(kind.onNeeded && { onNeeded: (index) => kind.onNeeded?.(groupId, index) }),
+    onFailure: (report) => kind.onFailure?.(groupId, report),
     ...(kind.features && { features: kind.features }),
     ...(kind.machine && { machine: kind.machine(groupId) }),
     ...(onRare && { onRare: (event) => onRare(event, groupId) }),
@@ -426,7 +429,10 @@ export class ReplicaHost implements Cluster {
 
   read<Args, Answer>(read: Read<Args, Answer>, args: Args): Promise<Answer> {
     // A read waits out an incident, which takes about as long as a start.
-    for (const { recovery } of this.replicas) if (recovery) return recovery.then(() => this.read(read, args))
+    for (const replica of this.replicas) {
+      const recovery = replica.awaitRecovery()
+      if (recovery) return recovery.then(() => this.read(read, args))
+    }
     // Exports are paced by their server.
     return this.#readTurns.run((isArchiveOpen) =>
       this.#readNow(read, args, isArchiveOpen || read.isBulk === true),
@@ -493,7 +499,7 @@ function groupStatus(replica: Replica): GroupStatus {
   const status = replica.status()
   const { term, commitIndex, appliedIndex, firstIndex, checkpointIndex, isInstalling } = status
   // A follower cannot tell whether the leader is ready, but a leader is ready moments after its election.
-  const ready = status.isLeader ? status.ready : status.leader !== 0 && !isInstalling
+  const ready = status.isLeader ? status.ready : status.leader !== 0 && !isInstalling && !status.isStalled
   const { state } = replica.applied
   const { openAuctions, auctions, buyers, outboxLength } = stats(state)
   return {

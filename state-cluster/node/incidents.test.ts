@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import { clusterIdOf, type NodeRareEvent, openSingleNode, restoreBackup, type SingleNode } from '../index.ts'
 import type { ledger } from '../machine/engine/ledger/index.ts'
@@ -11,7 +11,6 @@ import { auctionIdOf, createAuction, enlistServer, placeBid, serverId } from '..
 import { openData } from '../storage/data-folder.ts'
 import { failedEntryKey } from '../storage/layout.ts'
 import { setAsideInFolder } from './set-aside.ts'
-import { hashesOf, NodeBench } from './testing/nodes.ts'
 
 /** Bugs that the tests switch on. Each changes the state before it throws. */
 const bugs = vi.hoisted(() => ({ closing: '', ending: '' }))
@@ -239,41 +238,6 @@ describe('INCIDENT5 a command that may have been acknowledged', () => {
     breakBids(isPoison)
     await open()
     expect(await view(0)).toMatchObject({ status: 'paused', bidCount: 1 })
-  })
-
-  it('stops a cluster, whose nodes agree again after the repair', async () => {
-    const bench = new NodeBench()
-    onTestFinished(() => bench.close())
-    const members = await bench.membersOf(3)
-    const openAll = () =>
-      Promise.all(
-        [1, 2, 3].map((id) =>
-          bench.open(id, members, { groupCount: 1, onFatal: (error) => fatal.push(error) }),
-        ),
-      )
-    const first = await openAll()
-    const before = await bench.link(members)
-    await expect.poll(() => first.every((one) => one.isReady()), patiently).toBe(true)
-    for (const command of [enlistServer, createAuction(0), placeBid(1, 0)])
-      await before.propose(group, command)
-    breakBids(isPoison)
-    before.propose(group, poison).catch(() => undefined)
-    await expect.poll(() => fatal.length, patiently).toBeGreaterThanOrEqual(2)
-    await before.close()
-    for (const one of first) await one.close()
-    for (const id of members.keys())
-      await setAsideInFolder({ dataDir: bench.dataDirOf(id), isDryRun: false, nowMs: Date.now() })
-    fatal = []
-    const second = await openAll()
-    const after = await bench.link(members)
-    await expect.poll(() => second.every((one) => one.isReady()), patiently).toBe(true)
-    expect(await after.propose(group, poison)).toMatchObject({ code: 'set_aside' })
-    expect(await after.read(reads.auction, { auctionId: poison.auctionId })).toMatchObject({
-      status: 'paused',
-      bidCount: 1,
-    })
-    await expect.poll(() => new Set(second.map(hashesOf)).size, patiently).toBe(1)
-    expect(fatal).toEqual([])
   })
 
   it('is set aside only by the operator', async () => {

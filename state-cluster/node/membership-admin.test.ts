@@ -10,6 +10,7 @@ it('MEMBER4: a leader says who the members are when it has applied what was comm
     status: () => status as never,
     members: () => [second],
     addresses: new Map(),
+    confirmSetAside: () => undefined,
     change: async () => ({ ok: true }) as const,
   }
   const admin = membershipAdmin({ nodeId: 1, replicaOf: () => replica, incarnationOf: () => undefined })

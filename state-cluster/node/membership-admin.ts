@@ -1,5 +1,5 @@
 /**
- * Serves requests to list and change the members of a group.
+ * Serves requests to list and change the members of a group, and to set aside a command that they cannot agree on.
  *
  * Only a leader that has applied all earlier entries responds, so a response is never older than an
  * acknowledged change.
@@ -17,7 +17,9 @@ const unknownAddress: Address = { host: '', port: 0 }
 
 export interface MembershipAdminOptions {
   readonly nodeId: number
-  readonly replicaOf: (groupId: GroupId) => Pick<Replica, 'status' | 'members' | 'addresses' | 'change'>
+  readonly replicaOf: (
+    groupId: GroupId,
+  ) => Pick<Replica, 'status' | 'members' | 'addresses' | 'change' | 'confirmSetAside'>
   /** Returns the data folder id of a node that is connected to this one. */
   readonly incarnationOf: (nodeId: number) => string | undefined
 }
@@ -38,6 +40,13 @@ export function membershipAdmin({
         ...member,
         address: replica.addresses.get(member.nodeId) ?? unknownAddress,
       }))
+    },
+    setAside(groupId, isAccepted) {
+      const replica = replicaOf(groupId)
+      const { isLeader, ready } = replica.status()
+      if (!isLeader) return 'not_leader'
+      // A new leader may still be on its way to the failed entry.
+      return replica.confirmSetAside(isAccepted) ?? (ready ? undefined : 'not_leader')
     },
     async change(groupId, change) {
       const replica = leading(groupId)

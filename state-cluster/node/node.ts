@@ -36,6 +36,7 @@ import { LinkService } from '../link/service/service.ts'
 import { entryVersion, knownFeatures } from '../machine/index.ts'
 import { migratingFolder } from '../migration/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
+import type { FailureReport } from '../peers/failure-report.ts'
 import { PeerNetwork } from '../peers/peer-network.ts'
 import type { PeerStats, SnapshotSink } from '../peers/peer-transport.ts'
 import type { SnapshotLimits } from '../peers/snapshot-limits.ts'
@@ -199,6 +200,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
         clocks: (nodeId, body) => node?.clocks(nodeId, body),
         hash: (nodeId, groupId, index, hash) => node?.hash(nodeId, groupId, index, hash),
         needed: (nodeId, groupId, index) => node?.needed(nodeId, groupId, index),
+        failure: (nodeId, groupId, report) => node?.failure(nodeId, groupId, report),
         cosigned: (nodeId, groupId, signed) => node?.cosigned(nodeId, groupId, signed),
         snapshot: (groupId, message) => node?.receiveSnapshot(groupId, message),
         fault: (nodeId, cause) => node?.peerFault(nodeId, cause),
@@ -221,6 +223,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
         return ports?.around(network) ?? network
       },
       onHash: (groupId, index, hash) => network?.tellHash(groupId, index, hash),
+      onFailure: (groupId, report) => network?.tellFailure(groupId, report),
       onCosignature: (groupId, signed) => network?.tellCosignature(groupId, signed),
       onNeeded: (groupId, index) => network?.tellNeeded(groupId, ports?.needed(index) ?? index),
       features() {
@@ -452,6 +455,10 @@ export class OpenNode implements StateNode {
 
   needed(nodeId: number, groupId: GroupId, index: number): void {
     if (this.identities.isTaken(nodeId)) this.#host.replicas[groupId]?.logNeeded(nodeId, index)
+  }
+
+  failure(nodeId: number, groupId: GroupId, report: FailureReport): void {
+    if (this.identities.isTaken(nodeId)) this.#host.replicas[groupId]?.failureOf(nodeId, report)
   }
 
   cosigned(nodeId: number, groupId: GroupId, signed: Cosignature): void {

@@ -16,7 +16,14 @@ import { EMPTY_BYTES, type Entry, newConfState } from '../raft/index.ts'
 import { readCheckpoint, writeOfConfState } from '../storage/checkpoint.ts'
 import { lockFolder } from '../storage/folder-lock.ts'
 import { finishInstall } from '../storage/incoming-snapshot.ts'
-import { commitBeside, corrupt, decodeEntry, encodeEntry, entryRange } from '../storage/layout.ts'
+import {
+  commitBeside,
+  corrupt,
+  decodeEntry,
+  encodeEntry,
+  entryRange,
+  failedEntryKey,
+} from '../storage/layout.ts'
 import { writeOfMembers } from '../storage/member-record.ts'
 import { newIncarnation, readMeta, writeOfMeta } from '../storage/meta.ts'
 import { pagesOf } from '../storage/pages.ts'
@@ -79,6 +86,8 @@ export async function recoverFolder({ dataDir, clusterId, nowMs }: RecoverOption
       writes.push(
         writeOfConfState(store, groupId, newConfState([nodeId])),
         writeOfMembers(groupId, new Map()),
+        // The mark proves nothing about the members that are left behind, which may have applied the entry.
+        { key: failedEntryKey(groupId), value: undefined },
       )
       groups.push({ groupId, lastIndex, lastTerm })
     }

@@ -1,8 +1,8 @@
 /**
  * Sets aside the commands in a stopped node's log that the state machine cannot apply.
  *
- * A node does this by itself only when it is alone and can prove that the command was never acknowledged. Otherwise the
- * operator runs this on every node. The result depends only on the log and the build, so the logs still match afterwards.
+ * This is for a node that cannot start, and for a cluster that does not have `agreed_incidents` yet. The operator runs it on
+ * every node. The result depends only on the log and the build, so the logs still match afterwards.
  *
  * Source: docs/reference/spec.md INCIDENT5.
  */
@@ -10,7 +10,13 @@ import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'
 import type { Entry } from '../raft/index.ts'
 import { AppliedState, EntryError, type Machine } from '../replica/applied-state.ts'
-import { type ContainmentOptions, contain, replayUpTo } from '../replica/containment.ts'
+import {
+  type ContainmentOptions,
+  contain,
+  describeFailing,
+  type FailingCommand,
+  replayUpTo,
+} from '../replica/containment.ts'
 import { defaultReplicaSettings } from '../replica/settings.ts'
 import { openData } from '../storage/data-folder.ts'
 import { DiskLog } from '../storage/disk-log.ts'
@@ -26,13 +32,6 @@ export interface SetAsideOptions {
   readonly nowMs: number
   /** Default: the production state machine. */
   readonly machine?: Machine
-}
-
-export interface FailingCommand {
-  readonly incident: string
-  /** The type of the command. */
-  readonly command: string
-  readonly reason: string
 }
 
 /** The folder must not be in use. Rejects with StoreError, or with EntryError if an entry fails without a command at fault. */
@@ -78,8 +77,7 @@ async function repairGroup(
       const contained = await contain(options, entry)
       state = contained.state
       if (contained.setAside.length > 0) rewritten.set(entry.index, contained.entry)
-      for (const { command, error: cause, incident } of contained.setAside)
-        found.push({ incident, command, reason: cause instanceof Error ? cause.message : String(cause) })
+      found.push(...contained.setAside.map(describeFailing))
     }
   }
   if (!isDryRun)

@@ -36,6 +36,7 @@ import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/types.ts'
 import { type Cosignature, cosignature } from './cosignature.ts'
+import { type FailureReport, failureReport } from './failure-report.ts'
 import type { PeerHandlers, PeerStats, PeerTransport, SnapshotSource } from './peer-transport.ts'
 import { decodeRaftMessage, encodeRaftMessage, type GroupMessage, groupIdMax } from './raft-codec.ts'
 import { type SnapshotLimits, snapshotLimits } from './snapshot-limits.ts'
@@ -64,6 +65,7 @@ const groupId = integer(0, groupIdMax) as Codec<GroupId>
 const stateHash = message('state hash', { groupId, index: count, hash: text(128) })
 const neededLog = message('log that is needed', { groupId, index: count })
 const cosigned = message('cosigned', { groupId, cosignature })
+const failed = message('failed entry', { groupId, report: failureReport })
 const acquaintance = message('acquaintance', { incarnation: text(64) })
 
 interface Peer {
@@ -189,6 +191,12 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.logNeeded, [body])
   }
 
+  /** Sends a failure report to every connected node. This is repeated, so loss is harmless. */
+  tellFailure(groupId: GroupId, report: FailureReport): void {
+    const body = packed(failed, { groupId, report })
+    for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.failureReport, [body])
+  }
+
   /** Sends a cosignature to every connected node. */
   tellCosignature(groupId: GroupId, signed: Cosignature): void {
     const body = packed(cosigned, { groupId, cosignature: signed })
@@ -281,6 +289,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
         else if (isOfSnapshot(kind) || kind === frameKinds.snapshotQuestion) receivers.frame(kind, body)
         else if (kind === frameKinds.stateHash) this.#hash(from, body)
         else if (kind === frameKinds.logNeeded) this.#needed(from, body)
+        else if (kind === frameKinds.failureReport) this.#failure(from, body)
         else if (kind === frameKinds.cosignature) this.#cosigned(from, body)
         else if (kind === frameKinds.acquainted) this.#acquainted(from, body)
         else if (kind === frameKinds.clocks) handlers.clocks?.(from, body)
@@ -350,6 +359,11 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
   #needed(from: number, body: Uint8Array): void {
     const { groupId, index } = unpacked(neededLog, body)
     this.#options.handlers.needed?.(from, groupId, index)
+  }
+
+  #failure(from: number, body: Uint8Array): void {
+    const { groupId, report } = unpacked(failed, body)
+    this.#options.handlers.failure?.(from, groupId, report)
   }
 
   #cosigned(from: number, body: Uint8Array): void {

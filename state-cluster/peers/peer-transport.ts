@@ -14,6 +14,7 @@ import type { Address } from '../../lib/wire/stream.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/types.ts'
 import type { Cosignature } from './cosignature.ts'
+import type { FailureReport } from './failure-report.ts'
 import type { SnapshotRow } from './snapshot-codec.ts'
 
 export type { SnapshotRow } from './snapshot-codec.ts'
@@ -54,6 +55,8 @@ export interface PeerHandlers {
   hash?(nodeId: number, groupId: GroupId, index: number, hash: string): void
   /** A node says that members need the log of a group after this index. */
   needed?(nodeId: number, groupId: GroupId, index: number): void
+  /** A node reports that it cannot get past an entry. */
+  failure?(nodeId: number, groupId: GroupId, report: FailureReport): void
   /** A node sends a signature of a ledger checkpoint: its own, or another node's. */
   cosigned?(nodeId: number, groupId: GroupId, cosignature: Cosignature): void
   /** A frame of a node's clocks; for `PeerClocks`. Throws TransportError `malformed`. */

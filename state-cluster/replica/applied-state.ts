@@ -124,8 +124,8 @@ export class EntryError extends Error {
   constructor({ index, term }: Entry, cause: unknown, place?: FailurePlace) {
     const why = cause instanceof Error ? cause.message : String(cause)
     super(
-      `entry ${index} of term ${term} cannot be applied: ${why} (if an upgrade does not help, stop every node ` +
-        `and run martillo state set-aside on each of them)`,
+      `entry ${index} of term ${term} cannot be applied: ${why} (if another version does not help, run ` +
+        `martillo state set-aside)`,
       { cause },
     )
     this.code = cause instanceof FeatureUnknownError ? cause.code : 'entry_not_applied'

@@ -1,23 +1,28 @@
 /**
- * Recovers from a log entry that threw, by finding the commands at fault and replacing them with `set_aside`.
+ * Finds the remedy for a log entry that threw: the commands to replace with `set_aside`, and the background jobs to park.
  *
  *   reload the checkpoint ─► replay the log up to the entry ─► apply it ─┬─ it applies: done
- *            ▲                                                           ├─ a command threw: replace that one ─┐
- *            └───────────────────────────────────────────────────────────┴─ it threw elsewhere: bisect ◄───────┘
+ *            ▲                                                           ├─ a job threw: park it ──────────────────────┐
+ *            │                                                           ├─ a command threw: replace it ───────────────┤
+ *            │                                                           └─ it threw elsewhere: try each job, bisect ──┤
+ *            └─────────────────────────────────────────────────────────────────────────────────────────────────────────┘
  *
- * A state that threw is half changed, so every trial starts from the checkpoint. This module writes nothing. The caller must
- * know that the entry was never acknowledged, and must make the new entry durable before it shows the result to anybody.
+ * A state that threw is half changed, so every trial starts from the checkpoint. This module writes nothing, and
+ * its result depends only on the log and the build. failed-entries.ts decides whether the remedy is used.
  *
  * Source: docs/reference/spec.md INCIDENT1, INCIDENT2, INCIDENT5.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import {
   type Applied,
+  addPark,
+  buildPark,
   buildStandIn,
   type Command,
   decodeEntry,
   type EntryTuple,
   encodeCommand,
+  type Job,
 } from '../machine/index.ts'
 import type { Entry } from '../raft/index.ts'
 import type { DiskLog } from '../storage/disk-log.ts'
@@ -39,8 +44,18 @@ export interface ContainmentOptions extends LoadOptions {
 
 export interface SetAsideCommand {
   readonly incident: string
+  /** The type of the command, or the name of the job. */
   readonly command: string
   readonly error: unknown
+}
+
+/** A `SetAsideCommand` as an operator sees it. */
+export interface FailingCommand extends Omit<SetAsideCommand, 'error'> {
+  readonly reason: string
+}
+
+export function describeFailing({ error, ...rest }: SetAsideCommand): FailingCommand {
+  return { ...rest, reason: error instanceof Error ? error.message : String(error) }
 }
 
 export interface Contained {
@@ -51,6 +66,8 @@ export interface Contained {
   readonly entry: Entry
   /** Empty if the entry did not fail again. */
   readonly setAside: readonly SetAsideCommand[]
+  /** How the unchanged entry failed again, if it did. */
+  readonly failure: EntryError | undefined
 }
 
 type Trial = Pick<Contained, 'state' | 'applied'> | EntryError
@@ -59,29 +76,61 @@ type Trial = Pick<Contained, 'state' | 'applied'> | EntryError
 export const nameIncident = (groupId: GroupId, index: number, position: number): string =>
   `c${groupId}-${index}-${position}`
 
-/** Rejects with EntryError if an earlier entry fails, or if no command that may be set aside is at fault. */
+/** Rejects with EntryError if an earlier entry fails, or if nothing that may be set aside is at fault. */
 export async function contain(options: ContainmentOptions, failed: Entry): Promise<Contained> {
   const setAside: SetAsideCommand[] = []
+  let failure: EntryError | undefined
   for (let entry = failed; ; ) {
     const trial = await tryEntry(options, entry)
-    if (!(trial instanceof EntryError)) return { ...trial, entry, setAside }
-    if (trial.code !== 'entry_not_applied' || trial.place === undefined) throw trial
-    const { commands } = decodeEntry(unpack(entry.data))
-    const { position, failure } =
-      trial.place.position === undefined
-        ? await bisect(options, entry, commands.length, trial)
-        : { position: trial.place.position, failure: trial }
-    const command = commands[position] as Command
-    const incident = nameIncident(options.groupId, entry.index, position)
-    const error = failure.cause
-    const standIn = buildStandIn({ incident, command, error, conducting: failure.place?.conducting })
-    if (standIn === undefined) throw failure
-    if (command.type !== 'set_aside') setAside.push({ incident, command: command.type, error })
-    entry = replaceCommands(entry, (at) => (at === position ? standIn : undefined))
+    if (!(trial instanceof EntryError)) return { ...trial, entry, setAside, failure }
+    failure ??= trial
+    const step = await findStep(options, entry, trial)
+    if (step.found.command !== 'set_aside') setAside.push(step.found)
+    entry = step.entry
   }
 }
 
-/** Finds a command without which the commands up to it apply. Rejects if the entry fails without any. */
+/** The entry with one more command or job left out. */
+interface Step {
+  readonly entry: Entry
+  readonly found: SetAsideCommand
+}
+
+async function findStep(options: ContainmentOptions, entry: Entry, trial: EntryError): Promise<Step> {
+  const { cause: error, place } = trial
+  if (trial.code !== 'entry_not_applied' || place === undefined) throw trial
+  const { commands, parks = [] } = decodeEntry(unpack(entry.data))
+  const park = (job: Job): Step => {
+    const incident = nameIncident(options.groupId, entry.index, commands.length + parks.length)
+    const data = pack(addPark(unpack(entry.data) as EntryTuple, buildPark(incident, job, error)))
+    return { entry: { ...entry, data }, found: { incident, command: job.name, error } }
+  }
+  if (place.job !== undefined) return park(place.job)
+  const { jobs = [] } = place
+  // The bookkeeping at the end of an entry can fail on what a job did earlier.
+  if (place.position === undefined)
+    for (const step of jobs.map(park))
+      if (!((await tryEntry(options, step.entry)) instanceof EntryError)) return step
+  const { position, failure } =
+    place.position === undefined
+      ? await bisect(options, entry, commands.length, trial)
+      : { position: place.position, failure: trial }
+  const command = commands[position]
+  const incident = nameIncident(options.groupId, entry.index, position)
+  const { cause } = failure
+  const standIn =
+    command && buildStandIn({ incident, command, error: cause, conducting: failure.place?.conducting })
+  if (command !== undefined && standIn !== undefined) {
+    const replaced = replaceCommands(entry, (at) => (at === position ? standIn : undefined))
+    return { entry: replaced, found: { incident, command: command.type, error: cause } }
+  }
+  // Several jobs may be at fault together.
+  const last = place.position === undefined ? jobs.at(-1) : undefined
+  if (last === undefined) throw failure
+  return park(last)
+}
+
+/** Finds a command without which the commands up to it apply. Its position is −1 if the entry fails without any. */
 async function bisect(
   options: ContainmentOptions,
   entry: Entry,
@@ -98,7 +147,6 @@ async function bisect(
     if (trial instanceof EntryError) [fails, failure] = [kept, trial]
     else passes = kept
   }
-  if (fails === 0) throw failure
   return { position: fails - 1, failure }
 }
 

@@ -30,6 +30,7 @@ import {
 } from '../storage/member-record.ts'
 import { pack, unpack } from '../storage/pack.ts'
 import type { Store } from '../storage/store.ts'
+import { isDecision } from './decisions.ts'
 import {
   type ChangeOutcome,
   type MemberChange,
@@ -86,9 +87,9 @@ function decodeContext(context: Uint8Array): {
   return { named: decodeMembers(named), beside: entry ?? undefined }
 }
 
-/** The bytes of an entry that the state machine applies; empty if the entry concerns Raft alone. */
+/** The bytes of an entry that the state machine applies; empty if the entry concerns only Raft or the replicas. */
 export function machineDataOf(entry: Entry): Uint8Array {
-  if (entry.type === 'EntryNormal') return entry.data
+  if (entry.type === 'EntryNormal') return isDecision(entry) ? EMPTY_BYTES : entry.data
   return decodeContext(asV2(decodeConfChange(entry)).context).beside ?? EMPTY_BYTES
 }
 

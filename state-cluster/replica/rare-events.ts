@@ -19,8 +19,18 @@ export type RareEvent =
       readonly incident: string
       readonly index: number
       readonly ms: number
-      /** The type of the command that was set aside. */
+      /** The type of the command that was set aside, or the name of the job that was parked. */
       readonly command?: string
+      readonly error: unknown
+    }
+  /** An entry that failed in an earlier run has now been applied unchanged. */
+  | { readonly type: 'entry_kept'; readonly index: number }
+  /** This replica cannot get past an entry without an operator. It keeps replicating. */
+  | {
+      readonly type: 'entry_stalled'
+      readonly index: number
+      readonly term: number
+      readonly advice: string
       readonly error: unknown
     }
   | {

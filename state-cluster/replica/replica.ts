@@ -7,7 +7,7 @@
  *
  * In each iteration ("turn") the replica drains Raft's Ready, writes, sends and applies. No acknowledgement,
  * to a client or a peer, is sent before the data it depends on is durable. Every committed entry is applied
- * once, in order. A command that throws is set aside where that is safe (failed-entries.ts). Any other broken
+ * once, in order. The members agree on setting aside a command that throws (failed-entries.ts). Any other broken
  * invariant, a disk failure or a damaged value stops the replica, which reports the cause once to `onFatal`.
  * The clock, randomness, disk and peers are injected, so the simulator runs this
  * same code.
@@ -27,6 +27,7 @@ import {
   type Lane,
   type Reply,
 } from '../machine/index.ts'
+import type { FailureReport } from '../peers/failure-report.ts'
 import { clockBoundMs, ownWallClock, type WallClocks } from '../peers/peer-clocks.ts'
 import type { SnapshotSink } from '../peers/peer-transport.ts'
 import {
@@ -45,8 +46,9 @@ import { AppliedState, EntryError, isDiskFault } from './applied-state.ts'
 import { Checkpointing, slowdownMsOf } from './checkpointing.ts'
 import type { CommandBatch } from './command-batch.ts'
 import type { Contained } from './containment.ts'
+import { isDecision } from './decisions.ts'
 import { Divergence, DivergenceError, isCompared } from './divergence.ts'
-import { type EntryMark, FailedEntries, takeMark } from './failed-entries.ts'
+import { FailedEntries, type FailedEntry, type Standstill } from './failed-entries.ts'
 import { FastElection } from './fast-election.ts'
 import { Feed, type FeedListener, type GroupWatcher, type LeaderView } from './feed.ts'
 import { HistoryRemoval } from './history-removal.ts'
@@ -97,8 +99,12 @@ export class Replica {
   readonly #checkpointing: Checkpointing
   readonly #fastElection: FastElection
   readonly #failedEntries: FailedEntries
-  /** Set while the state is loaded again after an entry threw. Nothing is proposed, applied or read meanwhile. */
+  /** Set from an entry's failure until the replica is past it. No command is proposed, applied or read meanwhile. */
   #recovery: Promise<void> | undefined
+  /** Reads that wait for the recovery. */
+  #recoveryWaiters: (() => void)[] = []
+  /** Membership changes, by index, that Raft has been given ahead of the state machine. */
+  readonly #earlyChanges = new Map<number, ReturnType<GroupMembers['apply']>>()
   readonly #feed = new Feed()
   readonly #reads = new ReadIndex()
   readonly #transfers: SnapshotTransfer
@@ -136,10 +142,10 @@ export class Replica {
       afterTurn: timing.afterTurn,
       onProgress: (done) => onProgress?.({ phase: 'rows', done }),
     })
-    return new Replica(start, applied, await takeMark(store, groupId))
+    return new Replica(start, applied)
   }
 
-  private constructor(start: ReplicaStart, appliedState: AppliedState, mark: EntryMark | undefined) {
+  private constructor(start: ReplicaStart, appliedState: AppliedState) {
     const { groupId, nodeId, settings, ports, onProgress } = start
     const { store, timing } = ports
     this.groupId = groupId
@@ -209,12 +215,13 @@ export class Replica {
     this.#replayUpTo = this.#log.lastIndex()
     this.#failedEntries = new FailedEntries({
       start,
+      raft: this.#raft,
       log: this.#log,
+      members: this.#members,
       checkpointing: this.#checkpointing,
-      mark,
-      checkRunning: () => {
-        if (this.#end) throw this.#end
-      },
+      appliedIndex: appliedState.appliedIndex,
+      tick: () => this.#tick,
+      again: () => this.#deferTurn(),
     })
   }
 
@@ -443,6 +450,16 @@ export class Replica {
     this.#guard(() => this.#compare(nodeId, index, hash))
   }
 
+  /** Handles another replica's report that it cannot get past an entry. */
+  failureOf(nodeId: number, report: FailureReport): void {
+    this.#guardedTurn(() => this.#failedEntries.receive(nodeId, report))
+  }
+
+  /** See `FailedEntries.confirm`. */
+  confirmSetAside(isAccepted: boolean): Standstill | undefined {
+    return this.#failedEntries.confirm(isAccepted)
+  }
+
   #ownLog(): OwnLog {
     const { term, lastIndex } = this.#raft
     return { nodeId: this.#nodeId, groupId: this.groupId, term, lastIndex }
@@ -591,9 +608,15 @@ export class Replica {
     return this.#applied
   }
 
-  /** While the state is loaded again after an entry threw, a promise that resolves when that has ended, well or not. */
-  get recovery(): Promise<void> | undefined {
-    return this.#end ? undefined : this.#recovery
+  /** Whether an entry has failed, and the replica is not past it yet. */
+  get isRecovering(): boolean {
+    return this.#recovery !== undefined
+  }
+
+  /** During a recovery that needs no operator so far, a promise that resolves when that changes. */
+  awaitRecovery(): Promise<void> | undefined {
+    if (this.#end || !this.#recovery || this.#failedEntries.isStalled) return undefined
+    return new Promise((resolve) => this.#recoveryWaiters.push(resolve))
   }
 
   /** Reads the applied state. Throws ClusterError if the replica has stopped; a damaged value stops it. */
@@ -602,7 +625,7 @@ export class Replica {
     if (this.#writer.isInstalling) {
       throw new ClusterError('unavailable', 'this replica is installing a snapshot')
     }
-    if (this.#recovery) throw new ClusterError('unavailable', 'this replica is loading its state again')
+    if (this.#recovery) throw new ClusterError('unavailable', 'this replica cannot apply an entry')
     try {
       return work(this.#applied)
     } catch (error) {
@@ -623,10 +646,11 @@ export class Replica {
 
   status(): ReplicaStatus {
     const { term, commit, lead } = this.#raft.basicStatus()
+    const { isStalled } = this.#failedEntries
     return {
       isLeader: this.#leading.isLeader,
       leader: lead,
-      ready: this.#end === undefined && this.#leading.isReady,
+      ready: this.#end === undefined && this.#leading.isReady && !isStalled,
       term,
       commitIndex: commit,
       appliedIndex: this.#applied.appliedIndex,
@@ -634,6 +658,7 @@ export class Replica {
       lastIndex: this.#log.lastIndex(),
       checkpointIndex: this.#applied.checkpointer.position.index,
       isInstalling: this.#writer.isInstalling,
+      isStalled,
       queuedCommands: this.#leading.queuedCommands,
       inFlightCommands: this.#leading.pending.inFlightCommands,
       inFlightEntries: this.#leading.pending.inFlightEntries,
@@ -684,7 +709,7 @@ export class Replica {
 
   #turn(): void {
     if (this.#recovery) {
-      this.#drain()
+      this.#turnInRecovery()
       return
     }
     this.#leading.proposeQueued()
@@ -732,13 +757,21 @@ export class Replica {
       if (softState !== null) this.#noteRole()
       this.#reads.answered(readStates)
       for (const message of messages) {
-        if (message.to === LOCAL_APPEND_THREAD) this.#writer.append(message)
+        if (message.to === LOCAL_APPEND_THREAD) this.#append(message)
         else if (message.to === LOCAL_APPLY_THREAD) this.#applyQueue.push(message)
         else this.#send(message)
       }
     }
     const { lead, term } = this.#raft.basicStatus()
-    this.#feed.leads(lead, term)
+    // Clients move their reads and feeds away from a follower that names no leader.
+    this.#feed.leads(this.#failedEntries.isStalled && lead !== this.#nodeId ? NONE : lead, term)
+  }
+
+  #append(message: Message): void {
+    const { decisions } = this.#failedEntries
+    if (message.snapshot !== null) decisions.forgetUpTo(Number.POSITIVE_INFINITY)
+    decisions.noteAppended(message.entries)
+    this.#writer.append(message)
   }
 
   #send(message: Message): void {
@@ -797,7 +830,8 @@ export class Replica {
     const held = this.#heldSnapshot
     if (held === undefined) return
     this.#checkpointing.hurry()
-    if (this.#applyQueue.length > 0 || this.#checkpointing.isBusy) return
+    const isBehind = this.#recovery ? !this.#failedEntries.isWaiting : this.#applyQueue.length > 0
+    if (isBehind || this.#checkpointing.isBusy) return
     const { term, lead } = this.#raft.basicStatus()
     // The sender is no longer the leader, but a snapshot holds only committed state. Treating it as sent by
     // the current leader saves a second full transfer.
@@ -808,6 +842,11 @@ export class Replica {
     this.#drain()
     // Raft ignored the snapshot because its log already has those entries.
     if (!this.#writer.isInstalling) this.#arrival.done()
+    else if (this.#recovery) {
+      this.#applyQueue.length = 0
+      this.#earlyChanges.clear()
+      this.#failedEntries.cancel()
+    }
   }
 
   #installed(applied: AppliedState, members: Members): void {
@@ -829,19 +868,20 @@ export class Replica {
    * entries can cause much work, so after `workPerEntryMax` events the rest waits for the next iteration.
    */
   #applyBatch(message: Message): void {
-    const { isReady: wasReady, knowsTime: knewTime } = this.#leading
+    const { knowsTime: knewTime } = this.#leading
     const { group, limits } = this.#applied.state
     const { cuts, eventsMade } = group
     let count = 0
     for (const entry of message.entries) {
-      try {
-        this.#applyEntry(entry)
-      } catch (error) {
-        this.#recover({ ...message, entries: message.entries.slice(count) }, error, cuts)
+      count++
+      const failed = this.#tryEntry(entry)
+      if (failed !== undefined) {
+        this.#feed.applied(this.#applied.appliedIndex)
+        this.#applyQueue.unshift({ ...message, entries: message.entries.slice(count) })
+        this.#recover(failed, cuts)
         return
       }
       this.#noteHash(entry)
-      count++
       if (group.cuts !== cuts || group.eventsMade - eventsMade >= limits.workPerEntryMax) break
     }
     this.#feed.applied(this.#applied.appliedIndex)
@@ -850,23 +890,42 @@ export class Replica {
     const done = this.#applied.appliedIndex
     if (done <= this.#replayUpTo) this.#onProgress?.({ phase: 'entries', done, total: this.#replayUpTo })
     if (!knewTime && this.#leading.knowsTime) this.#checkClock()
-    if (wasReady || !this.#leading.isReady) return
+    if (this.#readyWaiters.length === 0 || !this.#leading.isReady) return
     const waiters = this.#readyWaiters
     this.#readyWaiters = []
     for (const { resolve } of waiters) resolve()
   }
 
+  /** Applies the entry, or returns why it needs a recovery. */
+  #tryEntry(entry: Entry): FailedEntry | undefined {
+    const isAgreed = this.#applied.state.group.has('agreed_incidents')
+    let error: EntryError | undefined
+    try {
+      if (!this.#failedEntries.holds(entry)) {
+        this.#applyEntry(entry)
+        return undefined
+      }
+    } catch (thrown) {
+      const isOfCommands = entry.type === 'EntryNormal'
+      if (!(thrown instanceof EntryError && thrown.code === 'entry_not_applied' && isOfCommands)) throw thrown
+      error = thrown
+    }
+    return { entry, error, isAgreed, confState: this.#applied.position.confState }
+  }
+
   #applyEntry(entry: Entry): void {
     const { index, term } = entry
     if (entry.type !== 'EntryNormal') {
-      const { beside, confState } = this.#members.apply(entry)
+      const { beside, confState } = this.#earlyChanges.get(index) ?? this.#members.apply(entry)
+      this.#earlyChanges.delete(index)
       this.#checkpointing.want()
       if (beside === undefined) this.#applied.pass(entry, confState)
       else this.#report(entry, this.#applied.applyBeside(entry, confState, beside))
       this.#leading.applied(index, term, [])
       return
     }
-    if (entry.data.length === 0) {
+    if (isDecision(entry)) this.#failedEntries.passDecision(entry)
+    if (entry.data.length === 0 || isDecision(entry)) {
       this.#applied.pass(entry)
       this.#leading.applied(index, term, [])
       this.#members.passed(entry)
@@ -883,24 +942,6 @@ export class Replica {
     if (isCut && this.#leading.isReady) this.#note({ type: 'entry_cut', index })
     this.#leading.applied(index, term, applied.replies, isCut)
     this.#report(entry, applied)
-  }
-
-  /** Starts recovering from the batch's first entry, or throws `error` again. `cuts` are the group's before that entry. */
-  #recover(batch: Message, error: unknown, cuts: readonly number[]): void {
-    const [entry, ...rest] = batch.entries as [Entry, ...Entry[]]
-    const failed = this.#applied
-    if (!(error instanceof EntryError && this.#failedEntries.mayRecover(entry, error, failed))) throw error
-    failed.abandon()
-    const resume = ({ applied, state }: Contained): void => {
-      this.#applied = state
-      this.#recovery = undefined
-      this.#checkpointing.finish()
-      this.#answer(entry, applied, String(state.state.group.cuts) !== String(cuts))
-      this.#applyBatch({ ...batch, entries: rest })
-    }
-    this.#recovery = this.#failedEntries
-      .recover(entry, error, failed)
-      .then((contained) => this.#guardedTurn(() => resume(contained)), this.#failed)
   }
 
   /** Publishes the results of an entry to the feed. */
@@ -926,6 +967,55 @@ export class Replica {
       ...(gained.length > 0 && { gained }),
       ...(deadlines.length > 0 && { deadlines }),
     })
+  }
+
+  // ── Recovering from an entry that failed ─────────────────────────────────────────────────────────────
+
+  /** `cuts` are the group's before the entry. */
+  #recover(failed: FailedEntry, cuts: readonly number[]): void {
+    this.#applied.abandon()
+    const resume = (contained: Contained | undefined): void => {
+      this.#recovery = undefined
+      this.#wakeReaders()
+      if (contained === undefined) return
+      const { applied, entry, state } = contained
+      this.#applied = state
+      this.#checkpointing.finish()
+      this.#answer(entry, applied, String(state.state.group.cuts) !== String(cuts))
+      this.#feed.applied(entry.index)
+    }
+    this.#recovery = this.#failedEntries
+      .recover(failed)
+      .then((contained) => this.#guardedTurn(() => resume(contained)), this.#failed)
+  }
+
+  #turnInRecovery(): void {
+    this.#drain()
+    if (this.#heldSnapshot !== undefined || this.#raft.basicStatus().lead === NONE) this.#runRaftAhead()
+    this.#stepHeldSnapshot()
+    this.#failedEntries.look()
+    this.#drain()
+    if (this.#failedEntries.isStalled) this.#wakeReaders()
+  }
+
+  /**
+   * Raft neither campaigns nor takes a snapshot while a committed membership change is unapplied, and the recovery may need
+   * either. So Raft is told that the waiting entries are applied, and they stay queued for the state machine.
+   */
+  #runRaftAhead(): void {
+    for (let at = 0; at < this.#applyQueue.length; at++) {
+      const message = this.#applyQueue[at] as Message
+      if (message.responses.length === 0) continue
+      for (const entry of message.entries)
+        if (entry.type !== 'EntryNormal') this.#earlyChanges.set(entry.index, this.#members.apply(entry))
+      this.#applyQueue[at] = { ...message, responses: [] }
+      this.#deliver(message.responses)
+      this.#drain()
+    }
+  }
+
+  #wakeReaders(): void {
+    for (const wake of this.#recoveryWaiters.splice(0)) wake()
   }
 
   // ── Stopping ─────────────────────────────────────────────────────────────────────────────────────────
@@ -961,6 +1051,8 @@ export class Replica {
     this.#cancelTick?.()
     this.#fastElection.end()
     this.#checkpointing.stop()
+    this.#failedEntries.stop()
+    this.#wakeReaders()
     this.#transfers.end()
     this.#leading.end(end.code)
     this.#noteUnknown()

@@ -5,6 +5,7 @@
 import { scaleTimeout, type Timing } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { TracedEvent } from '../machine/index.ts'
+import type { FailureReport } from '../peers/failure-report.ts'
 import type { WallClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'
 import type { Config } from '../raft/index.ts'
@@ -36,6 +37,8 @@ export interface ReplicaPorts {
   readonly onHash?: (index: number, hash: string) => void
   /** Called on a leader to tell the other nodes that members need the log after this index. */
   readonly onNeeded?: (index: number) => void
+  /** Called repeatedly while the replica cannot get past an entry, to tell the other nodes. */
+  readonly onFailure?: (report: FailureReport) => void
   /** Default: only this machine's clock. */
   readonly wallClocks?: WallClocks
   /** The timeline that the state must be in before commands are accepted. Default: the current one. */
@@ -184,6 +187,8 @@ export interface ReplicaStatus {
   readonly checkpointIndex: number
   /** True while a snapshot is being installed. Reads fail meanwhile. */
   readonly isInstalling: boolean
+  /** True while the replica cannot get past a failed entry without an operator. */
+  readonly isStalled: boolean
   readonly queuedCommands: number
   readonly inFlightCommands: number
   readonly inFlightEntries: number

@@ -17,6 +17,7 @@ import type {
   Reply,
   StreamEvent,
 } from '../../state-cluster/machine/index.ts'
+import { decodeCommand } from '../../state-cluster/machine/index.ts'
 import { ArchiveRule, isOfArchive } from './archive-rule.ts'
 import { adoptLog, placeAgain, withoutBidder } from './bid-log.ts'
 import { type Checks, isSame } from './checks.ts'
@@ -111,7 +112,6 @@ const unsimulated = [
   'use_sign_in_link',
   'set_sale_staff',
   'revoke_links',
-  'set_aside',
   'resolve_incident',
   'save_intent',
   'set_letter',
@@ -183,6 +183,8 @@ export class Auditor {
   readonly archive: ArchiveRule
   readonly removal: RemovalRule
   readonly exchange: ExchangeRule
+  /** Bids that were set aside. Nobody resumes an incident, but a seller may resume its lot. */
+  readonly #incidents: { id: string; subject: string; auctionId: string; pausedAt: number | undefined }[] = []
   #restoresLastMinutes = false
   #settings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
   #atMs = 0
@@ -311,6 +313,7 @@ export class Auditor {
 
   #answer(command: HouseCommand, given: Reply | undefined): Reply {
     if (command.type === 'refuse_command') return this.#refuse(command.request)
+    if (command.type === 'set_aside') return this.#setAside(command)
     if (!('requestId' in command)) return this.#run(command)
     const requests = this.#requests
     const request = requestOf(command)
@@ -330,7 +333,7 @@ export class Auditor {
       this.#checkUnknown(command)
       return given
     }
-    const reply = this.#run(command)
+    const reply = this.#refuseHeld(command) ?? this.#run(command)
     this.#checkRepeat(command, reply)
     // An auction's row records no request until its first event. A bidder's row always does.
     const isNamed = reply.ok && (reply.type !== 'auction' || reply.seq > 0)
@@ -358,6 +361,37 @@ export class Auditor {
     return reply
   }
 
+  /** Only bids on auctions outside the sales throw (bugs.ts). */
+  #setAside({ id, original }: Extract<Command, { type: 'set_aside' }>): Reply {
+    const bid = decodeCommand(original) as Extract<Command, { type: 'place_bid' }>
+    const { auctionId, subject } = bid
+    const lot = this.lots.get(auctionId) as ModelLot
+    if (lot.status === 'open' && this.#atMs < lot.closesAt) this.#pause(lot)
+    this.#incidents.push({ id, subject, auctionId, pausedAt: lot.pausedAt })
+    this.#act({ act: 'set_aside', object: auctionId, role: 'house', reason: `incident ${id}: place_bid` })
+    const reply: Reply = { ok: false, code: 'set_aside', incident: id }
+    this.#requests.note(requestOf(bid), reply, this.#atMs, undefined)
+    return reply
+  }
+
+  #refuseHeld(command: RequestedCommand): Reply | undefined {
+    if (command.type !== 'place_bid') return undefined
+    const same = this.#incidents.find(({ subject }) => subject === command.subject)
+    if (same !== undefined) return { ok: false, code: 'set_aside', incident: same.id }
+    const lot = this.#lotOf(command.auctionId)
+    const isHeld = this.#incidents.some((one) => one.auctionId === lot?.id && one.pausedAt === lot.pausedAt)
+    return isHeld && lot?.status === 'paused'
+      ? { ok: false, code: 'auction_not_open', closesAt: lot.closesAt, seq: lot.seq }
+      : undefined
+  }
+
+  #pause(lot: ModelLot): void {
+    lot.falling?.stoodStill(this.#clockOf(lot), this.#atMs)
+    lot.pausedAt = this.#atMs
+    lot.status = 'paused'
+    this.#emit(lot, { type: 'auction_paused', schedule: lot.falling?.schedule })
+  }
+
   /** Checks that `outcome_unknown` is given only to a retry that is old enough to have been forgotten. */
   #checkUnknown({ subject, ageMs = 0, ...rest }: RequestedCommand): void {
     this.#checks.hold(
@@ -381,7 +415,7 @@ export class Auditor {
     })
   }
 
-  #run(command: Exclude<HouseCommand, { type: 'refuse_command' }>): Reply {
+  #run(command: Exclude<HouseCommand, { type: 'refuse_command' | 'set_aside' }>): Reply {
     if (isUnsimulated(command)) throw new Error(`no run sends ${command.type}`)
     switch (command.type) {
       case 'create_auction':
@@ -1034,10 +1068,7 @@ export class Auditor {
       this.#notify(lot.owner, lot)
     } else if (command.type === 'pause_auction') {
       if (status !== 'open') return refused('auction_not_open')
-      lot.falling?.stoodStill(this.#clockOf(lot), this.#atMs)
-      lot.pausedAt = this.#atMs
-      lot.status = 'paused'
-      this.#emit(lot, { type: 'auction_paused', schedule: lot.falling?.schedule })
+      this.#pause(lot)
     } else {
       if (status === 'scheduled') return refused('auction_not_open')
       this.#extend(lot, lot.closesAt + command.byMs, 'operator')

@@ -27,7 +27,8 @@ export class Faults {
 
   start(): void {
     for (const [name, perMinute] of Object.entries(this.#context.options.rates)) {
-      if (perMinute > 0) this.#again(name as FaultName, 60_000 / perMinute)
+      // bugs.ts injects those.
+      if (perMinute > 0 && name !== 'bug') this.#again(name as FaultName, 60_000 / perMinute)
     }
   }
 

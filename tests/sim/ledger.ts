@@ -6,6 +6,7 @@
  */
 import {
   type Applied,
+  decodeCommand,
   isPublic,
   keyOfEvent,
   type MachineEntry,
@@ -148,7 +149,8 @@ export class Ledger {
   #noteAnswers(index: number, { commands }: MachineEntry, replies: readonly Reply[]): void {
     commands.forEach((command, at) => {
       // A request that the leader refused is recorded too.
-      const request = command.type === 'refuse_command' ? command.request : command
+      const sent = command.type === 'set_aside' ? decodeCommand(command.original) : command
+      const request = sent.type === 'refuse_command' ? sent.request : sent
       if (request === undefined || !('requestId' in request)) return
       if (command.type === 'create_auction' && replies[at]?.ok) this.rules.noteTerms(command)
       if (command.type === 'edit_auction' && replies[at]?.ok && command.patch.reserve !== undefined)

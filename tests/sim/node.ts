@@ -13,12 +13,13 @@ import type { Random } from '../../lib/runtime/random.ts'
 import type { Address } from '../../lib/wire/stream.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
-import { stateHash } from '../../state-cluster/machine/index.ts'
+import { type Applied, stateHash } from '../../state-cluster/machine/index.ts'
 import type { HostTransport } from '../../state-cluster/node/host.ts'
 import { type NodeNote, type OpenNode, openNode } from '../../state-cluster/node/node.ts'
 import { snapshotLimits } from '../../state-cluster/peers/snapshot-limits.ts'
 import type { Message } from '../../state-cluster/raft/index.ts'
-import type { Machine } from '../../state-cluster/replica/applied-state.ts'
+import { isDiskFault, type Machine } from '../../state-cluster/replica/applied-state.ts'
+import { isDecision } from '../../state-cluster/replica/decisions.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import type { DataFolder } from '../../state-cluster/storage/data-folder.ts'
 import type { HostClock } from './clock.ts'
@@ -68,6 +69,8 @@ export class SimNode {
   readonly #context: RunContext
   readonly #random: Random
   readonly #promises = new OldPromises()
+  /** By group: reports the result of a recovery's latest trial, which counts only if the replica adopts it. */
+  readonly #lastTrials = new Map<GroupId, () => void>()
   #starts = 0
 
   constructor(context: RunContext, { id, clock, disk, random, isJoining }: NodeParts) {
@@ -141,7 +144,7 @@ export class SimNode {
   }
 
   #open(process: Process): Promise<OpenNode> {
-    const { options, founders, addresses, plant, wires, counts } = this.#context
+    const { options, founders, addresses, plant, wires, counts, bugs } = this.#context
     const timing = plant?.timing?.(process.timing) ?? process.timing
     return openNode({
       dataDir: this.host,
@@ -155,7 +158,15 @@ export class SimNode {
       settings: { ...options.replica, ...plant?.settings },
       onFatal: (error) => process === this.process && this.#ended(process.name, error),
       note: (event, facts) => this.#noted(process, event, facts),
-      onRare: (event) => counts.add(`rare.${event.type}${'reason' in event ? `.${event.reason}` : ''}`),
+      onRare: (event, groupId = 0 as GroupId) => {
+        const detail =
+          'reason' in event ? `.${event.reason}` : event.type === 'incident' ? `.${event.kind}` : ''
+        counts.add(`rare.${event.type}${detail}`)
+        const isOfBug = event.type === 'incident' || event.type === 'entry_stalled'
+        if (isOfBug && !bugs.hasInjected) this.#context.fail(event.error)
+        const isRecovered = event.type === 'incident' || event.type === 'entry_kept'
+        if (isRecovered && process.isAlive) this.#lastTrials.get(groupId)?.()
+      },
       ports: {
         timing,
         folder: this.#folder(process),
@@ -258,6 +269,11 @@ export class SimNode {
       'a lost folder takes no part',
       () => `${this.host} has lost its folder, and sends ${JSON.stringify(message)}`,
     )
+    context.checks.hold(
+      context.options.hasOldNode !== true || !message.entries.some(isDecision),
+      'nothing ends without a cause',
+      () => `${this.host} sends a decision, which the previous release cannot read`,
+    )
     const replica = this.replicas[groupId]
     if (this.disk.damage === 'oldCopy' && replica && this.#promises.isBroken(replica, message)) {
       // IDENT5: no node can detect this old copy, so the operator should never have started it. Stop it.
@@ -274,25 +290,30 @@ export class SimNode {
 
   /** The state machine, with any injected bug, wrapped to report each applied entry to the checks. */
   #machine(process: Process, groupId: GroupId): Machine {
-    const { counts, groups, plant } = this.#context
+    const { bugs, counts, fail, groups, plant } = this.#context
     const machine = plant?.machine?.(lowMachine, process.timing.clock) ?? lowMachine
-    return {
-      ...machine,
-      apply(state, entry, index) {
-        const applied = machine.apply(state, entry, index)
-        const outboxSize = state.outbox.size
-        if (applied.replies.length < entry.commands.length)
-          counts.add(applied.replies.length === 0 ? 'entries.passed' : 'entries.cut')
-        groups[groupId]?.ledger.applied(
-          process.name,
-          index,
-          { ...entry, commands: entry.commands.slice(0, applied.replies.length) },
-          { ...applied, outboxSize },
-          stateHash(state),
-        )
-        return applied
-      },
+    const apply: Machine['apply'] = (state, entry, index) => {
+      let applied: Applied
+      try {
+        applied = machine.apply(state, entry, index)
+      } catch (error) {
+        // The replica would contain it, and hide it from the checks.
+        if (!isDiskFault(error)) fail(error)
+        throw error
+      }
+      bugs.strike(this.id, state, entry, applied)
+      if (applied.replies.length < entry.commands.length)
+        counts.add(applied.replies.length === 0 ? 'entries.passed' : 'entries.cut')
+      const ran = { ...entry, commands: entry.commands.slice(0, applied.replies.length) }
+      const result = { ...applied, outboxSize: state.outbox.size }
+      const hash = stateHash(state)
+      const report = (): void => groups[groupId]?.ledger.applied(process.name, index, ran, result, hash)
+      const replica = this.replicas[groupId]
+      if (replica?.isRecovering && index > replica.applied.appliedIndex) this.#lastTrials.set(groupId, report)
+      else report()
+      return applied
     }
+    return { ...machine, apply }
   }
 
   /** A write has failed, so the content of the disk is unknown: the process must end. */

@@ -137,6 +137,16 @@ export class Operator {
     } else this.#remove()
   }
 
+  /** Runs `martillo state set-aside --accept-loss` once. */
+  confirmSetAside(): void {
+    const { counts, fail, groups } = this.#context()
+    for (const { groupId } of groups)
+      this.#cluster?.setAside(groupId, true).then(
+        (found) => counts.add('bugs.confirmed', Number(found !== undefined && found.obstacle === undefined)),
+        (error) => error instanceof ClusterError || fail(error),
+      )
+  }
+
   /** Grows a cluster that started on one node, one member at a time. */
   #grow(): void {
     const { length } = this.votersOf(0)

@@ -35,6 +35,7 @@ export const faultNames = [
   'folderLost',
   'dataLost',
   'oldCopy',
+  'bug',
 ] as const
 export type FaultName = (typeof faultNames)[number]
 
@@ -78,6 +79,8 @@ export interface SimOptions {
    * it.
    */
   readonly isUpgraded: boolean
+  /** With `isUpgraded`: a node still runs the release before `agreed_incidents`, so that feature stays off. */
+  readonly hasOldNode?: boolean
   /** The duration of most auctions. */
   readonly durationMs: readonly [least: number, most: number]
   readonly network: {
@@ -222,8 +225,11 @@ export function drawOptions(random: Random, request: DrawRequest): SimOptions {
   const holdsSales = random.chance(0.4)
   const ordersPerSecond = random.pick([0, 0, 0, 6])
   const isUpgraded = random.chance(0.2)
+  // Each bug stops a group for a while and replays its log, so only runs that ask for bugs get them.
+  const bug = request.favoured?.includes('bug') ? draws.rate('bug', [3, 10]) : 0
   return {
     ...rest,
+    rates: { ...rest.rates, bug },
     ...(isUpgraded && { configuresPerMinute: upgradesPerMinute }),
     isUpgraded,
     holdsSales,
@@ -342,5 +348,6 @@ function drawRates(draws: Draws): SimOptions['rates'] {
     folderLost: draws.rate('folderLost', [0, 0, 1]),
     dataLost: draws.rate('dataLost', [0, 0, 1]),
     oldCopy: draws.rate('oldCopy', [0, 0, 2]),
+    bug: 0,
   }
 }

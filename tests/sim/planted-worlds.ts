@@ -260,3 +260,16 @@ export function withQuickArchives(drawn: SimOptions): SimOptions {
     rates: { ...drawn.rates, crash: 12, blackout: 3 },
   }
 }
+
+/** Many bids that throw, beside the faults that the seed drew. A quarter of the clusters have two releases. */
+export function withManyBugs(drawn: SimOptions): SimOptions {
+  const hasOldNode = drawn.seed % 4 === 0
+  return {
+    ...drawn,
+    buyers: 0,
+    formats: ['english'],
+    auctionsPerMinute: 30,
+    rates: { ...drawn.rates, bug: 40 },
+    ...(hasOldNode && { hasOldNode, isUpgraded: true, configuresPerMinute: upgradesPerMinute }),
+  }
+}

@@ -34,6 +34,7 @@ import {
   checkpointKey,
   entryKey,
   eventBlockKey,
+  failedEntryKey,
   hardStateKey,
   installingKey,
   straysKey,
@@ -56,6 +57,7 @@ import {
   withFormat,
   withHardElections,
   withLostFolders,
+  withManyBugs,
   withManyChanges,
   withManyCheckpoints,
   withManyRequests,
@@ -212,6 +214,16 @@ export const plants: readonly Plant[] = [
         await commit(records)
         await commit(rest)
       }),
+  },
+  {
+    name: 'failure-mark-not-kept',
+    description: 'a node that restarts with a fixed build applies an entry that it has reported as failing',
+    needs: ['bug'],
+    tune: withManyBugs,
+    store: (store) =>
+      withCommit(store, (writes) =>
+        store.commit(writes.filter(({ key }) => Buffer.compare(key, failedEntryKey(0 as never)) !== 0)),
+      ),
   },
   {
     name: 'failed-fsync-ignored',

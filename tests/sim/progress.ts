@@ -92,7 +92,7 @@ export class ProgressRule {
 
   /** Lists the healthy processes, or returns '' if progress cannot be expected now. */
   #look(): string {
-    const { nodes, servers, network, operator, groups } = this.#context
+    const { nodes, servers, network, operator, groups, bugs } = this.#context
     const isWell = (process: { readonly isPaused: boolean } | undefined): boolean =>
       process?.isPaused === false
     const members = nodes.filter(({ id }) => operator.isMember(id))
@@ -105,6 +105,7 @@ export class ProgressRule {
     // A paused node, or one with a faulty disk, may still disturb the others.
     const isCalm =
       network.isWhole &&
+      !bugs.isActive &&
       members.every(({ process, disk }) => process === undefined || (isWell(process) && disk.isWell))
     if (!isCalm || !hasQuorums || serving.length === 0) return ''
     return [...up, ...serving].map(({ process }) => process?.name).join(' ')

@@ -59,6 +59,7 @@ const remembered: readonly string[] = [
   'already_leading',
   'auction_closed',
   'auction_not_open',
+  'set_aside',
   'bid_too_low',
   'bid_too_high',
   'no_bid',

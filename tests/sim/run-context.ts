@@ -6,6 +6,7 @@
 import type { MemoryWires } from '../../lib/wire/memory-stream.ts'
 import type { Address } from '../../lib/wire/stream.ts'
 import type { GroupId } from '../../protocol/ids.ts'
+import type { Applied, MachineEntry, State } from '../../state-cluster/machine/index.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import type { Members } from '../../state-cluster/storage/member-record.ts'
 import type { CheckedGroup } from './checked-group.ts'
@@ -38,6 +39,12 @@ export interface RunContext {
   readonly checks: Checks
   /** By group id. */
   readonly groups: readonly CheckedGroup[]
+  /** See bugs.ts. */
+  readonly bugs: {
+    readonly hasInjected: boolean
+    readonly isActive: boolean
+    strike(nodeId: number, state: State, entry: MachineEntry, applied: Applied): void
+  }
   readonly history: History
   readonly network: Network
   readonly wires: MemoryWires

@@ -27,6 +27,7 @@ import {
 import type { AppliedState } from '../../state-cluster/replica/applied-state.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import { Auditor } from './auditor.ts'
+import { Bugs } from './bugs.ts'
 import type { CheckedGroup } from './checked-group.ts'
 import { Checks, isSame, type Violation } from './checks.ts'
 import { beginningMs } from './clock.ts'
@@ -109,6 +110,7 @@ class Simulation {
   readonly #workload: Workload
   readonly #traders: Traders
   readonly #faults: Faults
+  readonly #bugs: Bugs
   readonly #progress: ProgressRule
   readonly #streamReaders: StreamReaders
   /** Set once all faults have healed and the workload has stopped. */
@@ -126,6 +128,7 @@ class Simulation {
     const random = (stream: number): Random => new Random(options.seed, 2, stream)
     this.#world = new World(request.settlePromises, (error) => this.#context.fail(error))
     this.#hosts = new Hosts(() => this.#context, random)
+    this.#bugs = new Bugs(() => this.#context, random(8))
     this.#context = this.#connect(request, random)
     request.onFail?.(this.#context.fail)
     this.#hosts.prepare()
@@ -174,6 +177,7 @@ class Simulation {
       groups,
       groupOf: (auctionId) =>
         groups[auctionId === undefined ? 0 : groupOf(auctionId as AuctionId, groups.length)] as CheckedGroup,
+      bugs: this.#bugs,
       history: new History(request.writeHistory),
       network,
       processes,
@@ -213,6 +217,7 @@ class Simulation {
     this.#traders.start()
     this.#streamReaders.start()
     this.#faults.start()
+    this.#bugs.start((subject, done) => this.#workload.bidOnce(subject, done))
     this.#watchBounds()
     await this.#world.runUntil(minutes * 60_000)
     if (checks.violation === undefined) {
@@ -220,6 +225,7 @@ class Simulation {
       this.#workload.stop()
       this.#traders.stop()
       this.#streamReaders.calm()
+      this.#bugs.stop()
       this.#faults.heal()
       await this.#awaitRest()
     }
@@ -265,7 +271,7 @@ class Simulation {
       leftCount = Math.min(left, leftCount)
       const openCount = this.#traders.openCount + this.#workload.openCount
       const isWaiting = openCount > 0 || isMissing().length > 0 || this.#streamReaders.behind.length > 0
-      if (!isProbed || isWaiting || operator.isBusy) continue
+      if (!isProbed || isWaiting || operator.isBusy || this.#bugs.isActive) continue
       targets ??= groups.map(({ ledger }) => ledger.lastIndex)
       const indexes = targets
       const living = nodes.filter(({ id }) => operator.isMember(id))

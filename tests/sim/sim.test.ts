@@ -2,10 +2,12 @@ import { describe, expect, it } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
 import { type Hunt, hunt, huntSeedsMax, isCaught } from './hunt.ts'
 import { drawOptions, faultNames } from './options.ts'
-import { type Plant, plantNamed, plants } from './planted.ts'
+import type { Plant } from './planted.ts'
 import type { RunResult } from './run.ts'
+import { loadSimulator } from './testing/bundled.ts'
 import { judge } from './testing/outside-checker.ts'
-import { again, play } from './testing/play.ts'
+
+const { again, plantNamed, plants, play } = await loadSimulator()
 
 /** The first seed that finds an injected bug, where that is not 1. A stale entry only costs time. */
 const knownSeeds: Readonly<Record<string, number>> = {
@@ -200,6 +202,23 @@ describe('the simulator', { timeout: 600_000 }, () => {
     for (const name of ['members', 'nodeStop', 'serverStop', 'reset'])
       expect(counts[`fault.${name}`], name).toBeGreaterThan(0)
     expect(counts['members.promoted']).toBeGreaterThan(0)
+  })
+
+  it('SIM2, INCIDENT5 and INCIDENT7: bids throw on all nodes or on some, and nothing is lost', async () => {
+    const total = new Map<string, number>()
+    for (const seed of [3, 4]) {
+      const result = await play({ seed, minutes: 0.5, world: plantNamed('failure-mark-not-kept') })
+      expect(result.violation, `${again(result)} --world failure-mark-not-kept`).toBeNull()
+      for (const [name, count] of Object.entries(result.counts))
+        total.set(name, (total.get(name) ?? 0) + count)
+    }
+    for (const name of [
+      'rare.incident.command',
+      'rare.entry_kept',
+      'bugs.crashesInRecovery',
+      'bugs.withoutFeature',
+    ])
+      expect(total.get(name), name).toBeGreaterThan(0)
   })
 
   it('SIM3: each planted fault has its own name, and needs only faults that exist', () => {

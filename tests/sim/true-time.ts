@@ -9,6 +9,7 @@
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { decodeEntry as decodeMachineEntry } from '../../state-cluster/machine/index.ts'
+import { machineDataOf } from '../../state-cluster/replica/members.ts'
 import { decodeEntry, entryKey } from '../../state-cluster/storage/layout.ts'
 import { unpack } from '../../state-cluster/storage/pack.ts'
 import { type Store, withCommit } from '../../state-cluster/storage/store.ts'
@@ -79,10 +80,11 @@ export class TrueTime {
   }
 
   #look(key: Uint8Array, value: Uint8Array): void {
-    const { type, index, term, data } = decodeEntry(key, value)
+    const entry = decodeEntry(key, value)
+    const { type, index, term, data } = entry
     if ((this.#terms.get(index) ?? 0) >= term) return
     this.#terms.set(index, term)
-    if (type !== 'EntryNormal' || data.length === 0) return
+    if (type !== 'EntryNormal' || machineDataOf(entry).length === 0) return
     const { checks, counts, nowMs, errorMs } = this.#options
     this.look()
     const sinceLastMs = nowMs() - this.#lastMs

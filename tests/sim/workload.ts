@@ -143,6 +143,25 @@ export class Workload {
     )
   }
 
+  /** One bid of a new bidder on an open English auction outside the sales. See `SendBid`. */
+  bidOnce(subject: SubjectId, done: (isAccepted: boolean) => void): void {
+    const lot = this.#lots
+      .map((id) => this.#lotOf(id))
+      .findLast((one) => one?.status === 'open' && one.terms.format === 'english' && !one.isLot)
+    if (lot === undefined) {
+      done(false)
+      return
+    }
+    const bid = {
+      auctionId: lot.id as AuctionId,
+      amount: lot.twin.askingBid(lot) + 3_000,
+      kind: 'max',
+    } as const
+    this.#submit(subject, { type: 'place_bid', subject, requestId: this.#requestId(), ...bid }, (reply) =>
+      done(reply?.ok === true),
+    )
+  }
+
   /** Checks that refused requests are not in the log and acknowledged ones are. */
   audit(): void {
     const { checks } = this.#context
@@ -564,7 +583,10 @@ export class Workload {
       [featureNumbers.first_run_fixes, featureNumbers.sales],
     ])
     const drawn = knownFeatures.filter((feature) => !mended.has(feature) && this.#random.chance(0.5))
-    return knownFeatures.filter((feature) => drawn.includes(mended.get(feature) ?? feature))
+    const unknown = this.#context.options.hasOldNode ? featureNumbers.agreed_incidents : undefined
+    return knownFeatures.filter(
+      (feature) => feature !== unknown && drawn.includes(mended.get(feature) ?? feature),
+    )
   }
 
   #bid(lot = this.#lot()): void {

@@ -12,7 +12,9 @@ import { Panel, useIsOperator } from '../staff/parts.tsx'
 /** One bug can fail many requests, and the page below must stay within reach. Held incidents are always shown. */
 const unheldMax = 3
 
-function describeEffect({ held, kind, paused }: IncidentBody): string {
+function describeEffect({ held, job, kind, lots, paused }: IncidentBody): string {
+  if (job) return held ? t`A background job is parked until you resume it.` : t`Nothing is paused.`
+  if (paused && lots !== undefined) return t`Bidding on ${lots} lots is paused until you resume it.`
   if (paused) return t`Bidding on this lot is paused until you resume it.`
   if (held) return t`Requests of the same kind are refused until you resume them.`
   return kind === 'command' ? t`Only the request that failed is still refused.` : t`Nothing is paused.`

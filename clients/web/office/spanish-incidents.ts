@@ -8,6 +8,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Requests of the same kind are refused until you resume them.':
     'Las solicitudes del mismo tipo se rechazan hasta que las reanude.',
   'Only the request that failed is still refused.': 'Solo se sigue rechazando la solicitud que falló.',
+  'A background job is parked until you resume it.':
+    'Una tarea en segundo plano está detenida hasta que la reanude.',
+  'Bidding on {0} lots is paused until you resume it.':
+    'Las pujas de {0} lotes están en pausa hasta que las reanude.',
   'Nothing is paused.': 'No hay nada en pausa.',
   'Close incident': 'Cerrar la incidencia',
   'Close this incident for good? If the error has not been fixed, the same request can interrupt the sale again.':

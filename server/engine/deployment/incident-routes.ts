@@ -43,7 +43,7 @@ export function incidentHandlers({ faults }: IncidentContext) {
           title,
         } = view
         if (!(await mayManage(call, saleId ?? auctionId))) continue
-        const place = compact({ auctionId, saleId, title })
+        const place = compact({ auctionId, saleId, title, lots: view.lots, job: view.isJob || undefined })
         found.push({ groupId, incident: { id, kind: 'command', at, source, held, paused, ...place } })
       }
     if (may(call.identity, 'deployment.read'))

@@ -34,6 +34,7 @@ import {
 } from '../../cluster.ts'
 import { groupOf, groupsOfRead } from '../../groups.ts'
 import { type Command, type Lane, type Read, ReadRefusedError, type Reply } from '../../machine/index.ts'
+import type { Standstill } from '../../replica/failed-entries.ts'
 import type { LeaderView } from '../../replica/feed.ts'
 import type { ChangeOutcome, MemberChange } from '../../replica/membership.ts'
 import type { Member } from '../backend.ts'
@@ -44,6 +45,7 @@ import {
   encodeRequest,
   type GroupIndex,
   readAnswer,
+  standstillAnswer,
   statusAnswer,
   type Welcome,
 } from '../wire.ts'
@@ -134,6 +136,8 @@ export interface RemoteCluster extends Cluster {
   members(groupId: GroupId): Promise<readonly MemberRow[]>
   /** Asks a group's leader to change its members. Only `tool:NAME` principals are allowed to. */
   changeMembers(groupId: GroupId, change: MemberChange): Promise<ChangeOutcome>
+  /** Asks a group's leader about the entry that it waits at. With `isAccepted`, sets its commands aside. Only for tools. */
+  setAside(groupId: GroupId, isAccepted: boolean): Promise<Standstill | undefined>
 }
 
 /**
@@ -371,6 +375,14 @@ class Remote implements RemoteCluster, NodeLinkOwner {
       target: () => this.#leaders.of(groupId),
       encode: (id) => encodeRequest({ type: 'change', id, groupId, change }),
       decode: changeOutcome.decode,
+    })
+  }
+
+  setAside(groupId: GroupId, isAccepted: boolean): Promise<Standstill | undefined> {
+    return this.#reads.request({
+      target: () => this.#leaders.of(groupId),
+      encode: (id) => encodeRequest({ type: 'setAside', id, groupId, isAccepted }),
+      decode: standstillAnswer.decode,
     })
   }
 

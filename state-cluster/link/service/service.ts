@@ -23,6 +23,7 @@ import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
 import { type Command, featureNameOf, ReadRefusedError, readOfCode, reads } from '../../machine/index.ts'
 import { readBatch } from '../../replica/command-batch.ts'
+import type { Standstill } from '../../replica/failed-entries.ts'
 import { type ChangeOutcome, type MemberChange, refused } from '../../replica/membership.ts'
 import type { LinkBackend } from '../backend.ts'
 import { changeOutcome, type MemberRow, memberRows } from '../member-wire.ts'
@@ -40,6 +41,7 @@ import {
   type Request,
   readAnswer,
   type StrangeRequest,
+  standstillAnswer,
   statusAnswer,
 } from '../wire.ts'
 import { AppliedWaits } from './applied-waits.ts'
@@ -68,6 +70,8 @@ export interface MembershipAdmin {
   members(groupId: GroupId): readonly MemberRow[] | undefined
   /** `undefined`: this node does not lead the group. */
   change(groupId: GroupId, change: MemberChange): Promise<ChangeOutcome | undefined>
+  /** See `FailedEntries.confirm`. */
+  setAside?(groupId: GroupId, isAccepted: boolean): Standstill | undefined | 'not_leader'
 }
 
 const defaults = { feedBytesMax: 16 * 1024 * 1024, freshWaitMs: 1_000, sessionsMax: 256 }
@@ -237,6 +241,9 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       case 'change':
         this.#answer(session, request.id, this.#change(request, session.name))
         return
+      case 'setAside':
+        session.reply(this.#setAside(request, session.name))
+        return
       case 'subscribe': {
         const { waits } = this.#group(request.groupId)
         const after = request.after ?? waits.applied
@@ -375,6 +382,19 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     const outcome = await members.change(groupId, { ...change, by })
     if (outcome === undefined) return encodeFailure(id, 'not_leader', this.#backend.leader(groupId))
     return encodeDone(id, changeOutcome, outcome)
+  }
+
+  /** Only command-line tools may ask, because the response has error messages, which can hold hidden amounts. */
+  #setAside(
+    { groupId, id, isAccepted }: Extract<Request, { type: 'setAside' }>,
+    principal: string,
+  ): Uint8Array {
+    this.#group(groupId)
+    const { members } = this.#options
+    if (members?.setAside === undefined || !principal.startsWith('tool:')) return encodeFailure(id, 'refused')
+    const found = members.setAside(groupId, isAccepted)
+    if (found === 'not_leader') return encodeFailure(id, 'not_leader', this.#backend.leader(groupId))
+    return encodeDone(id, standstillAnswer, found)
   }
 
   #appliedOf(groupIds: readonly GroupId[]): GroupIndex[] {

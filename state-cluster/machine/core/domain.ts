@@ -165,6 +165,14 @@ export interface DomainState extends StateParts {
   readonly outbox: OutboxPort
 }
 
+/** Background work that runs in steps within other entries. It is parked like a command is set aside. */
+export interface Job {
+  /** If a command can take a step of the job too, this is its type, so that one incident holds back both. */
+  readonly name: string
+  /** The sale or order book that it works on. */
+  readonly scopeId?: string
+}
+
 /** What one entry works on and produces. */
 export interface ApplyContext {
   readonly state: DomainState
@@ -174,6 +182,11 @@ export interface ApplyContext {
   readonly events: readonly StreamEvent[]
   /** The auction that a heartbeat is working on. If the heartbeat throws, this one is paused. */
   conducting: AuctionId | undefined
+  /**
+   * Runs a step of a job, or returns `undefined` if the job is parked. All work that the entry's commands did not ask for goes
+   * through here, so that a bug in it costs only that job.
+   */
+  runJob<Result>(job: Job, step: () => Result): Result | undefined
   publish(event: StreamEvent): void
   /** Counts scanned items towards the entry's work limit, to which events count too. */
   searched(items: number): void
@@ -223,7 +236,7 @@ export interface Domain {
   /** The codes of the row kinds that `loader` receives. */
   readonly rowKinds?: readonly number[]
   loader?(state: DomainState): RowLoader
-  /** Runs before each entry's commands. `silentMs` is the time since the previous entry. */
+  /** Runs before each entry's commands. Here and in `endEntry`, background work uses `runJob`. `silentMs` is the time since the previous entry. */
   beginEntry?(context: ApplyContext, silentMs: number): void
   /** At the end of each entry. */
   endEntry?(context: ApplyContext): void

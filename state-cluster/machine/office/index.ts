@@ -14,7 +14,7 @@ import { consignorReads } from './billing/consignors/reads.ts'
 import { customers } from './billing/customers/index.ts'
 import { customerReads } from './billing/customers/reads.ts'
 import { deposits } from './billing/deposits/index.ts'
-import { deriveSome } from './billing/derive.ts'
+import { deriveSome, deriving } from './billing/derive.ts'
 import { keepBookOf, recordHammer, voidReopened } from './billing/follow-auctions.ts'
 import { giving } from './billing/giving/index.ts'
 import { hasExtraLines } from './billing/giving/lines.ts'
@@ -131,8 +131,8 @@ export const office: Office = {
 
   // With few earlier sales, the books are ready as soon as they are switched on.
   followNewFeatures: deriveSome,
-  isCatchingUp: ({ books, group, openAccounts }) =>
+  isCatchingUp: ({ books, group, incidents, openAccounts }) =>
     books.isReady
       ? !openAccounts.progress.isComplete && group.has('customer_accounts')
-      : group.has('invoices'),
+      : group.has('invoices') && !incidents.isParked(group, deriving),
 }

@@ -7,11 +7,14 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Address } from '../../../lib/wire/stream.ts'
-import { type TcpOptions, tcpDial } from '../../../lib/wire/tcp.ts'
+import { type TcpOptions, tcpDial, tcpListen } from '../../../lib/wire/tcp.ts'
 import { systemTiming } from '../../../lib/wire/timing.ts'
 import { freePort } from '../../../tests/support/ports.ts'
 import { connectCluster, openStateNode, type RemoteCluster, type StateNode } from '../../index.ts'
-import type { StateNodeOptions } from '../node.ts'
+import { snapshotLimits } from '../../peers/snapshot-limits.ts'
+import { auctionMachine } from '../../replica/applied-state.ts'
+import { dataFolder } from '../../storage/data-folder.ts'
+import type { NodePorts, StateNodeOptions } from '../node.ts'
 
 export type TestMembers = Map<number, Address>
 
@@ -28,6 +31,22 @@ export class NodeBench {
 
   dataDirOf(nodeId: number): string {
     return join(this.folder, `node-${nodeId}`)
+  }
+
+  /** The ports that a node has by default, for a test that replaces some. */
+  realPorts(nodeId: number): NodePorts {
+    return {
+      timing: systemTiming,
+      folder: dataFolder(this.dataDirOf(nodeId)),
+      dial: tcpDial(),
+      listen: tcpListen(),
+      machine: () => auctionMachine,
+      snapshots: snapshotLimits,
+      around: (network) => network,
+      backend: (backend) => backend,
+      needed: (index) => index,
+      features: (known) => known,
+    }
   }
 
   async open(nodeId: number, members: TestMembers, more: Partial<StateNodeOptions> = {}): Promise<StateNode> {

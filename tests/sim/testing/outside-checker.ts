@@ -116,7 +116,11 @@ class Checker {
     this.#last.set(group, { index, atMs })
     for (const [at, given] of (commands as Line[]).entries()) {
       // The leader replaced the request with its refusal.
-      const command = given.type === 'refuse_command' ? ((given['request'] ?? {}) as Line) : given
+      const refused = given.type === 'refuse_command' ? ((given['request'] ?? {}) as Line) : given
+      const command: Line =
+        given.type === 'set_aside'
+          ? { ...given, subject: given['sender'], requestId: given['request'] }
+          : refused
       const reply = (replies as Answer[])[at] as Answer
       this.#position += 1
       if (command['requestId'] === undefined) continue

@@ -2,6 +2,9 @@
 import { type RunRequest, type RunResult, run } from '../run.ts'
 import { settlePromises } from '../settle-promises.ts'
 
+// A bundle of this file needs its own copy of the injected bugs, which wrap its classes.
+export { plantNamed, plants } from '../planted.ts'
+
 export async function play(request: Omit<RunRequest, 'settlePromises'>): Promise<RunResult> {
   let fail: (error: unknown) => void = () => undefined
   const onRejection = (error: unknown): void => fail(error)

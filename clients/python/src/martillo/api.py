@@ -1231,7 +1231,7 @@ class Api:
         return cast(models.IncidentsBody, await self._house.request("GET", path_of("incidents"), result="json"))
 
     async def resume_incident(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.IncidentsBody:
-        """Lets an incident's lot or sale continue, and lists the open incidents."""
+        """Lets an incident's lots, sale or job continue, and lists the open incidents."""
         return cast(models.IncidentsBody, await self._house.request("POST", path_of("incidents", id, "resume"), result="json", key=idempotency_key, headers=headers))
 
     async def close_incident(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.IncidentsBody:

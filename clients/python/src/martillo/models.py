@@ -4698,6 +4698,8 @@ _IncidentsBody_incidents = TypedDict("_IncidentsBody_incidents", {
     "source": "str",
     "held": "bool",
     "paused": "bool",
+    "job": "NotRequired[Literal[True]]",
+    "lots": "NotRequired[int]",
     "auctionId": "NotRequired[str]",
     "saleId": "NotRequired[str]",
     "title": "NotRequired[str]",

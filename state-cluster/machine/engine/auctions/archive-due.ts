@@ -8,11 +8,13 @@
  *
  * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE2.
  */
-import type { ApplyContext } from '../../core/domain.ts'
+import type { ApplyContext, Job } from '../../core/domain.ts'
 import { rowCountOf } from './archive.ts'
 import { biddersPerEvent } from './archive-events.ts'
 import type { Auction } from './auction.ts'
 import { keyOfPage, pageOf } from './by-ordinal.ts'
+
+const archiving: Job = { name: 'archive_auctions' }
 
 export function archiveDue(context: ApplyContext): void {
   const { auctions, house, limits } = context.state
@@ -26,13 +28,16 @@ export function archiveDue(context: ApplyContext): void {
     const auction = ended.peek()
     const isDue = ended.peekDueMs() < endedBeforeMs || ended.size > limits.endedAuctionsMax
     if (auction === undefined || !isDue) return
-    rowsLeft -= rowCountOf(auction)
-    archive(context, auction)
+    const rows = context.runJob(archiving, () => archive(context, auction))
+    if (rows === undefined) return
+    rowsLeft -= rows
     justArchived.set(auction.id, auction)
   }
 }
 
-function archive(context: ApplyContext, auction: Auction): void {
+/** Returns the number of rows that left the state. */
+function archive(context: ApplyContext, auction: Auction): number {
+  const rowCount = rowCountOf(auction)
   const { bidders, endedPosition, id: auctionId, ordinal, status, terms } = auction
   const { atMs } = context
   context.publish({
@@ -59,4 +64,5 @@ function archive(context: ApplyContext, auction: Auction): void {
     tags,
   })
   context.state.auctions.archive(auction)
+  return rowCount
 }

@@ -14,7 +14,7 @@
  * orders.
  * Source: docs/reference/spec.md PHASE1 to PHASE3, UNCROSS2.
  */
-import type { ApplyContext, Reply } from '../../core/domain.ts'
+import type { ApplyContext, Job, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishOperatorAct } from '../house/acts.ts'
 import type { Book } from './book.ts'
@@ -118,20 +118,24 @@ export function beginEntry(context: ApplyContext, silentMs: number): void {
   if (silentMs <= quietMs || servers.liveCount === 0) return
   for (const book of exchange.books.values())
     if (book.phase === 'continuous' && book.terms.volatilityMs !== 0)
-      new Settlement(context).phase(book, 'volatility_auction')
+      context.runJob(nameJob(book), () => new Settlement(context).phase(book, 'volatility_auction'))
 }
+
+const nameJob = ({ id }: Book): Job => ({ name: 'run_order_book', scopeId: id })
 
 export function endOfEntry(context: ApplyContext): void {
   const { exchange, limits } = context.state
-  endLostSessions(context)
-  if (exchange.due.peekDueMs() <= context.atMs) endExpired(context)
+  if (exchange.sessions.gatewayCount > 0)
+    context.runJob({ name: 'end_lost_sessions' }, () => endLostSessions(context))
+  if (exchange.due.peekDueMs() <= context.atMs)
+    context.runJob({ name: 'expire_orders' }, () => endExpired(context))
   if (exchange.busy.size === 0) return
   const { events } = context
   const eventsMax = events.length + limits.meetingsPerCommandMax
   // Sort for determinism, since the set's order is not stored. Books over the work limit wait for later
   // entries.
   for (const book of [...exchange.busy].sort((x, y) => x.ordinal - y.ordinal))
-    if (events.length < eventsMax) work(context, book)
+    if (events.length < eventsMax) context.runJob(nameJob(book), () => work(context, book))
 }
 
 function work(context: ApplyContext, book: Book): void {

@@ -59,7 +59,6 @@ export function isOpen({ house }: DomainState, session: Session | undefined, epo
 /** Cancels the orders placed through gateways that are gone, a limited batch at the end of each entry. */
 export function endLostSessions(context: ApplyContext): void {
   const { exchange, limits } = context.state
-  if (exchange.sessions.gatewayCount === 0) return
   let count = 0
   for (const session of exchange.sessions.lost((id, epoch) => isLive(context.state, id, epoch))) {
     const { account, epoch, number } = session

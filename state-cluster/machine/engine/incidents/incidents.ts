@@ -5,11 +5,14 @@
  *                  └─────────────────────┘
  *
  * While an incident is held, commands of its type on its lot or sale are refused. Once it is resumed, only the same command
- * from the same sender is refused.
+ * from the same sender is refused. A job is parked while its incident is held.
+ *
+ * The same failure on several lots of a sale has one record for each lot, and all of them have the incident's id.
  *
  * Source: docs/reference/spec.md INCIDENT3, INCIDENT4.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -22,6 +25,8 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
+import type { Job } from '../../core/domain.ts'
+import type { Group } from '../../core/group.ts'
 import { lane } from '../../core/plain.ts'
 
 export const incidentsKind = 17
@@ -54,8 +59,19 @@ const incident = record('incident', {
   pausedAtMs: optional(count),
   /** The lot was opened without its absentee bids, which are placed when it resumes. */
   defersBids: flag,
+  /** `command` names a parked job. */
+  isJob: added(flag),
 })
 export type Incident = ValueOf<typeof incident>
+
+/** Parks a job, under this incident id. */
+export const park = record('park', {
+  id: id(),
+  cause: text(causeLengthMax),
+  name: text(64),
+  scopeId: optional(id()),
+})
+export type Park = ValueOf<typeof park>
 
 /** key: incidents */
 const row = record('incidents', { open: list(incident) })
@@ -63,6 +79,11 @@ const row = record('incidents', { open: list(incident) })
 export class Incidents extends Stored {
   /** Oldest first. */
   open: readonly Incident[] = []
+
+  isParked(group: Pick<Group, 'has'>, { name, scopeId }: Job): boolean {
+    const holds = (one: Incident): boolean => one.isHeld && one.command === name && one.scopeId === scopeId
+    return this.open.some(holds) && group.has('agreed_incidents')
+  }
 
   /** Whether the lot's absentee bids still wait because its opening failed. */
   defersBidsOf(auctionId: AuctionId, pausedAtMs: number): boolean {

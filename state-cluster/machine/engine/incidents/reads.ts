@@ -1,5 +1,6 @@
 /** The open incidents of a group, for staff. */
 import {
+  added,
   type Codec,
   count,
   flag,
@@ -14,8 +15,8 @@ import {
 import type { AuctionId, GroupId, SaleId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type Read, readOfGroup } from '../../core/read.ts'
-import { isHeld } from './holds.ts'
 import type { Incident } from './incidents.ts'
+import { isHeld } from './record.ts'
 
 const incidentView = message('incident', {
   id: id(),
@@ -29,26 +30,31 @@ const incidentView = message('incident', {
   saleId: optional(id()),
   /** The title of the lot or sale. */
   title: optional(text()),
+  /** How many lots it concerns, if more than one. `auctionId` is absent then. */
+  lots: added(count),
+  isJob: added(flag),
 })
 export type IncidentView = ValueOf<typeof incidentView>
 
-function viewIncident(state: DomainState, incident: Incident): IncidentView {
-  const { atMs, auctionId, cause, command, id, pausedAtMs, scopeId } = incident
+function viewIncident(state: DomainState, records: readonly Incident[]): IncidentView {
+  const { atMs, auctionId, cause, command, id, isJob, scopeId } = records[0] as Incident
   const auction = auctionId && state.auctions.get(auctionId)
   const saleOfScope = scopeId === undefined ? undefined : state.sales.get(scopeId as SaleId)
   const sale = auction ? state.sales.ofLot(auction) : saleOfScope
-  const title = auction ? auction.terms.title : sale?.terms.title
-  const held = isHeld(state, incident)
+  const lots = new Set(records.map((one) => one.auctionId)).size
+  const title = auction && lots === 1 ? auction.terms.title : sale?.terms.title
+  const held = records.filter((one) => isHeld(state, one))
   return {
     id,
     atMs,
     command,
     cause,
-    isHeld: held,
-    isPaused: held && pausedAtMs !== undefined,
-    ...(auctionId !== undefined && { auctionId }),
+    isHeld: held.length > 0,
+    isPaused: held.some(({ pausedAtMs }) => pausedAtMs !== undefined),
+    ...(lots > 1 ? { lots } : auctionId !== undefined && { auctionId }),
     ...(sale && { saleId: sale.id }),
     ...(title && { title }),
+    ...(isJob && { isJob }),
   }
 }
 
@@ -58,7 +64,15 @@ const incidents: Read<{ readonly groupId: GroupId }, readonly IncidentView[]> = 
   args: record('incidents', { groupId: count as Codec<GroupId> }),
   answer: list(incidentView),
   scope: ({ groupId }) => ({ groupId }),
-  run: ({ state }) => state.incidents.open.map((incident) => viewIncident(state, incident)),
+  run: ({ state }) => {
+    const byId = new Map<string, Incident[]>()
+    for (const one of state.incidents.open) {
+      const records = byId.get(one.id) ?? []
+      records.push(one)
+      byId.set(one.id, records)
+    }
+    return [...byId.values()].map((records) => viewIncident(state, records))
+  },
 })
 
 export const incidentReads = { incidents }

@@ -1,5 +1,5 @@
 /**
- * resolve_incident: lifts an incident's hold and resumes the lot that it paused. With `closes`, forgets the incident too.
+ * resolve_incident: lifts an incident's hold and resumes the lots that it paused. With `closes`, forgets the incident too.
  *
  * Input: the incident, and who resolves it; the server has checked the permission. Replies: done, also if there is no such
  * incident. Events: auction_resumed, those of deferred absentee bids, act_done.
@@ -13,7 +13,7 @@ import type { Reply } from '../../core/domain.ts'
 import { resume } from '../auctions/lifecycle.ts'
 import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { publishAct, sender } from '../house/acts.ts'
-import { isHeld } from './holds.ts'
+import { isHeld } from './record.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 
@@ -30,17 +30,22 @@ export const resolveIncidentCommand = declareCommand('resolve_incident', 353, {
   run(context, { by, closes, id, role }) {
     const { state } = context
     const { auctions, changes, incidents } = state
-    const incident = incidents.open.find((one) => one.id === id)
-    if (incident === undefined) return done
-    const wasHeld = isHeld(state, incident)
-    if (!wasHeld && !closes) return done
-    const { auctionId, defersBids, pausedAtMs } = incident
-    const auction = wasHeld && pausedAtMs !== undefined && auctionId ? auctions.get(auctionId) : undefined
-    if (auction !== undefined) resume(context, auction)
-    if (auction !== undefined && defersBids) placeAbsenteeBids(context, auction)
+    const records = incidents.open.filter((one) => one.id === id)
+    const held = records.filter((one) => isHeld(state, one))
+    if ((closes ? records : held).length === 0) return done
+    for (const { auctionId, defersBids, pausedAtMs } of held) {
+      const auction = pausedAtMs !== undefined && auctionId ? auctions.get(auctionId) : undefined
+      // Two records can name one lot.
+      if (auction?.pausedAtMs === undefined) continue
+      resume(context, auction)
+      if (defersBids) placeAbsenteeBids(context, auction)
+    }
     incidents.open = incidents.open.flatMap((one) => {
-      if (one !== incident) return [one]
-      return closes ? [] : [{ ...one, isHeld: false }]
+      if (one.id !== id) return [one]
+      // A lot that was paused as a precaution has no request to keep refusing.
+      return closes || (one !== records[0] && one.digestA === 0 && one.digestB === 0)
+        ? []
+        : [{ ...one, isHeld: false }]
     })
     changes.touch(incidents)
     const { subject: actor, ...rest } = by

@@ -5,6 +5,7 @@
  * Events: auction_opened (if the opening failed), auction_paused, act_done.
  *
  * It runs whether or not the feature `incidents` is on, and switches that on: an older release cannot read the entry either way.
+ * Parking a job does the same for `agreed_incidents`.
  *
  * Source: docs/reference/spec.md INCIDENT2, INCIDENT3.
  */
@@ -13,12 +14,10 @@ import { any, flag, id, optional, text } from '../../../../lib/wire/codec.ts'
 import type { RequestId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
-import { featureNumberOf } from '../../core/features.ts'
-import type { Auction } from '../auctions/auction.ts'
-import { isPastClose, open, pause } from '../auctions/lifecycle.ts'
-import { publishAct } from '../house/acts.ts'
-import { isHeld, refuseForIncident } from './holds.ts'
-import { causeLengthMax, commandTraits, type Incident, incidentsMax } from './incidents.ts'
+import { type FeatureName, featureNumberOf } from '../../core/features.ts'
+import { refuseForIncident } from './holds.ts'
+import { causeLengthMax, commandTraits, type Park } from './incidents.ts'
+import { addRecord, listKin, pauseLot, publishSetAside } from './record.ts'
 
 /** Takes the place of a command that threw. Nobody proposes it: a replica writes it into the failed entry. */
 export const setAsideCommand = declareCommand('set_aside', 352, {
@@ -36,23 +35,24 @@ export const setAsideCommand = declareCommand('set_aside', 352, {
   run(context, command) {
     const { atMs, state } = context
     const { type: _type, original: _original, pauses, request: requestId, ...facts } = command
-    const { auctionId, digestA, digestB, id, scopeId, sender: subject } = facts
+    const { auctionId, digestA, digestB, scopeId, sender: subject } = facts
     const isHeartbeat = facts.command === 'conduct'
     const auction = pauses && auctionId !== undefined ? state.auctions.get(auctionId) : undefined
     const defersBids = isHeartbeat && auction?.status === 'scheduled'
     if (auction !== undefined) pauseLot(context, auction, isHeartbeat)
     const pausedAtMs = auction?.pausedAtMs
-    add(context, {
+    const kin = state.group.has('agreed_incidents') ? [...listKin(state, { ...facts, defersBids })] : []
+    const { id } = kin.find(({ cause }) => cause === facts.cause) ?? facts
+    addRecord(context, {
       ...facts,
+      id,
       atMs,
       isHeld: true,
       defersBids,
       ...(pausedAtMs !== undefined && { pausedAtMs }),
     })
-    switchFeatureOn(context)
-    const object = auctionId ?? scopeId
-    const reason = `incident ${id}: ${facts.command}`
-    publishAct(context, { act: 'set_aside', role: 'house', reason, ...(object !== undefined && { object }) })
+    switchFeatureOn(context, 'incidents')
+    publishSetAside(context, id, facts.command, auctionId ?? scopeId)
     if (isHeartbeat) return { ok: true, type: 'conducted', more: true, atMs }
     const reply = refuseForIncident(id)
     if (subject === undefined || requestId === undefined) return reply
@@ -60,24 +60,23 @@ export const setAsideCommand = declareCommand('set_aside', 352, {
   },
 })
 
-/** A lot that is past its deadline is left to close, unless closing it is what failed. */
-function pauseLot(context: ApplyContext, auction: Auction, isHeartbeat: boolean): void {
-  if (isHeartbeat && auction.status === 'scheduled') open(context, auction)
-  if (auction.status === 'open' && (isHeartbeat || !isPastClose(auction, context.atMs)))
-    pause(context, auction)
+/** Records the incident that parks a job, in place of an earlier one of that job. */
+export function parkJob(context: ApplyContext, { cause, id, name, scopeId }: Park): void {
+  const { atMs, state } = context
+  const { incidents } = state
+  incidents.open = incidents.open.filter(
+    (one) => !(one.isJob && one.command === name && one.scopeId === scopeId),
+  )
+  const scope = scopeId === undefined ? {} : { scopeId }
+  const traits = { command: name, ...scope, digestA: 0, digestB: 0 }
+  addRecord(context, { id, atMs, cause, ...traits, isHeld: true, defersBids: false, isJob: true })
+  switchFeatureOn(context, 'incidents')
+  switchFeatureOn(context, 'agreed_incidents')
+  publishSetAside(context, id, name, scopeId)
 }
 
-function add({ state }: ApplyContext, incident: Incident): void {
-  const { changes, incidents } = state
-  const { open } = incidents
-  const evicted =
-    open.length < incidentsMax ? undefined : (open.find((one) => !isHeld(state, one)) ?? open[0])
-  incidents.open = [...open.filter((one) => one !== evicted), incident]
-  changes.touch(incidents)
-}
-
-function switchFeatureOn({ state: { group } }: ApplyContext): void {
-  const feature = featureNumberOf('incidents')
-  if (feature === undefined || group.has('incidents')) return
+function switchFeatureOn({ state: { group } }: ApplyContext, name: FeatureName): void {
+  const feature = featureNumberOf(name)
+  if (feature === undefined || group.has(name)) return
   group.features = [...group.features, feature].sort((x, y) => x - y)
 }

@@ -157,7 +157,7 @@ class Replay implements AuctionFacts {
         return this.byAct('set_asking_bid', event)
       case 'auction_paused':
         this.status = 'paused'
-        return this.byAct('pause_auction', event)
+        return this.hasAct('set_aside', event) ? undefined : this.byAct('pause_auction', event)
       case 'auction_cancelled':
         this.status = 'cancelled'
         return this.byAct('cancel_auction', event)

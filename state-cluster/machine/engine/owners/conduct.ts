@@ -21,6 +21,7 @@ import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
 import type { Server } from '../auctions/servers.ts'
+import { pauseForSale } from '../incidents/holds.ts'
 import { enlisted } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
 
@@ -73,6 +74,7 @@ function openScheduled(context: ApplyContext, server: Server, batch: Batch): voi
   for (;;) {
     const auction = server.openings.peek()
     if (auction === undefined || auction.opensAtMs > context.atMs || !batch.take(auction)) return
+    if (pauseForSale(context, auction)) continue
     const isLate = context.atMs - auction.opensAtMs > settings.outageThresholdMs
     const needsUntilMs = context.state.group.has('dutch_floor')
       ? lastPriceAtMs(auction, context.atMs)
@@ -90,6 +92,7 @@ function closeDue(context: ApplyContext, server: Server, batch: Batch): void {
   for (;;) {
     const auction = server.running.peek()
     if (auction === undefined || server.running.peekDueMs() > context.atMs || !batch.take(auction)) return
+    if (pauseForSale(context, auction)) continue
     if (auction.closesAtMs <= context.atMs) close(context, auction)
     else moveClockOn(context, auction)
   }

@@ -57,8 +57,11 @@ export function beginOutage(context: ApplyContext, server: Server, gapMs: number
   server.outageGapMs += gapMs
   server.outageHorizonMs = context.atMs + context.state.house.settings.outageExtensionMinMs
   if (gapMs < noticedOutageMs || context.state.sales.size === 0) return
-  for (const auction of server.running.listBefore(context.atMs + lastMinutesMs))
+  for (const auction of server.running.listBefore(context.atMs + lastMinutesMs)) {
+    context.conducting = auction.id
     if (auction.dueMs >= server.outageHorizonMs) restoreLastMinutes(context, auction, gapMs)
+  }
+  context.conducting = undefined
 }
 
 /** Gives a lot that is not about to close the part of an outage that fell into its last minutes. */

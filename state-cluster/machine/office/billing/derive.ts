@@ -8,7 +8,7 @@
  * Source: docs/reference/spec.md PURCHASE6.
  */
 import { billOf, chargesOn } from '../../../../protocol/charges.ts'
-import type { ApplyContext, DomainState, StreamEvent } from '../../core/domain.ts'
+import type { ApplyContext, DomainState, Job, StreamEvent } from '../../core/domain.ts'
 import { rowCountOf } from '../../engine/auctions/archive.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { type Book, isLive } from './book.ts'
@@ -18,6 +18,8 @@ import { bookIdOfAuction } from './ids.ts'
 import { factsOfLot, type LotFacts, type PurchaseCharges, writePurchase } from './purchases.ts'
 
 type SaleEvent = Extract<StreamEvent, { type: 'sale_made' | 'sale_undone' }>
+
+export const deriving: Job = { name: 'derive_purchases' }
 
 /** One step reads at most this many events of the stream. */
 const eventsPerStep = 128
@@ -29,9 +31,13 @@ function isUnbooked(event: StreamEvent): event is SaleEvent {
 }
 
 export function deriveSome(context: ApplyContext): void {
-  const { auctions, books, changes, group, past } = context.state
+  const { books, group } = context.state
+  if (!books.isReady && group.has('invoices')) context.runJob(deriving, () => takeStep(context))
+}
+
+function takeStep(context: ApplyContext): void {
+  const { auctions, books, changes, past } = context.state
   const { row } = books
-  if (row.isDerived || !group.has('invoices')) return
   changes.touch(row)
   const page = past.eventsAfter('sales', '', row.derivedTo, eventsPerStep)
   let rows = 0

@@ -94,10 +94,15 @@ export const removeSaleBidsCommand = declareStaffCommand('remove_sale_bids', 401
 
 export function continueRemovals(context: ApplyContext): void {
   const { bidRemovals, changes } = context.state
-  const first = bidRemovals.waiting[0]
-  if (first === undefined) return
-  bidRemovals.waiting = [...runStep(context, first), ...bidRemovals.waiting.slice(1)]
-  changes.touch(bidRemovals)
+  for (const work of bidRemovals.waiting) {
+    const rest = context.runJob({ name: 'remove_sale_bids', scopeId: work.saleId }, () =>
+      runStep(context, work),
+    )
+    if (rest === undefined) continue
+    bidRemovals.waiting = bidRemovals.waiting.flatMap((one) => (one === work ? rest : [one]))
+    changes.touch(bidRemovals)
+    return
+  }
 }
 
 /** Returns the rest of the removal, if there is any. */

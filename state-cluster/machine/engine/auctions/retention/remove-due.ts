@@ -11,8 +11,10 @@
  *
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE7.
  */
-import type { ApplyContext, DomainState } from '../../../core/domain.ts'
+import type { ApplyContext, DomainState, Job } from '../../../core/domain.ts'
 import type { Mark } from './retention.ts'
+
+const removing: Job = { name: 'remove_history' }
 
 export function removeDue(context: ApplyContext): void {
   const { atMs, state } = context
@@ -21,22 +23,27 @@ export function removeDue(context: ApplyContext): void {
   // The mark describes the state before this entry, whose events get their positions only afterwards.
   const moment = { atMs, position: group.eventsMade, auctions: auctions.made.ended - justEnded.length }
   if (retention.add(moment, limits)) changes.touch(retention)
-  const due = latestDue(state, atMs)
-  if (due !== undefined) {
-    const { removed } = retention
-    context.publish({
-      type: 'history_removed',
-      atMs,
-      auctions: due.auctions - removed.auctions,
-      fromMs: removed.atMs,
-      untilMs: due.atMs,
-      fromPosition: removed.position + 1,
-      toPosition: due.position,
-    })
-    retention.remove(due)
-    changes.touch(retention)
-  }
+  if (state.house.settings.historyForMs !== undefined) context.runJob(removing, () => removeSome(context))
   for (const { id: auctionId } of justEnded) context.publish({ type: 'auction_ended', atMs, auctionId })
+}
+
+function removeSome(context: ApplyContext): void {
+  const { atMs, state } = context
+  const { changes, retention } = state
+  const due = latestDue(state, atMs)
+  if (due === undefined) return
+  const { removed } = retention
+  context.publish({
+    type: 'history_removed',
+    atMs,
+    auctions: due.auctions - removed.auctions,
+    fromMs: removed.atMs,
+    untilMs: due.atMs,
+    fromPosition: removed.position + 1,
+    toPosition: due.position,
+  })
+  retention.remove(due)
+  changes.touch(retention)
 }
 
 /** Finds the latest mark up to which everything can be removed. */

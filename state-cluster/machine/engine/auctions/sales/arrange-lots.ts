@@ -37,7 +37,9 @@ export function arrangeLots(context: ApplyContext): void {
     // A task that is moving the lots would move them a second time.
     if (mayWait || sale.isBusy) continue
     const places = mergeAfter([sale.lots], work.after, left)
-    const previousMs = arrangePlaces(context, sale, work, places)
+    const job = { name: 'arrange_lots', scopeId: sale.id }
+    const previousMs = context.runJob(job, () => arrangePlaces(context, sale, work, places))
+    if (previousMs === undefined) continue
     const after = places.at(-1) ?? work.after
     state.sales.setArrangement(sale, {
       changedMs,

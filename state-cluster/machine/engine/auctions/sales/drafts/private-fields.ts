@@ -148,10 +148,14 @@ export function editPrivate(state: DomainState, id: AuctionId, fields: PrivateFi
 }
 
 /** Runs at the end of each entry, after auctions have been archived and removed. */
-export function followArchive({ state }: ApplyContext): void {
-  const { auctions, limits, privates, retention } = state
+export function followArchive(context: ApplyContext): void {
+  const { auctions, limits, privates, retention } = context.state
   if (privates.length === 0) return
   for (const [id, { endedPosition }] of auctions.justArchived)
     privates.set(id, privates.get(id), endedPosition)
-  privates.removeUpTo(retention.removed.position, limits.archivedRowsPerEntry)
+  const { position } = retention.removed
+  if (position > 0)
+    context.runJob({ name: 'remove_history' }, () =>
+      privates.removeUpTo(position, limits.archivedRowsPerEntry),
+    )
 }

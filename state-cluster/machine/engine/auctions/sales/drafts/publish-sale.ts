@@ -120,7 +120,11 @@ export function publishLots(context: ApplyContext, { saleId, serverId }: Publish
 /** Takes one step of the oldest publication that can continue. Returns whether another heartbeat should follow at once. */
 export function continuePublishing(context: ApplyContext, serverId: ServerId): boolean {
   const { sales } = context.state
-  return sales.beingPublished().some((sale) => publishStep(context, sale, serverId))
+  return sales
+    .beingPublished()
+    .some((sale) =>
+      context.runJob({ name: 'publish_lots', scopeId: sale.id }, () => publishStep(context, sale, serverId)),
+    )
 }
 
 /** A lot whose own opening time has passed opens with its sale, and still closes when it was planned to. */

@@ -8,7 +8,7 @@
 import { id } from '../../../../../../lib/wire/codec.ts'
 import type { SaleId } from '../../../../../../protocol/ids.ts'
 import { declareCommand } from '../../../../core/command.ts'
-import type { ApplyContext, DomainState, Reply } from '../../../../core/domain.ts'
+import type { ApplyContext, DomainState, Job, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
 import type { Sale } from '../sales.ts'
 import { changeSomeLots } from './change-lots.ts'
@@ -46,12 +46,16 @@ export const continueSaleTaskCommand = declareCommand('continue_sale_task', 433,
 export function continueTasks(context: ApplyContext): SaleTask[] {
   const [first] = listRunnable(context.state)
   if (first === undefined) return []
-  takeStep(context, first)
+  context.runJob(nameJob(first), () => takeStep(context, first))
   return listRunnable(context.state).flatMap(({ task }) => task ?? [])
 }
 
-/** A step that has thrown would fail every heartbeat, so it waits until staff have closed the incident. */
-function listRunnable({ incidents, sales }: DomainState): Sale[] {
+const nameJob = ({ id }: Sale): Job => ({ name: 'continue_sale_task', scopeId: id })
+
+function listRunnable({ group, incidents, sales }: DomainState): Sale[] {
+  if (group.has('agreed_incidents'))
+    return sales.listBusy().filter((sale) => !incidents.isParked(group, nameJob(sale)))
+  // Without parking, a step that has thrown waits until staff have closed the incident.
   const mayHaveFailed = ({ id }: Sale): boolean =>
     incidents.open.some(({ auctionId, command, scopeId }) =>
       command === 'conduct' ? auctionId === undefined : command === 'continue_sale_task' && scopeId === id,
