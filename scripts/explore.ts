@@ -1,10 +1,15 @@
-/** `npm run explore`: seeded random walks over every operation, against the built server. See docs/internals/explore.md. */
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+/** `npm run explore`: stories that check the ten laws, and random walks over every operation. See docs/internals/explore.md. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { sortBy, uniq, uniqBy } from 'es-toolkit'
 import { type Outcome, replay, runWalk } from '../tests/explore/explore.ts'
 import { shorten } from '../tests/explore/shorten.ts'
 import { formatStep, type Step } from '../tests/explore/steps.ts'
+import type { Fault } from '../tests/explore/stories/moves.ts'
+import { Coverage } from '../tests/explore/stories/steering.ts'
+import { formatReport, Theatre } from '../tests/explore/stories/stories.ts'
+import type { Report } from '../tests/explore/stories/story.ts'
 import { Tally } from '../tests/explore/tally.ts'
 import { episodeKinds, type Plan } from '../tests/explore/walk.ts'
 import { builtMain, temporaryFolder } from '../tests/support/processes.ts'
@@ -22,69 +27,119 @@ const integer = parseAs(/^\d{1,9}$/, 'a whole number of up to nine digits')
 const decimal = parseAs(/^\d+(\.\d+)?$/, 'a number, such as 20 or 0.5')
 
 const program = new Command('npm run explore --')
-  .description('Walks over every operation at random, and exits with 1 if the server fails.')
-  .option('--seed <number>', 'the seed of the first walk; each further walk takes the next', integer, 1)
-  .option('--minutes <number>', 'keep walking for this long (default: one walk)', decimal)
-  .option('--steps <number>', 'the length of each walk', integer, 6_000)
-  .addOption(new Option('--focus <kind>', 'prefer one kind of episode').choices(episodeKinds))
-  .option('--shorten-minutes <number>', 'the time for shortening a failed walk', decimal, 2)
-  .option('--replay <file>', 'run the steps that a failed walk saved')
+  .description('Mixes operations at random, and exits with 1 if a law is broken or the server fails.')
+  .option('--seed <number>', 'the seed of the first round; each further round takes the next', integer, 1)
+  .option('--minutes <number>', 'keep going for this long (default: one round)', decimal)
+  .option('--stories <number>', 'the stories of each round', integer, 70)
+  .option('--steps <number>', "the length of each round's walk", integer, 6_000)
+  .addOption(new Option('--focus <kind>', 'prefer one kind of episode in the walk').choices(episodeKinds))
+  .option('--no-backups', 'take no backup in mid-work, so that a seed always tells the same stories')
+  .option('--shorten-minutes <number>', 'the time for shortening what was found', decimal, 2)
+  .option('--replay <file>', 'run the steps that a finding saved')
+  .option('--main <file>', "the main.js of another build (default: this checkout's)", (file) => resolve(file))
   .parse()
 const options = program.opts<
   Plan & {
+    stories: number
+    backups: boolean
     minutes?: number
     shortenMinutes: number
     replay?: string
+    main?: string
   }
 >()
+const build = { main: options.main }
+const faults: readonly Fault['kind'][] = options.backups
+  ? ['exception', 'kill', 'backup']
+  : ['exception', 'kill']
+const coverage = new Coverage()
 
 function startTimer(minutes: number): () => boolean {
   const endMs = performance.now() + minutes * 60_000
   return () => performance.now() >= endMs
 }
 
-/** Moves the times in the saved steps on by the age of the file, so that they still lie ahead. */
-function loadSteps(file: string): readonly Step[] {
-  const text = readFileSync(file, 'utf8')
-  const { savedMs } = JSON.parse(text)
-  const ageMs = Date.now() - savedMs
-  const { steps } = JSON.parse(text, (_, value) =>
-    typeof value === 'number' && Math.abs(value - savedMs) < weekMs ? value + ageMs : value,
-  )
-  if (!Array.isArray(steps)) throw new Error(`${file} is not a saved walk`)
-  return steps
+interface Saved {
+  readonly steps?: readonly Step[]
+  readonly moves?: Report['moves']
 }
 
-async function report(failed: Outcome): Promise<void> {
+function save(saved: Saved): void {
   process.exitCode = 1
-  const { steps } = await shorten(failed, replay, startTimer(options.shortenMinutes))
   const file = join(temporaryFolder(), 'steps.json')
-  writeFileSync(file, JSON.stringify({ savedMs: Date.now(), steps }, undefined, 1))
-  console.log(`${steps.length} steps lead to it${steps.length > printedStepsMax ? `, ending with` : ''}:`)
-  for (const step of steps.slice(-printedStepsMax)) console.log(`  ${formatStep(step).slice(0, 600)}`)
+  writeFileSync(file, JSON.stringify({ savedMs: Date.now(), ...saved }, undefined, 1))
   console.log(`To run them again: npm run explore -- --replay ${file}`)
 }
 
-async function conclude(name: string, outcome: Outcome): Promise<void> {
-  console.log(`${name}, ${outcome.steps.length} steps: ${outcome.finding?.message ?? 'clean'}`)
-  if (outcome.finding !== undefined) await report(outcome)
+/** Moves the times in a walk's steps on by the age of the file, so that they still lie ahead. */
+function load(file: string): Saved {
+  const text = readFileSync(file, 'utf8')
+  const { savedMs } = JSON.parse(text)
+  const ageMs = Date.now() - savedMs
+  const saved = JSON.parse(text, (_, value) =>
+    typeof value === 'number' && Math.abs(value - savedMs) < weekMs ? value + ageMs : value,
+  )
+  if (!Array.isArray(saved.steps ?? saved.moves)) throw new Error(`${file} is not a saved walk or story`)
+  return saved
 }
 
-let saved: readonly Step[] | undefined
+async function concludeWalk(name: string, outcome: Outcome): Promise<void> {
+  console.log(`${name}, ${outcome.steps.length} steps: ${outcome.finding?.message ?? 'clean'}`)
+  if (outcome.finding === undefined) return
+  const { steps } = await shorten(
+    outcome,
+    (fewer) => replay(fewer, build),
+    startTimer(options.shortenMinutes),
+  )
+  console.log(`${steps.length} steps lead to it${steps.length > printedStepsMax ? `, ending with` : ''}:`)
+  for (const step of steps.slice(-printedStepsMax)) console.log(`  ${formatStep(step).slice(0, 600)}`)
+  save({ steps })
+}
+
+/** Prints the shortest story that breaks each rule. */
+async function concludeStories(theatre: Theatre, name: string, reports: readonly Report[]): Promise<void> {
+  const distinct = uniqBy(sortBy(reports, ['law', ({ moves }) => moves.length]), ({ rule }) => rule)
+  const broken = uniq(distinct.map(({ law }) => law || 'the server failed')).join(', ')
+  console.log(`${name}: ${broken === '' ? 'clean' : `broken laws: ${broken}`}`)
+  for (const report of distinct) {
+    const short = await theatre.shorten(report, startTimer(options.shortenMinutes / distinct.length))
+    console.log(formatReport(short))
+    save({ moves: short.moves })
+  }
+}
+
+async function tellStories(theatre: Theatre, seed: number, isTimeUp: () => boolean): Promise<void> {
+  const reports: Report[] = []
+  let told = 0
+  while (told < options.stories && !isTimeUp())
+    reports.push(...(await theatre.improvise(seed, told++, faults)))
+  await concludeStories(theatre, `seed ${seed}, ${told} stories`, reports)
+}
+
+let saved: Saved = {}
 try {
-  builtMain()
-  if (options.replay !== undefined) saved = loadSteps(options.replay)
+  if (!existsSync(options.main ?? builtMain())) throw new Error(`${options.main} does not exist`)
+  if (options.replay !== undefined) saved = load(options.replay)
 } catch (error) {
   program.error(`error: ${(error as Error).message}`, { exitCode: 2 })
 }
 
-if (saved !== undefined) await conclude('replay', await replay(saved))
+const { moves, steps } = saved
+if (steps !== undefined) await concludeWalk('replay', await replay(steps, build))
+else if (moves !== undefined)
+  await Theatre.use(build, coverage, async (theatre) =>
+    concludeStories(theatre, 'replay', await theatre.replay(moves)),
+  )
 else {
   const tally = new Tally()
   const isTimeUp = startTimer(options.minutes ?? Number.POSITIVE_INFINITY)
   for (let { seed } = options; ; seed++) {
-    await conclude(`seed ${seed}`, await runWalk({ ...options, seed, isTimeUp }, tally))
+    if (options.stories > 0)
+      await Theatre.use(build, coverage, (theatre) => tellStories(theatre, seed, isTimeUp))
+    if (options.steps > 0 && !isTimeUp())
+      await concludeWalk(`seed ${seed}`, await runWalk({ ...options, seed, isTimeUp }, tally, build))
     if (process.exitCode === 1 || options.minutes === undefined || isTimeUp()) break
   }
-  console.log(tally.format())
+  if (options.stories > 0) console.log(coverage.format())
+  if (options.steps > 0) console.log(tally.format())
 }

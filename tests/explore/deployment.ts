@@ -1,12 +1,21 @@
 /** The built server on a new data folder, with local stand-ins for Stripe, the mail server and webhooks. */
-import { createWriteStream, readFileSync } from 'node:fs'
+import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { Agent, type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers/promises'
+import { sumBy } from 'es-toolkit'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
-import { builtMain, localEnv, martillo, removeFolder, root, temporaryFolder } from '../support/processes.ts'
+import {
+  builtMain,
+  collect,
+  localEnv,
+  removeFolder,
+  root,
+  spawnMartillo,
+  temporaryFolder,
+} from '../support/processes.ts'
 import { Station } from '../support/station.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { type Receiver, startReceiver } from '../support/webhook-receiver.ts'
@@ -23,6 +32,7 @@ import {
 
 const picture = readFileSync(join(root, 'clients/web/public/icon-192.png'))
 const responseTimeoutMs = 120_000
+const stripePath = '/stripe/webhook'
 
 /** The developer's own settings could point the walk at a real mail server, bucket or queue. */
 const withoutInherited = Object.fromEntries(
@@ -37,32 +47,43 @@ interface Services {
   readonly receiver: Receiver
 }
 
+export interface Build {
+  /** The `main.js` to run. Default: this checkout's. */
+  readonly main?: string | undefined
+  /** Preloads `instrument.mjs`, and uses Stripe's live mode, in which payments count as money. */
+  readonly isInstrumented?: boolean
+}
+
 export class Deployment {
   readonly services: Services
   readonly #folder = temporaryFolder()
+  readonly #backupFile = join(this.#folder, 'backup.tar.gz')
+  readonly #faultFile = join(this.#folder, 'fault')
+  readonly #main: string
+  readonly #isInstrumented: boolean
   readonly #agent = new Agent({ keepAlive: true, timeout: 2_000 })
   readonly #tokens = new Map<string, string>()
   #station: Station
   #copies = 0
-  /** Stripe's latest event, which is delivered whenever the walk picks the webhook. */
-  #stripeEvent: unknown
+  /** Stripe's undelivered events. A walk that picks the webhook sends the latest. */
+  readonly #stripeEvents: unknown[] = []
 
-  private constructor(services: Services) {
+  private constructor(services: Services, { isInstrumented = false, main = builtMain() }: Build) {
     this.services = services
-    services.stripe.onEvent = (event) => {
-      this.#stripeEvent = event
-    }
+    this.#main = main
+    this.#isInstrumented = isInstrumented
+    services.stripe.onEvent = (event) => void this.#stripeEvents.push(event)
     this.#station = this.#createStation()
   }
 
   /** Runs `work` on a new deployment, and removes the deployment afterwards. */
-  static async use<Result>(work: (deployment: Deployment) => Promise<Result>): Promise<Result> {
+  static async use<Result>(build: Build, work: (deployment: Deployment) => Promise<Result>): Promise<Result> {
     const [mail, stripe, receiver] = await Promise.all([
       startMailServer(),
-      FakeStripe.start(),
+      FakeStripe.start({ livemode: build.isInstrumented === true }),
       startReceiver(),
     ])
-    const deployment = new Deployment({ mail, stripe, receiver })
+    const deployment = new Deployment({ mail, stripe, receiver }, build)
     try {
       await deployment.#station.start()
       return await work(deployment)
@@ -75,9 +96,13 @@ export class Deployment {
     }
   }
 
+  get url(): string {
+    return String(this.#station.facts['url'])
+  }
+
   /** Throws a `Finding` for a 500, and if no response arrives. */
   async send(step: Request): Promise<Reply> {
-    let reply = await this.#exchange(step, await this.#findToken(step.caller))
+    let reply = await this.#exchange(step, step.token ?? (await this.#findToken(step.caller)))
     // The walk revokes tokens too.
     if (reply.status === 401 && this.#tokens.delete(JSON.stringify(step.caller)))
       reply = await this.#exchange(step, await this.#findToken(step.caller))
@@ -95,26 +120,75 @@ export class Deployment {
     return new Finding(kind, [detail, ...errors.slice(-3).map((line) => line.slice(0, 1_500))].join('\n'))
   }
 
-  async interrupt(how: Interruption): Promise<void> {
-    const file = join(this.#folder, 'backup.tar.gz')
-    if (how === 'restore') {
-      const response = await this.#open({ method: 'POST', path: '/backups' }, await this.#findToken(operator))
-      await pipeline(response, createWriteStream(file))
+  /** Rises with every change, also with those of background work. */
+  async countEvents(): Promise<string | undefined> {
+    return /^martillo_server_events_total (\d+)/m.exec((await this.read('/metrics')).body)?.[1]
+  }
+
+  /** Delivers Stripe's new events, and waits until every notice and webhook has left. */
+  async drain(): Promise<void> {
+    for (const body of this.#stripeEvents.splice(0))
+      await this.send({ method: 'POST', path: stripePath, body })
+    const deadlineMs = performance.now() + responseTimeoutMs
+    while (!(await this.#isDrained())) {
+      if (performance.now() > deadlineMs) throw this.explain('mail is stuck', 'the outbox does not drain')
+      await setTimeout(25)
     }
-    if (how !== 'restart') await this.#station.kill()
+  }
+
+  async #isDrained(): Promise<boolean> {
+    const { cluster } = (await this.read('/house/servers')).body
+    if (cluster !== undefined) return cluster.queue.outbox === 0
+    // Release 0.5.0 does not show its outbox. Its publisher gets time to start, and must then have settled all that it took.
+    await setTimeout(60)
+    const counts = [
+      ...(await this.read('/metrics')).body.matchAll(/^martillo_notifications_(sent|settled)\S+ (\d+)/gm),
+    ]
+    return sumBy(counts, ([, kind, count]) => (kind === 'sent' ? Number(count) : -count)) === 0
+  }
+
+  /** Runs `work` while the state machine fails at its event number `at`. It needs `Build.isInstrumented`. */
+  async whileFailing(kind: 'exception' | 'kill', at: number, work: () => Promise<void>): Promise<void> {
+    // The time tells the server that this fault is a new one.
+    writeFileSync(this.#faultFile, `${kind} ${at} ${performance.now()}`)
+    try {
+      await work()
+    } finally {
+      const hasKilled = !existsSync(this.#faultFile)
+      rmSync(this.#faultFile, { force: true })
+      if (hasKilled) await this.interrupt('crash')
+    }
+  }
+
+  async takeBackup(): Promise<void> {
+    const response = await this.#open({ method: 'POST', path: '/backups' }, await this.#findToken(operator))
+    await pipeline(response, createWriteStream(this.#backupFile))
+  }
+
+  /** Moves to a new data folder, made from the latest backup. */
+  async restore(): Promise<void> {
+    await this.#station.kill()
+    this.#station = this.#createStation()
+    for (const args of [
+      ['verify', this.#backupFile],
+      ['restore', this.#backupFile, '--data', this.#station.dataDir],
+    ]) {
+      const { code, stderr, stdout } = await collect(spawnMartillo(args, withoutInherited, this.#main)).exit
+      if (code !== 0) throw new Finding(`${args[0]} failed`, stdout + stderr)
+    }
+    await this.#start()
+  }
+
+  async interrupt(how: Interruption): Promise<void> {
+    if (how === 'restore') return await this.takeBackup().then(() => this.restore())
+    if (how === 'crash') await this.#station.kill()
     else if ((await this.#station.stop()).code !== 0)
       throw this.explain('exit', 'the server did not stop cleanly')
+    await this.#start()
+  }
+
+  async #start(): Promise<void> {
     this.#agent.destroy()
-    if (how === 'restore') {
-      this.#station = this.#createStation()
-      for (const args of [
-        ['verify', file],
-        ['restore', file, '--data', this.#station.dataDir],
-      ]) {
-        const { code, stderr, stdout } = await martillo(args, withoutInherited)
-        if (code !== 0) throw new Finding(`${args[0]} failed`, stdout + stderr)
-      }
-    }
     await this.#station.start().catch((error: Error) => {
       throw new Finding('no start', error.message)
     })
@@ -125,11 +199,15 @@ export class Deployment {
     const dataDir = join(this.#folder, `data-${this.#copies++}`)
     return new Station({
       ...{ name: 'server', dataDir, logFile: `${dataDir}.log`, address: '127.0.0.1', port: 0 },
-      argv: [builtMain(), 'start', '--json', '--port', '0', '--data', dataDir],
+      argv: [this.#main, 'start', '--json', '--port', '0', '--data', dataDir],
       env: {
         ...withoutInherited,
         ...localEnv,
         ...mail.env,
+        ...(this.#isInstrumented && {
+          NODE_OPTIONS: `--import ${new URL('instrument.mjs', import.meta.url)}`,
+          EXPLORE_FAULT_FILE: this.#faultFile,
+        }),
         AWS_EC2_METADATA_DISABLED: 'true',
         MARTILLO_PUBLIC_URL: 'http://auction.invalid',
         // Setup from the office would connect to any host that a request names.
@@ -174,8 +252,8 @@ export class Deployment {
 
   #open({ body, isUpload, key, method, path }: Request, token: string | undefined): Promise<IncomingMessage> {
     const { receiver, stripe } = this.services
-    const isFromStripe = path === '/stripe/webhook'
-    const json = JSON.stringify(isFromStripe ? this.#stripeEvent : body)?.replaceAll(
+    const isFromStripe = path === stripePath
+    const json = JSON.stringify(isFromStripe ? (body ?? this.#stripeEvents.at(-1)) : body)?.replaceAll(
       receiverUrl,
       receiver.endpoint('hook'),
     )
@@ -188,11 +266,7 @@ export class Deployment {
       ...(key !== undefined && { 'idempotency-key': key }),
     }
     return new Promise((resolve, reject) => {
-      const sent = request(
-        String(this.#station.facts['url']),
-        { path, method, headers, agent: this.#agent },
-        resolve,
-      )
+      const sent = request(this.url, { path, method, headers, agent: this.#agent }, resolve)
       sent.setTimeout(responseTimeoutMs, () => sent.destroy(new Error('timed out')))
       sent.on('error', reject).end(content)
     })

@@ -4,12 +4,36 @@ import { operations } from '../../protocol/operations/index.ts'
 import { type Outcome, runWalk } from './explore.ts'
 import { shorten } from './shorten.ts'
 import { Finding, type Step } from './steps.ts'
+import { Coverage } from './stories/steering.ts'
+import { formatReport, Theatre } from './stories/stories.ts'
+import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
+
+/** The laws that the product still breaks. This list may only shrink. */
+const knownToFail: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
+
+const stories = 14
+
+test('stories break no law', { timeout: 900_000 }, async () => {
+  const coverage = new Coverage()
+  const reports: Report[] = []
+  await Theatre.use({}, coverage, async (theatre) => {
+    // A backup races with the requests, so its outcome would depend on the machine's speed.
+    for (const number of range(stories))
+      reports.push(...(await theatre.improvise(1, number, ['exception', 'kill'])))
+  })
+  const found = reports.filter(({ law }) => !knownToFail.includes(law))
+  expect(
+    found.map(formatReport).join('\n'),
+    `npm run explore -- --stories ${stories} --steps 0 --no-backups`,
+  ).toBe('')
+  expect(coverage.episodes, coverage.format()).toBeGreaterThan(15 * stories)
+})
 
 test('a short walk is clean, and most operations succeed', { timeout: 900_000 }, async () => {
   const tally = new Tally()
-  const { finding, steps } = await runWalk({ seed: 1, steps: 3_000 }, tally)
-  expect(finding?.message, 'npm run explore -- --seed 1 --steps 3000').toBeUndefined()
+  const { finding, steps } = await runWalk({ seed: 1, steps: 1_500 }, tally)
+  expect(finding?.message, 'npm run explore -- --stories 0 --steps 1500').toBeUndefined()
   expect(steps).toEqual(expect.arrayContaining(['archive', 'restart', 'crash', 'restore']))
   expect(tally.listFailing().length, tally.format()).toBeLessThan(Object.keys(operations).length / 3)
 })

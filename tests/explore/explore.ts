@@ -1,5 +1,5 @@
 /** Runs one walk, or replays recorded steps, on a new deployment. */
-import { Deployment } from './deployment.ts'
+import { type Build, Deployment } from './deployment.ts'
 import { Runner } from './runner.ts'
 import { Finding, type Step } from './steps.ts'
 import type { Tally } from './tally.ts'
@@ -12,8 +12,8 @@ export interface Outcome {
   readonly finding: Finding | undefined
 }
 
-function observe(work: (runner: Runner) => Promise<void>): Promise<Outcome> {
-  return Deployment.use(async (deployment) => {
+function observe(build: Build, work: (runner: Runner) => Promise<void>): Promise<Outcome> {
+  return Deployment.use(build, async (deployment) => {
     const runner = new Runner(deployment)
     const { idle, steps } = runner
     try {
@@ -26,15 +26,15 @@ function observe(work: (runner: Runner) => Promise<void>): Promise<Outcome> {
   })
 }
 
-export function runWalk(plan: Plan, tally: Tally): Promise<Outcome> {
-  return observe((runner) => {
+export function runWalk(plan: Plan, tally: Tally, build: Build = {}): Promise<Outcome> {
+  return observe(build, (runner) => {
     const walk = new Walk(runner, plan.seed, Date.now())
     return walk.run(plan).finally(() => tally.add(walk.tally))
   })
 }
 
-export function replay(steps: readonly Step[]): Promise<Outcome> {
-  return observe(async (runner) => {
+export function replay(steps: readonly Step[], build: Build = {}): Promise<Outcome> {
+  return observe(build, async (runner) => {
     for (const step of steps) await runner.run(step)
   })
 }

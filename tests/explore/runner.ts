@@ -5,6 +5,7 @@ import { operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
 import { auditAccounts, auditBooks, readPages } from './books.ts'
 import type { Deployment } from './deployment.ts'
+import { listDifferences } from './differences.ts'
 import {
   Finding,
   type Interruption,
@@ -23,19 +24,6 @@ const lists = ['/sales?limit=3', '/people?limit=20', '/consignors', '/staff', '/
 const jsonReads = Object.values<Operation>(operations).filter(
   ({ answer, audit, method }) => method === 'GET' && answer && audit === 'none',
 )
-
-/** Fields that describe the response itself, or that a restore changes on purpose. */
-const volatile = new Set(['serverTime', 'now', 'requestId', 'epoch', 'cursor'])
-
-/** Yields each place where two values differ, with a description. */
-function* listDifferences(before: Json, after: Json, place = 'GET'): Generator<[string, string]> {
-  if (before === after) return
-  if (Object(before) !== before || Object(after) !== after)
-    yield [place, `${place} was ${JSON.stringify(before)} and is ${JSON.stringify(after)}`.slice(0, 1_000)]
-  else
-    for (const key of Object.keys({ ...before, ...after }))
-      if (!volatile.has(key)) yield* listDifferences(before[key], after[key], `${place} ${key}`)
-}
 
 export class Runner {
   readonly steps: Step[] = []
@@ -85,13 +73,11 @@ export class Runner {
 
   /** Repeats reads that overlapped with background work, such as charging cards, because they may contradict each other. */
   async #whileQuiet<Result>(read: () => Promise<Result>): Promise<Result> {
-    const countEvents = async () =>
-      /^martillo_server_events_total (\d+)/m.exec((await this.deployment.read('/metrics')).body)?.[1]
     for (let attempt = 1; ; attempt++) {
-      const before = await countEvents()
+      const before = await this.deployment.countEvents()
       const result = read()
       await Promise.allSettled([result])
-      if (before === (await countEvents()) || attempt === 10) return result
+      if (before === (await this.deployment.countEvents()) || attempt === 10) return result
     }
   }
 

@@ -18,6 +18,8 @@ export interface Request {
   readonly method: string
   readonly path: string
   readonly caller?: Caller | undefined
+  /** The token of a device, instead of `caller`. */
+  readonly token?: string | undefined
   readonly body?: Json
   readonly isUpload?: boolean
   /** The idempotency key. The server derives ids from it, so a replay creates the same ids. */

@@ -1,0 +1,58 @@
+/** What the observer knows about one episode, and the arithmetic that the laws share. */
+import { sumBy } from 'es-toolkit'
+import type { ReceivedMail } from '../../support/mail-server.ts'
+import type { FakeStripe } from '../../support/stripe/fake-stripe.ts'
+import type { Received } from '../../support/webhook-receiver.ts'
+import type { Json } from '../steps.ts'
+import type { Cast, Key } from '../stories/cast.ts'
+import type { Act, Refusal, Stage } from '../stories/stage.ts'
+import type { View } from '../stories/view.ts'
+import type { Acquaintance } from './access.ts'
+import type { LastWords } from './last-word.ts'
+
+export interface Episode {
+  /** The sale in which the move was played. */
+  readonly saleId: string
+  readonly acts: readonly Act[]
+  readonly refusals: readonly Refusal[]
+  /** The fault that struck in mid-work. The move's request may then have counted without a response. */
+  readonly struck: string | undefined
+  readonly before: View
+  readonly after: View
+  /** The devices and unused codes from before the episode. */
+  readonly keys: readonly Key[]
+  readonly mail: readonly ReceivedMail[]
+}
+
+export interface Scene extends Episode {
+  readonly cast: Cast
+  readonly stage: Stage
+  readonly stripe: FakeStripe
+  readonly webhooks: readonly Received[]
+  readonly past: readonly Episode[]
+  readonly lastWords: LastWords
+  readonly acquaintance: Acquaintance
+}
+
+/** The rule that was broken, and the evidence. */
+export type Breach = readonly [rule: string, detail: string]
+export type Breaches = Iterable<Breach> | AsyncIterable<Breach>
+
+export const listPayments = (invoices: readonly Json[]): Json[] =>
+  invoices.flatMap(({ payments }) => payments).filter(({ status }) => status !== 'failed')
+
+/** Payments less refunds. */
+export const sumNet = (payments: readonly Json[]): number =>
+  sumBy(payments, ({ amount, kind }) => (kind === 'refund' ? -amount : amount))
+
+/** An entry that carries money from one invoice to another. */
+export const isCarried = ({ method }: Json): boolean => method === 'credit' || method === 'set_off'
+
+/** Reads an amount such as `$1,234.50` in cents. */
+export const parseDollars = (text = ''): number => Math.round(100 * Number(text.replace(/[^\d.]/g, '')))
+
+export const isLive = ({ status }: Json): boolean => status === 'live'
+
+/** The records of `after` whose ids are not in `before`. */
+export const listNew = (before: readonly Json[], after: readonly Json[]): Json[] =>
+  after.filter(({ id }) => !before.some((one) => one.id === id))

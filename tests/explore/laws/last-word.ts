@@ -1,0 +1,113 @@
+/** Law 6. It reads the mailbox as a guest would, and keeps the last claim that each address got about each lot and bill. */
+import type { ReceivedMail } from '../../support/mail-server.ts'
+import type { Json } from '../steps.ts'
+import type { View } from '../stories/view.ts'
+import { type Breach, isLive, parseDollars, type Scene } from './episode.ts'
+
+interface Claim {
+  /** A later claim about the same topic replaces this one. */
+  readonly topic: string
+  readonly rule: string
+  readonly about: 'money' | 'news'
+  /** Returns what is true instead, for the records that have the address. */
+  readonly refute: (view: View, ids: readonly string[]) => string | undefined
+}
+
+const findLot = ({ realSales }: View, id: string): Json =>
+  realSales.flatMap(({ lots }) => lots).find((lot) => lot.id === id)
+
+function findWin(view: View, lotId: string, ids: readonly string[]): Json {
+  const isTheirs = ({ bidderId, saleId }: Json): boolean =>
+    ids.some((id) => view.shareBill(saleId, id, bidderId))
+  return view.purchases.find((one) => isLive(one) && one.auctionId === lotId && isTheirs(one))
+}
+
+function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
+  const lotId = decodeURIComponent(/#\/auction\/(\S+)/.exec(text)?.[1] ?? '')
+  const lot = findLot(then, lotId)
+  if (lot === undefined) return
+  const claim = (topic: string, rule: string, refute: Claim['refute']): Claim => ({
+    topic,
+    rule,
+    about: 'news',
+    refute,
+  })
+  const [, price] = /Winning bid: (\S+)/.exec(text) ?? []
+  if (price !== undefined)
+    yield claim(lotId, 'somebody who was told that they won has won, at that price', (view, ids) => {
+      const win = findWin(view, lotId, ids)
+      return win?.price === parseDollars(price)
+        ? undefined
+        : `their purchase of ${lotId} is ${win?.price ?? 'gone'}`
+    })
+  else if (/not the buyer|open again|outbid/.test(subject))
+    yield claim(lotId, 'somebody who was told that they have not won has not won', (view, ids) =>
+      findWin(view, lotId, ids) ? `they are the buyer of ${lotId}` : undefined,
+    )
+  if (/^Closes: /m.test(text))
+    yield claim(`close of ${lotId}`, 'a lot stays open until the time that was told', (view) => {
+      const now = findLot(view, lotId)
+      return now?.status === 'open' && now.closesAt < lot.closesAt ? `${lotId} now closes earlier` : undefined
+    })
+}
+
+/** An invoice or a receipt states the balance of each invoice that it names. */
+function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
+  const last = then.findInvoice(decodeURIComponent(/#\/invoice\/(\S+)/.exec(text)?.[1] ?? ''))
+  const [, kind, amount] = [...text.matchAll(/^(Balance due|Refund due to you): (\S+)/gm)].at(-1) ?? []
+  if (last === undefined || kind === undefined || /reminder/i.test(subject)) return
+  const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1)
+  const refute = (view: View): string | undefined => {
+    const { balance = told } = view.findInvoice(last.id) ?? {}
+    // Money that waits for a corrected invoice is not promised as a refund.
+    const isTrue = balance === told || (balance < told && told <= 0 && /Carried over/.test(text))
+    return isTrue ? undefined : `they were told ${told} for ${last.id}, and its balance is ${balance}`
+  }
+  yield {
+    topic: `bill in ${last.saleId}`,
+    rule: 'the last balance that was mailed is the balance',
+    about: 'money',
+    refute,
+  }
+}
+
+interface Word extends Claim {
+  readonly mail: ReceivedMail
+  /** The records that had the address when the message arrived. */
+  readonly ids: readonly string[]
+}
+
+export class LastWords {
+  #words = new Map<string, Word>()
+
+  /** The last words, with this episode's mail. */
+  update({ after, mail: arrived }: Scene): Map<string, Word> {
+    const words = new Map(this.#words)
+    for (const mail of arrived) {
+      const ids = Object.keys(after.people).filter((id) => after.people[id]?.email === mail.to)
+      for (const claim of [...readLotClaims(mail, after), ...readBillClaims(mail, after)]) {
+        // A person whose address has changed, or whose records were merged, reads both mailboxes.
+        for (const [key, word] of words)
+          if (word.topic === claim.topic && word.ids.some((id) => ids.includes(id))) words.delete(key)
+        words.set(`${mail.to} ${claim.topic}`, { ...claim, mail, ids })
+      }
+    }
+    return words
+  }
+
+  /** Somebody who gets no mail at present cannot be corrected, so the claims made to them lapse. */
+  remember(scene: Scene): void {
+    this.#words = new Map([...this.update(scene)].filter(([, word]) => isReachable(scene.after, word)))
+  }
+}
+
+const isReachable = (view: View, { about, ids }: Word): boolean =>
+  ids.some((id) => view.findAddress(id, about))
+
+export function* lastWordIsTrue(scene: Scene): Generator<Breach> {
+  for (const word of scene.lastWords.update(scene).values()) {
+    const truth = isReachable(scene.after, word) ? word.refute(scene.after, word.ids) : undefined
+    if (truth !== undefined)
+      yield [word.rule, `${word.mail.to} last read "${word.mail.subject}", but ${truth}`]
+  }
+}

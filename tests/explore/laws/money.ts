@@ -1,0 +1,149 @@
+/** Laws 1, 2 and 5: the money on invoices. */
+import { sum, sumBy, uniq } from 'es-toolkit'
+import type { Json } from '../steps.ts'
+import type { View } from '../stories/view.ts'
+import {
+  type Breach,
+  isCarried,
+  isLive,
+  listNew,
+  listPayments,
+  parseDollars,
+  type Scene,
+  sumNet,
+} from './episode.ts'
+
+const isFromStripe = ({ provider }: Json): boolean => provider === 'stripe'
+const listReal = (invoices: readonly Json[]): Json[] =>
+  listPayments(invoices).filter((one) => !isCarried(one))
+const listOwn = (view: View, { bidderId }: Json): Json[] =>
+  view.invoices.filter((one) => view.resolve(one.bidderId) === view.resolve(bidderId))
+
+/** What Stripe holds for this story's guests: charges, less refunds and lost disputes. */
+function sumAtStripe({ after, stripe }: Scene, payerId?: string): number {
+  const charges = stripe.charges.filter(({ metadata }) =>
+    payerId === undefined ? after.findSale(metadata.book_id) : metadata.buyer_id === payerId,
+  )
+  const lost = stripe.all('dispute').filter(({ status }) => status === 'lost')
+  return sumBy(charges, ({ amount, id }) =>
+    lost.some(({ payment_intent }) => payment_intent === id) ? 0 : amount - stripe.refunded(id),
+  )
+}
+
+/** Whether everything that this invoice's payer has paid came through Stripe. */
+function hasOnlyCardMoney(view: View, invoice: Json): boolean {
+  const received = listReal(listOwn(view, invoice)).filter(({ kind }) => kind === 'payment')
+  return received.length > 0 && received.every(isFromStripe)
+}
+
+function* checkReceipts({ acts, after, before, mail, struck }: Scene): Generator<Breach> {
+  const earlier = before.invoices.flatMap(({ payments }) => payments)
+  const isFresh = (one: Json): boolean => one.kind === 'payment' && listNew(earlier, [one]).length > 0
+  const amount = sumNet(listReal(after.invoices)) - sumNet(listReal(before.invoices))
+  const paid = after.invoices.filter((invoice) => listReal([invoice]).some(isFresh))
+  const addresses = uniq(paid.map(({ bidderId }) => after.findAddress(bidderId, 'money')))
+  const isPayment = acts.every(({ name }) => /pay|card|charge/i.test(name) && !/undo|move/i.test(name))
+  if (amount <= 0 || !isPayment || struck || addresses.length !== 1 || addresses[0] === undefined) return
+  const receipts = mail.filter(({ text, to }) => to === addresses[0] && /received your payment/.test(text))
+  const stated = receipts.map(({ text }) => parseDollars(/payment of (\$[\d,]+(\.\d\d)?)/.exec(text)?.[1]))
+  if (sum(stated) !== amount || (receipts.length > 1 && acts.every(({ name }) => name !== 'chargeInvoices')))
+    yield ['a payment gets one receipt', `${amount} was paid, and the receipts say [${stated}]`]
+  for (const { balance, id, number } of after.invoices)
+    if (
+      balance < (before.findInvoice(id)?.balance ?? 0) &&
+      !receipts.some(({ text }) => text.includes(number))
+    )
+      yield ['a receipt names all that was paid', `${id} was paid too, and is on no receipt`]
+}
+
+export function* booksMatchWorld(scene: Scene): Generator<Breach> {
+  const { after, before } = scene
+  const unmatched = after.realSales
+    .flatMap(({ problems }) => problems)
+    .filter(({ kind }) => kind === 'unmatched')
+  const booked =
+    sumNet(listReal(after.invoices).filter(isFromStripe)) + sumBy(unmatched, ({ amount }) => amount)
+  if (booked !== sumAtStripe(scene))
+    yield ['card money equals that at Stripe', `the books hold ${booked}, and Stripe ${sumAtStripe(scene)}`]
+  for (const invoice of after.invoices)
+    for (const entry of listNew(before.findInvoice(invoice.id)?.payments ?? [], invoice.payments))
+      if (entry.method === 'card' && !isFromStripe(entry) && hasOnlyCardMoney(before, invoice))
+        yield [
+          'a card refund reaches Stripe',
+          `${invoice.id} shows ${entry.amount} refunded to the card, unknown to Stripe`,
+        ]
+  yield* checkReceipts(scene)
+}
+
+/** Net takings by method and day of receipt. */
+function describeTakings({ invoices }: View): string {
+  const name = ({ at, method, receivedOn }: Json): string =>
+    `${method} ${receivedOn ?? new Date(at).toISOString().slice(0, 10)}`
+  const real = listReal(invoices).filter(({ kind, method }) => kind === 'payment' && method !== 'deposit')
+  const names = uniq(real.map(name)).sort()
+  return names.map((one) => `${one}: ${sumNet(real.filter((entry) => name(entry) === one))}`).join(', ')
+}
+
+export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
+  const { acts, after, before, refusals, struck } = scene
+  const movesMoney = acts.some(({ body, name }) => body.amount || /undo|card|charge|problem/i.test(name))
+  if (!movesMoney && !struck && describeTakings(before) !== describeTakings(after))
+    yield [
+      'moved money keeps its method and date',
+      `[${describeTakings(before)}] became [${describeTakings(after)}]`,
+    ]
+  for (const invoice of after.invoices) {
+    // A refund in cash may outlive a payment that bounces. Money that was only passed on cannot.
+    const held = sumNet(
+      listPayments([invoice]).filter((one) => one.kind === 'payment' || isCarried(one) || isFromStripe(one)),
+    )
+    const passedOn = invoice.payments.some((one: Json) => one.kind === 'refund' && isCarried(one))
+    if (held < 0 && passedOn)
+      yield [
+        'money that is taken back leaves the invoice that it moved to',
+        `${invoice.id} has passed on ${-held} more than it holds`,
+      ]
+  }
+  const methods = uniq(listReal(after.invoices).map(({ method }) => `"${method}"`))
+  for (const { id, paid, payments, refunded } of after.invoices) {
+    const isMoved =
+      paid > refunded && payments.some(({ kind, method }: Json) => kind === 'payment' && method === 'credit')
+    const hasSetOff = after.invoices.some((one) =>
+      one.payments.some(({ method }: Json) => method === 'set_off'),
+    )
+    if (isMoved && !hasSetOff && !methods.some((method) => JSON.stringify(payments).includes(method)))
+      yield [
+        'moved money shows how it was paid',
+        `${id} holds money that was paid by ${methods}, and names no method`,
+      ]
+  }
+  for (const { actor, body, code, path } of refusals) {
+    const invoice = before.findInvoice(
+      decodeURIComponent(/^\/invoices\/(.*)\/refunds$/.exec(path)?.[1] ?? ''),
+    )
+    const isDue = invoice !== undefined && body.amount <= -invoice.balance && body.paymentId === undefined
+    const charges = invoice && listReal(listOwn(before, invoice)).filter(({ kind }) => kind === 'payment')
+    const isHeld = isDue && charges.length === 1 && body.amount <= sumAtStripe(scene, invoice.bidderId)
+    if (isHeld && actor === 'olga' && body.method === 'card' && hasOnlyCardMoney(before, invoice))
+      yield [
+        'card money can go back to its card',
+        `refunding ${body.amount} that is due on ${invoice.id} got ${code}`,
+      ]
+  }
+}
+
+export function* paidMeansPaid({ after }: Scene): Generator<Breach> {
+  const isPaid = (invoice: Json): boolean =>
+    invoice !== undefined && invoice.balance <= 0 && invoice.paid > invoice.refunded
+  for (const invoice of after.invoices)
+    if (invoice.status === 'paid' && !isPaid(invoice))
+      yield ['a paid invoice holds money', `${invoice.id} is paid with ${invoice.paid - invoice.refunded}`]
+  for (const lot of after.realSales.flatMap(({ statements }) => statements.flatMap(({ lots }) => lots))) {
+    const purchase = after.purchases.find((one) => one.id === lot.purchaseId && isLive(one))
+    if (lot.isPaid && !purchase?.prepaid && !isPaid(after.findInvoice(purchase?.invoiceId)))
+      yield [
+        "a consignor's paid lot was paid for",
+        `the statement calls ${lot.auctionId} paid, and its invoice holds no money`,
+      ]
+  }
+}

@@ -1,0 +1,85 @@
+/** Laws 3 and 4: what a correction, a merge, a link or a reissue may change. */
+import { isEqual, sumBy } from 'es-toolkit'
+import type { Json } from '../steps.ts'
+import type { View } from '../stories/view.ts'
+import { type Breach, isLive, listNew, type Scene } from './episode.ts'
+
+/** Each fact of a purchase, with the fields of a request that name it. */
+const purchaseFacts: Readonly<Record<string, readonly string[]>> = {
+  price: ['price', 'amount', 'results'],
+  premiumBasisPoints: ['premiumBasisPoints', 'results'],
+  value: ['value', 'item'],
+  chargeClass: ['chargeClass', 'charges'],
+  consignorId: ['private'],
+  collectedAt: [],
+}
+
+const joinsPeople = /^(merge|link|unlink)/
+
+/** The earlier invoice of the same payer that had this line's lot. */
+function findEarlierInvoice({ after, before }: Scene, invoice: Json, line: Json): Json {
+  const purchase = after.purchases.find(({ id }) => id === line.purchaseId)
+  return before.invoices.findLast(
+    ({ bidderId, lines }) =>
+      after.shareBill(invoice.saleId, bidderId, invoice.bidderId) &&
+      lines.some(
+        ({ purchaseId }: Json) => purchaseId && [purchase?.id, purchase?.replaces].includes(purchaseId),
+      ),
+  )
+}
+
+export function* replacementInherits(scene: Scene): Generator<Breach> {
+  const { acts, after, before, struck } = scene
+  const isNamed = (fields: readonly string[]): boolean =>
+    struck !== undefined || acts.some(({ body }) => fields.some((field) => field in body))
+  for (const purchase of listNew(before.purchases, after.purchases).filter(isLive)) {
+    const old = before.purchases.find((one) => isLive(one) && one.id === purchase.replaces)
+    if (old === undefined || !after.shareBill(old.saleId, old.payerId, purchase.payerId)) continue
+    for (const [fact, fields] of Object.entries(purchaseFacts))
+      if (!isEqual(old[fact], purchase[fact]) && !isNamed(fields))
+        yield [
+          `a purchase keeps its ${fact}`,
+          `${old.id} had ${old[fact]}, and ${purchase.id} has ${purchase[fact]}`,
+        ]
+  }
+  for (const invoice of listNew(before.invoices, after.invoices)) {
+    const earlier = invoice.lines.map((line: Json) => findEarlierInvoice(scene, invoice, line))
+    if (earlier.length > 0 && earlier.every((old: Json) => old !== undefined && old.dueAt !== invoice.dueAt))
+      yield [
+        'an invoice keeps its due date',
+        `${invoice.id} replaces ${earlier[0].id}, and has another due date`,
+      ]
+  }
+  for (const { id, paddles, people } of before.realSales)
+    for (const { bidderId, taxExempt } of paddles) {
+      const paddle = after.findPaddle(id, bidderId)
+      if (paddle === undefined || paddle.linkedTo || isNamed(['taxExempt', 'people', 'name'])) continue
+      if (taxExempt && !paddle.taxExempt && !before.findPaddle(id, bidderId).linkedTo)
+        yield ['a paddle keeps its exemption', `${bidderId} was exempt from tax in ${id}`]
+      const { notes } = people.find((one) => one.id === bidderId) ?? {}
+      const now = after.findSale(id)?.people.find((one) => one.id === after.resolve(bidderId))
+      if (notes && now && !now.notes?.includes(notes))
+        yield ['a guest keeps their notes', `${bidderId} had "${notes}" in ${id}`]
+    }
+}
+
+/** Yields each number of a preview that the response to the real request contradicts. */
+function* listSurprises(preview: Json, effect: Json, place: string): Generator<string> {
+  if (typeof preview === 'number' && typeof effect === 'number' && preview !== effect)
+    yield `${place} was previewed as ${preview}, and is ${effect}`
+  if (Object(preview) === preview && Object(effect) === effect)
+    for (const key of Object.keys(preview)) yield* listSurprises(preview[key], effect[key], `${place}.${key}`)
+}
+
+const sumOwed = ({ realSales }: View): number => sumBy(realSales, ({ totals }) => totals.total ?? 0)
+
+export function* previewIsEffect({ acts, after, before }: Scene): Generator<Breach> {
+  for (const { name, preview, response } of acts) {
+    for (const surprise of listSurprises(preview, response, name))
+      yield ['a preview shows the result', surprise]
+    if (!joinsPeople.test(name) && name !== 'reissueInvoice') continue
+    const change = sumOwed(after) - sumOwed(before)
+    if (change !== 0 && !new RegExp(`\\b${Math.abs(change)}\\b`).test(JSON.stringify(preview ?? '')))
+      yield [`${name} changes no price`, `buyers owed ${sumOwed(before)}, and now owe ${sumOwed(after)}`]
+  }
+}

@@ -1,0 +1,75 @@
+/** Law 10. */
+import { setTimeout } from 'node:timers/promises'
+import { parse } from 'csv-parse/sync'
+import { groupBy, sumBy } from 'es-toolkit'
+import type { Json } from '../steps.ts'
+import { guests } from '../stories/cast.ts'
+import { type Breach, listPayments, parseDollars, type Scene } from './episode.ts'
+
+/** Unfinished work is taken up within seconds of a start. */
+const finishingTurns = 100
+
+async function sumClearing({ after, stage }: Scene): Promise<number> {
+  let balance = 0
+  for (const { id } of after.realSales) {
+    const { body, status } = await stage.deployment.read(`/sales/${id}/accounts?format=csv`)
+    const postings: Json[] = status === 200 ? parse(body, { bom: true, columns: true }) : []
+    const cleared = postings.filter(({ account }) => account.startsWith('assets:clearing'))
+    balance += sumBy(cleared, ({ credit, debit }) => parseDollars(debit) - parseDollars(credit))
+  }
+  return balance
+}
+
+async function* listHalves(scene: Scene): AsyncGenerator<Breach> {
+  const { cast, stage } = scene
+  const read = async (path: string): Promise<Json> => (await stage.deployment.read(path)).body
+  const clearing = await sumClearing(scene)
+  if (clearing !== 0) yield ['the clearing account returns to zero', `it holds ${clearing}`]
+  for (const id of guests.map((guest) => cast.findId(guest))) {
+    const { entries = [] } = await read(`/people/${id}/account/history`)
+    const parts = entries.filter(({ kind, transferId }: Json) => transferId && kind === 'payment')
+    for (const transfer of Object.values<Json[]>(groupBy(parts, ({ transferId }: Json) => transferId)))
+      if (transfer.some(({ isUndone }) => isUndone !== transfer[0].isUndone))
+        yield [
+          'a payment for several sales is undone in all of them',
+          `${id} has ${JSON.stringify(transfer)}`,
+        ]
+    const kept = (await read(`/buyers/${id}`)).id ?? id
+    for (const saleId of kept === id ? [] : scene.after.realSales.map((sale) => sale.id)) {
+      const { paddles = [] } = await read(`/sales/${saleId}/paddles`)
+      const own = paddles.filter(({ bidderId }: Json) => bidderId === id || bidderId === kept)
+      if (own.length === 2 && own[0].paddle !== own[1].paddle)
+        yield [
+          'a merge reaches every sale',
+          `${id} and ${kept} are merged, and have two paddles in ${saleId}`,
+        ]
+    }
+  }
+  for (const { id } of scene.after.realSales)
+    for (const { lot, movedTo } of (await read(`/sales/${id}/unsold`)).lots ?? []) {
+      const arrived = movedTo && (await read(`/sales/${movedTo}/catalogue`)).lots
+      if (arrived?.length === 0)
+        yield ['a moved lot arrives', `lot ${lot} has left ${id}, and ${movedTo} is empty`]
+    }
+}
+
+/** Staff see that work is unfinished on the customer's account. */
+async function isPending({ cast, stage }: Scene): Promise<boolean> {
+  const reads = guests.map((guest) => stage.deployment.read(`/people/${cast.findId(guest)}/account`))
+  return (await Promise.all(reads)).some(({ body }) => body.pending)
+}
+
+export async function* wholeOrNotAtAll(scene: Scene): AsyncGenerator<Breach> {
+  const { acts, after, before, struck } = scene
+  const countSetOffs = (invoices: readonly Json[]): number =>
+    listPayments(invoices).filter(({ method }) => method === 'set_off').length
+  const spansSales = acts.some(({ path }) => /^\/people\/|\/merge$|\/unsold\//.test(path))
+  if (!struck && !spansSales && countSetOffs(before.invoices) === countSetOffs(after.invoices)) return
+  for (let turn = 1; ; turn++, await setTimeout(100)) {
+    const halves = []
+    for await (const half of listHalves(scene)) halves.push(half)
+    const isUnfinished = struck !== undefined && (await isPending(scene))
+    if (struck && (halves.length > 0 || isUnfinished) && turn < finishingTurns) continue
+    return yield* isUnfinished ? [] : halves
+  }
+}

@@ -1,0 +1,121 @@
+/** The people of one story, the private values that are planted on them, and everything that lets them in. */
+import { once } from 'node:events'
+import { WebSocket } from 'ws'
+import type { Json } from '../steps.ts'
+
+/** Ann has a second record, `ann2`. Dee is only on the guest list, and has never signed in. */
+export const guests = ['ann', 'bob', 'cy', 'dee', 'ann2'] as const
+export type Guest = (typeof guests)[number]
+
+/** Olga and Omar are operators, Vera and Carl have jobs in sales, and Sol is an independent seller. */
+export const staff = ['olga', 'omar', 'vera', 'carl', 'sol'] as const
+export type Name = Guest | (typeof staff)[number]
+
+export const isGuest = (name: string): name is Guest => guests.some((guest) => guest === name)
+export const isOperator = (name: Name): boolean => name === 'olga' || name === 'omar'
+export const toHuman = (name: Name): Name => (name === 'ann2' ? 'ann' : name)
+
+/** Only staff with the right to read reserves may learn this amount. */
+export const plantedReserve = 7_654_321
+
+/** A signed-in device, or a code or invitation that nobody has used yet. */
+export interface Key {
+  readonly kind: 'device' | 'code' | 'invitation'
+  readonly secret: string
+  /** The record that it opens. */
+  readonly subject: string
+  readonly holder: Name
+  /** The member of staff who created it for somebody else. */
+  readonly setUpBy?: Name | undefined
+  socket?: WebSocket
+}
+
+export class Cast {
+  /** Makes names, addresses and request keys differ from those of other stories on the same server. */
+  readonly serial: number
+  /** The id of each person, sale and consignor. */
+  readonly ids = new Map<string, string>([['olga', 'olga']])
+  readonly sales: string[] = []
+  /** By sale and person: the person to whose paddle staff have joined theirs. No list shows it afterwards. */
+  readonly joinedPaddles = new Map<string, string>()
+  keys: Key[] = []
+
+  constructor(serial: number) {
+    this.serial = serial
+  }
+
+  findId(name: string): string {
+    return this.ids.get(name) ?? 'nobody'
+  }
+
+  findName(id: string): string | undefined {
+    return [...this.ids].find(([, known]) => known === id)?.[0]
+  }
+
+  listDevices(name: Name): Key[] {
+    return this.keys.filter(({ holder, kind }) => kind === 'device' && holder === name)
+  }
+
+  addSale(name: string, id: string): void {
+    this.ids.set(name, id)
+    this.sales.push(id)
+  }
+
+  describe(name: Name): { name: string; email: string } {
+    return {
+      name: `${toHuman(name)} of story ${this.serial}`,
+      email: `${name}.${this.serial}@example.invalid`,
+    }
+  }
+
+  /** No request of anybody else ever contains these values. */
+  listSecrets(guest: Guest): { phone: string; postalAddress: string; card: string } {
+    const at = guests.indexOf(guest)
+    return {
+      phone: `+1202${5_000_000 + this.serial * 10 + at}`,
+      postalAddress: `${this.serial} Secret-of-${guest} Road`,
+      card: `400000000000900${at}`,
+    }
+  }
+
+  /** Writes names in the place of ids. */
+  translate(text: string): string {
+    let plain = text.replaceAll('%3A', ':').replaceAll(`.${this.serial}@`, '@')
+    for (const [name, id] of this.ids) plain = plain.replaceAll(id, name)
+    return plain.replaceAll(` of story ${this.serial}`, '')
+  }
+
+  closeSockets(): void {
+    for (const { socket } of this.keys) socket?.terminate()
+  }
+}
+
+/** Resolves with the next frame that fits, or with `undefined` if the socket closes first. */
+async function receive(socket: WebSocket, fits: (frame: Json) => boolean): Promise<Json> {
+  const done = new AbortController()
+  const framed = new Promise((resolve) => {
+    const listen = (data: unknown): void => {
+      const frame = JSON.parse(String(data))
+      if (fits(frame)) resolve(frame)
+    }
+    socket.on('message', listen)
+    done.signal.addEventListener('abort', () => socket.off('message', listen))
+  })
+  const closed = once(socket, 'close', { signal: done.signal }).then(
+    () => undefined,
+    () => undefined,
+  )
+  return await Promise.race([framed, closed]).finally(() => done.abort())
+}
+
+/** Sends a frame on the device's socket, which then stays open. Resolves with the reply, if there is one. */
+export async function sendFrame(device: Key, url: string, frame: Json): Promise<Json> {
+  if (device.socket?.readyState !== WebSocket.OPEN) {
+    const headers = { authorization: `Bearer ${device.secret}` }
+    device.socket = new WebSocket(`${url.replace('http', 'ws')}/ws`, 'martillo.v1.json', { headers })
+    device.socket.on('error', () => {})
+    if ((await receive(device.socket, ({ type }) => type === 'hello')) === undefined) return undefined
+  }
+  device.socket.send(JSON.stringify({ ...frame, id: 1 }))
+  return await receive(device.socket, ({ replyTo }) => replyTo === 1)
+}

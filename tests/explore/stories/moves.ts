@@ -1,0 +1,83 @@
+/**
+ * The moves of a story. A move names people and sales instead of ids, and draws its request only when it is played.
+ * A story can therefore be played again with fewer moves, on the same server.
+ */
+import { httpBodies } from '../../../protocol/http-bodies.ts'
+import { operationGroups, operations } from '../../../protocol/operations/index.ts'
+import type { Operation } from '../../../protocol/operations/operation.ts'
+import type { Json } from '../steps.ts'
+import type { Guest, Name } from './cast.ts'
+
+export const registry: Readonly<Record<string, Operation | undefined>> = operations
+
+/** Things that people and banks do, which take no request or several. Each has its feature group. */
+export const deeds = {
+  win: 'bidding',
+  bidOnSocket: 'bidding',
+  winByTimer: 'bidding',
+  rehearse: 'copies',
+  signInByMail: 'sign-in',
+  useKey: 'sign-in',
+  refundAtStripe: 'stripe',
+  loseDispute: 'stripe',
+} as const
+export type Deed = keyof typeof deeds
+
+export interface Fault {
+  readonly kind: 'exception' | 'kill' | 'backup'
+  /** The event at which the server fails. */
+  readonly at: number
+}
+
+export interface Move {
+  /** An operation or a deed. */
+  readonly name: string
+  /** Acts if the operation is for staff. */
+  readonly staff: Name
+  /** Is given a job, or loses access. */
+  readonly colleague: Name
+  readonly guest: Guest
+  /** The second person of a link, a merge or a correction. */
+  readonly other: Guest
+  readonly sale: string
+  readonly seed: number
+  /** Replaces fields of the body. */
+  readonly fixed?: Json
+  readonly fault?: Fault
+}
+
+export const hasField = ({ body }: Operation, name: string): boolean =>
+  body !== undefined && name in httpBodies[body].shape
+
+/** These have no sale, lot, invoice or person of a story. The broad walk covers them. */
+const otherGroups = ['after-sale', 'exchange', 'incidents', 'ledger', 'marketplace', 'reports', 'setup']
+
+/** Any write that names a record or ends a session is a move, without further work. */
+function isMove(operation: Operation): boolean {
+  const { allow, method, path, upload } = operation
+  if (method === 'GET' || upload || /^\/(auction|mail|pay|pictures)\//.test(path)) return false
+  return (
+    path.includes('/:') ||
+    allow?.includes('bidder') === true ||
+    ['auctionId', 'bidderId', 'saleId', 'subject'].some((name) => hasField(operation, name))
+  )
+}
+
+/** The registry's group `sales` holds several features. */
+function findFeature(group: string, { path }: Operation): string {
+  if (/\/(copy|unsold)\b/.test(path)) return 'copies'
+  if (/\/(paddles?|deposits|blocks)$/.test(path)) return 'paddles'
+  if (/^\/(staff|tokens)|\/staff\//.test(path)) return 'access'
+  if (path.endsWith('/merge')) return 'merges'
+  return group
+}
+
+/** The feature group of each move. */
+export const featureByMove: ReadonlyMap<string, string> = new Map([
+  ...Object.entries(operationGroups).flatMap(([group, members]) =>
+    Object.entries<Operation>(members)
+      .filter(([, operation]) => !otherGroups.includes(group) && isMove(operation))
+      .map(([id, operation]) => [id, findFeature(group, operation)] as const),
+  ),
+  ...Object.entries(deeds),
+])

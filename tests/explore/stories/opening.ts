@@ -1,0 +1,79 @@
+/** Sets the scene of a story: three sales with open lots, their staff, and guests with paddles and devices. */
+import { range } from 'es-toolkit'
+import { type Json, receiverUrl } from '../steps.ts'
+import { type Guest, guests, type Name, plantedReserve } from './cast.ts'
+import type { Stage } from './stage.ts'
+
+/** Who has a paddle in each sale. `market` belongs to the independent seller. */
+export const guestsBySale: Readonly<Record<string, readonly Guest[]>> = {
+  gala: guests,
+  spring: ['ann', 'bob', 'cy'],
+  market: ['ann', 'cy'],
+}
+
+const jobs = { vera: ['door', 'clerk'], carl: ['cashier'] }
+const charges = { premium: [{ from: 0, basisPoints: 2_000 }], taxBasisPoints: 1_000 }
+
+export async function setScene(stage: Stage): Promise<void> {
+  const { cast } = stage
+  async function must(as: Name | undefined, path: string, body: Json, method = 'POST'): Promise<Json> {
+    const reply = await stage.send(as, method, path, body)
+    if (reply.status >= 400) throw new Error(`The opening failed at ${path}: ${JSON.stringify(reply.body)}`)
+    return reply.body
+  }
+  const addDevice = (holder: Name, { token }: Json): void =>
+    void cast.keys.push({ kind: 'device', secret: token, holder, subject: cast.findId(holder) })
+
+  await must('olga', '/house', { paymentDays: 30 })
+  for (const name of ['omar', 'vera', 'carl'] as const) {
+    const role = name === 'omar' ? 'operator' : 'seller'
+    const { code, id } = await must('olga', '/staff', { name: cast.describe(name).name, role })
+    cast.ids.set(name, id)
+    addDevice(name, await must(undefined, '/sign-in/redeem', { code }))
+  }
+  cast.ids.set('sol', `seller-${cast.serial}-x`)
+  addDevice('sol', await must('olga', '/tokens', { subject: cast.findId('sol'), roles: ['seller'] }))
+
+  for (const guest of guests) {
+    const { phone, postalAddress } = cast.listSecrets(guest)
+    const details = { ...cast.describe(guest), phone, postalAddress }
+    if (guest === 'dee') {
+      cast.ids.set(guest, (await must('olga', '/people', { ...details, allowDuplicate: true })).id)
+      continue
+    }
+    const endpoint = `${receiverUrl}/${cast.serial}/${guest}`
+    const registered = await must(undefined, '/buyers', { ...details, endpoint })
+    cast.ids.set(guest, registered.id)
+    addDevice(guest, registered)
+    addDevice(guest, await must(guest, '/tokens/renew', {}))
+    await must('olga', `/buyers/${registered.id}`, { email: details.email, vouch: true }, 'PATCH')
+  }
+
+  const code = `c${cast.serial}`
+  const commission = { bands: [{ from: 0, basisPoints: 1_500 }] }
+  const consignor = await must('olga', '/consignors', { name: `Consignor ${cast.serial}`, code, commission })
+  cast.ids.set('consignor', consignor.id)
+
+  for (const [sale, bidders] of Object.entries(guestsBySale)) {
+    const owner = sale === 'market' ? 'sol' : 'olga'
+    const { id } = await must(owner, '/sales', { title: sale, charges })
+    cast.addSale(sale, id)
+    const lots = range(1, 6).map((lot) => ({
+      lot: String(lot),
+      title: lot === 5 ? 'Painting' : 'Clock',
+      openingBid: 10_000,
+      durationMs: 86_400_000,
+      item: { fairValue: 3_000 },
+      reserve: lot === 5 ? plantedReserve : undefined,
+      private: owner === 'olga' ? { consignor: code } : undefined,
+    }))
+    await must(owner, `/sales/${id}/lots/batch`, { lots })
+    for (const guest of bidders)
+      await (guest === 'dee'
+        ? must('olga', `/sales/${id}/paddles`, { bidderId: cast.findId(guest), status: 'approved' })
+        : must(guest, `/sales/${id}/paddle`, {}))
+    if (sale !== 'gala') continue
+    for (const [name, given] of Object.entries(jobs))
+      await must('olga', `/sales/${id}/staff/${cast.findId(name)}`, { jobs: given }, 'PUT')
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * Chooses the moves of a story, and counts the pairs of features that have met on one record.
+ *
+ * A story begins with ordinary buying and paying. It then stays with one guest and one sale, and prefers moves that
+ * have rarely met those already played on that guest's records.
+ */
+import { groupBy, meanBy, sum, uniq } from 'es-toolkit'
+import { Random } from '../../../lib/runtime/random.ts'
+import { pickWeighted } from '../choices.ts'
+import type { Json } from '../steps.ts'
+import { type Cast, type Guest, guests, type Name } from './cast.ts'
+import { type Fault, featureByMove, type Move, registry } from './moves.ts'
+import { guestsBySale } from './opening.ts'
+import type { View } from './view.ts'
+
+const findFeature = (name: string): string => featureByMove.get(name) ?? ''
+const movesByFeature = groupBy([...featureByMove.keys()], findFeature)
+const features = Object.keys(movesByFeature).sort()
+const namePair = (one: string, other: string): string => [one, other].sort().join(' + ')
+
+/** What all stories of a run have learned. */
+export class Coverage {
+  /** Pairs of features, and pairs of single moves. */
+  readonly #met = new Map<string, number>()
+  readonly #outcomes = new Map<string, { tries: number; changes: number }>()
+  episodes = 0
+  /** How often each kind of fault has struck. */
+  readonly faults = { exception: 0, kill: 0, backup: 0 }
+
+  countMeetings(one: string, other: string): number {
+    return this.#met.get(namePair(one, other)) ?? 0
+  }
+
+  noteMeeting(one: string, other: string): void {
+    this.#met.set(namePair(one, other), this.countMeetings(one, other) + 1)
+  }
+
+  noteOutcome(name: string, hasChanged: boolean): void {
+    const { changes = 0, tries = 0 } = this.#outcomes.get(name) ?? {}
+    this.#outcomes.set(name, { tries: tries + 1, changes: changes + Number(hasChanged) })
+  }
+
+  /** A move that is accepted but changes no money, person or access is slowly given up. A refusal costs little. */
+  estimateWorth(name: string): number {
+    const { changes = 0, tries = 0 } = this.#outcomes.get(name) ?? {}
+    return ((changes + 1) / (tries + 1)) ** 2
+  }
+
+  format(): string {
+    const unmet = features.map((one, at) => ({
+      one,
+      others: features.slice(at + 1).filter((other) => this.countMeetings(one, other) === 0),
+    }))
+    const all = (features.length * (features.length - 1)) / 2
+    const met = all - sum(unmet.map(({ others }) => others.length))
+    const never = [...featureByMove.keys()].filter((name) => !this.#outcomes.has(name))
+    const { backup, exception, kill } = this.faults
+    return [
+      `In ${this.episodes} episodes, ${met} of ${all} pairs of features met on one invoice, person or lot. These never did:`,
+      ...unmet.flatMap(({ one, others }) => (others.length > 0 ? `  ${one}: ${others.join(', ')}` : [])),
+      `${this.#outcomes.size} of ${featureByMove.size} moves succeeded. These never did: ${never.join(', ')}`,
+      `Faults in mid-work: ${exception} exceptions, ${kill} kills, ${backup} backups.`,
+    ].join('\n')
+  }
+}
+
+/** Each story gives most of its moves to a few features, because two rare moves would otherwise seldom meet. */
+const themes = {
+  corrections: ['invoices', 'invoices', 'invoices', 'resale', 'sales'],
+  cards: ['invoices', 'invoices', 'resale', 'cards', 'stripe', 'door'],
+  accounts: ['customers', 'customers', 'invoices'],
+  couples: ['links', 'merges', 'paddles', 'guests', 'invoices'],
+  access: ['access', 'access', 'sign-in', 'sign-in', 'mail', 'door'],
+  practice: ['access', 'guests', 'door', 'paddles', 'copies', 'consignors', 'merges'],
+  lots: ['auctions', 'bid-corrections', 'bidding', 'copies', 'resale', 'sales'],
+} as const
+type Theme = keyof typeof themes
+
+export class Steering {
+  readonly #random: Random
+  readonly #cast: Cast
+  readonly #coverage: Coverage
+  readonly #theme: Theme
+  readonly #colleague: Name
+  readonly #sale: string
+  /** The moves that have changed or named each record. */
+  readonly #touched = new Map<string, Set<string>>()
+  #guest: Guest
+  #other: Guest
+
+  constructor(seed: number, number: number, cast: Cast, coverage: Coverage) {
+    const random = new Random(seed, number)
+    const names = Object.keys(themes) as Theme[]
+    this.#random = random
+    this.#cast = cast
+    this.#coverage = coverage
+    this.#theme = names[number % names.length] as Theme
+    this.#colleague = random.pick(['omar', 'vera', 'vera', 'carl'])
+    const isListed = ['access', 'practice'].includes(this.#theme) && random.chance(0.5)
+    this.#guest = isListed ? 'dee' : random.pick(['ann', 'ann', 'bob'])
+    this.#other = random.pick(this.#guest === 'ann' ? ['ann2', 'bob', 'cy'] : ['ann'])
+    this.#sale = this.#guest === 'ann' && random.chance(0.15) ? 'market' : 'gala'
+  }
+
+  /** Two guests buy, and some of them are invoiced and pay. */
+  *drawBeginning(): Generator<Move> {
+    const [random, theme] = [this.#random, this.#theme]
+    const buyers = [
+      [this.#guest, this.#sale, theme === 'access' ? 0.2 : 1],
+      [this.#guest, this.#sale, theme === 'access' ? 0 : 0.4],
+      [this.#other, this.#sale, theme === 'couples' ? 1 : 0.2],
+      [this.#guest, 'spring', theme === 'accounts' ? 1 : 0.1],
+    ] as const
+    for (const [guest, sale, chance] of buyers) {
+      if (!random.chance(chance) || !guestsBySale[sale]?.includes(guest)) continue
+      const move = (name: string, fixed: Json = {}): Move => ({
+        ...this.#drawMove(name),
+        staff: 'olga',
+        guest,
+        sale,
+        fixed,
+      })
+      if (random.chance(0.2)) yield move('admitBidder', { taxExempt: true })
+      if (random.chance(theme === 'cards' ? 0.4 : 0.1)) yield move('openCardSetup')
+      if (random.chance(0.25)) yield move('importResults', { premiumBasisPoints: 500 })
+      else yield move(random.chance(0.1) ? 'winByTimer' : 'win')
+      if (random.chance(0.15)) continue
+      yield move('issueInvoices')
+      if (random.chance(theme === 'cards' ? 0.9 : 0.2)) yield move('openCardCheckout')
+      else if (random.chance(0.4) || (theme === 'accounts' && sale !== 'spring'))
+        yield move(
+          'recordPayment',
+          random.chance(0.5) ? { amount: 20_000, keepCredit: true } : { keepCredit: true },
+        )
+    }
+    // An invoice that is issued from now on would get another due date.
+    yield { ...this.#drawMove('configureHouse'), staff: 'olga', fixed: { paymentDays: 10 } }
+    if (theme === 'practice') yield { ...this.#drawMove('rehearse'), staff: 'olga', sale: this.#sale }
+  }
+
+  /** What an office would do next anyway. */
+  #listChores(view: View): string[] {
+    const { invoices = [], problems = [], totals } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
+    const isInCredit = invoices.some(({ balance }) => balance < 0)
+    const chores = {
+      issueInvoices: totals?.uninvoiced > 0,
+      recordRefund: isInCredit && this.#theme !== 'accounts',
+      setOff: isInCredit && view.invoices.some(({ balance }) => balance > 0),
+      resolvePaymentProblem: problems.length > 0,
+      win: !totals?.sold && !['access', 'practice'].includes(this.#theme),
+    }
+    return Object.entries(chores).flatMap(([name, isDue]) => (isDue ? name : []))
+  }
+
+  /** `faults` are the kinds that may strike in mid-work. */
+  drawNext(view: View, faults: readonly Fault['kind'][]): Move {
+    const random = this.#random
+    if (random.chance(0.03)) [this.#guest, this.#other] = [this.#other, this.#guest]
+    if (random.chance(0.03)) this.#other = random.pick(guests.filter((guest) => guest !== this.#guest))
+    const chores = this.#listChores(view)
+    const move =
+      chores.length > 0 && random.chance(0.25)
+        ? { ...this.#drawMove(random.pick(chores)), staff: 'olga' as const, sale: this.#sale }
+        : this.#drawMove(this.#pickName())
+    const spansSales = ['customers', 'merges', 'copies'].includes(findFeature(move.name))
+    const kind = random.pick(faults.length === 0 ? [undefined] : faults)
+    // A kill and a restore cost seconds, so they are kept for work that spans sales.
+    const chances = {
+      exception: spansSales ? 0.2 : 0.04,
+      kill: spansSales ? 0.1 : 0,
+      backup: spansSales ? 0.15 : 0,
+    }
+    const isFaulty = random.chance(kind === undefined ? 0 : chances[kind])
+    const at = 1 + random.below(spansSales ? 6 : 3)
+    return isFaulty && kind && move.name in registry ? { ...move, fault: { kind, at } } : move
+  }
+
+  #pickName(): string {
+    const [random, coverage] = [this.#random, this.#coverage]
+    const earlier = [...(this.#touched.get(this.#cast.findId(this.#guest)) ?? [])]
+    const rateNovelty = (one: string, others: readonly string[]): number =>
+      0.2 + meanBy(['', ...others], (other) => 1 / (1 + coverage.countMeetings(one, other)))
+    const feature = random.chance(0.8)
+      ? random.pick<string>(themes[this.#theme])
+      : pickWeighted(random, features, (one) => rateNovelty(one, earlier.map(findFeature)))
+    const weigh = (name: string): number => coverage.estimateWorth(name) * rateNovelty(name, earlier)
+    return pickWeighted(random, movesByFeature[feature] ?? [], weigh)
+  }
+
+  #drawMove(name: string): Move {
+    const random = this.#random
+    const weights: Record<string, number> = { [this.#sale]: 20, spring: this.#theme === 'accounts' ? 8 : 1 }
+    const names = this.#cast.sales.map((id) => this.#cast.findName(id) ?? '')
+    const sale = pickWeighted(random, names, (one) => weights[one] ?? (one.startsWith('practice') ? 50 : 1))
+    const helper = sale === 'market' ? 'sol' : this.#colleague
+    const isDelegated = random.chance(
+      sale === 'market' || ['access', 'practice'].includes(this.#theme) ? 0.5 : 0.2,
+    )
+    const people = { colleague: this.#colleague, guest: this.#guest, other: this.#other }
+    return { name, staff: isDelegated ? helper : 'olga', ...people, sale, seed: random.bits() }
+  }
+
+  /** `records` are the ids of the invoices, people and lots that a successful move has changed or named. */
+  note({ name }: Move, records: readonly string[], hasChanged: boolean): void {
+    if (!featureByMove.has(name)) return
+    this.#coverage.noteOutcome(name, hasChanged)
+    const earlier = uniq(records.flatMap((id) => [...(this.#touched.get(id) ?? [])]))
+    for (const other of earlier) this.#coverage.noteMeeting(name, other)
+    for (const other of uniq(earlier.map(findFeature))) this.#coverage.noteMeeting(findFeature(name), other)
+    for (const id of records) this.#touched.set(id, new Set([...(this.#touched.get(id) ?? []), name]))
+  }
+}

@@ -1,0 +1,86 @@
+/** Runs stories on one server, and shortens those that break a law. */
+import { chunk } from 'es-toolkit'
+import { type Build, Deployment } from '../deployment.ts'
+import { formatLaw } from '../laws/observer.ts'
+import type { Fault, Move } from './moves.ts'
+import { type Coverage, Steering } from './steering.ts'
+import { type Report, Story } from './story.ts'
+
+/** The successful moves of a story after its beginning. */
+const storyLength = 20
+
+export class Theatre {
+  readonly coverage: Coverage
+  readonly #deployment: Deployment
+  #serial = 0
+
+  private constructor(deployment: Deployment, coverage: Coverage) {
+    this.#deployment = deployment
+    this.coverage = coverage
+  }
+
+  static use<Result>(
+    build: Build,
+    coverage: Coverage,
+    work: (theatre: Theatre) => Promise<Result>,
+  ): Promise<Result> {
+    return Deployment.use({ ...build, isInstrumented: true }, (deployment) =>
+      work(new Theatre(deployment, coverage)),
+    )
+  }
+
+  async #tell(work: (story: Story) => Promise<void>): Promise<Report[]> {
+    const story = await Story.begin(this.#deployment, ++this.#serial)
+    await work(story).finally(() => story.cast.closeSockets())
+    return story.reports
+  }
+
+  /** The story's `number` chooses its theme. `faults` are the kinds that may strike in mid-work. */
+  improvise(seed: number, number: number, faults: readonly Fault['kind'][]): Promise<Report[]> {
+    return this.#tell(async (story) => {
+      const steering = new Steering(seed, number, story.cast, this.coverage)
+      const play = async (move: Move): Promise<boolean> => {
+        const played = story.isOver ? undefined : await story.play(move)
+        if (played === undefined) return false
+        this.coverage.episodes++
+        steering.note(move, played.records, played.hasChanged)
+        if (played.struck !== undefined) this.coverage.faults[played.struck]++
+        return true
+      }
+      for (const move of steering.drawBeginning()) await play(move)
+      for (
+        let played = 0, tries = 0;
+        played < storyLength && tries < 8 * storyLength && !story.isOver;
+        tries++
+      )
+        if (await play(steering.drawNext(story.view, faults))) played++
+    })
+  }
+
+  replay(moves: readonly Move[]): Promise<Report[]> {
+    return this.#tell(async (story) => {
+      for (const move of moves) if (!story.isOver) await story.play(move)
+    })
+  }
+
+  /** Drops moves for as long as the same rule is broken. */
+  async shorten(report: Report, isTimeUp: () => boolean): Promise<Report> {
+    let best = report
+    const tryWithout = async (isDropped: (move: Move) => boolean): Promise<void> => {
+      const moves = best.moves.filter((move) => move === best.moves.at(-1) || !isDropped(move))
+      if (moves.length === best.moves.length || isTimeUp()) return
+      const found = await this.replay(moves)
+      best = found.find(({ law, rule }) => law === report.law && rule === report.rule) ?? best
+    }
+    const last = report.moves.at(-1)
+    await tryWithout(({ sale }) => sale !== last?.sale)
+    for (let size = Math.ceil(best.moves.length / 3); size > 0; size = Math.floor(size / 2))
+      for (const dropped of chunk(best.moves.toReversed(), size))
+        await tryWithout((move) => dropped.includes(move))
+    return best
+  }
+}
+
+export function formatReport({ detail, law, lines, rule }: Report): string {
+  return [`${formatLaw(law)}: ${rule}`, ...lines.map((line) => `    ${line}`), `  => ${detail}`].join('\n')
+}

@@ -1,0 +1,225 @@
+/** One story: plays each move as an episode, lets mail and webhooks drain, and has the observer check the laws. */
+import { setTimeout } from 'node:timers/promises'
+import { isEmptyObject, isEqual, uniq } from 'es-toolkit'
+import type { Deployment } from '../deployment.ts'
+import { listDifferences } from '../differences.ts'
+import { Observer, type Violation } from '../laws/observer.ts'
+import { Finding, type Json } from '../steps.ts'
+import { Cast } from './cast.ts'
+import { plays } from './deeds.ts'
+import { type Deed, type Fault, featureByMove, type Move } from './moves.ts'
+import { setScene } from './opening.ts'
+import { type Act, type Refusal, Stage } from './stage.ts'
+import { isPractice, View } from './view.ts'
+
+/** A violation, with the moves that led to it and the requests that they sent. */
+export interface Report extends Violation {
+  readonly moves: readonly Move[]
+  readonly lines: readonly string[]
+}
+
+export interface Played {
+  /** The ids of the invoices, people and lots that the move named or changed. */
+  readonly records: readonly string[]
+  /** Whether money, people or access changed. */
+  readonly hasChanged: boolean
+  readonly struck: Fault['kind'] | undefined
+}
+
+const formatAct = ({ actor, body, name, path }: Omit<Act, 'response'>): string =>
+  `${actor ?? 'somebody'}: ${name} ${path} ${JSON.stringify(body)}`.slice(0, 300)
+
+function listRecords(before: View, after: View, acts: readonly Act[]): string[] {
+  const index = ({ sales }: View): Map<string, Json> =>
+    new Map(
+      sales
+        .flatMap(({ invoices, lots, purchases }) => [...invoices, ...lots, ...purchases])
+        .map((one) => [one.id, one]),
+    )
+  const [earlier, now] = [index(before), index(after)]
+  const changed = [...now.values()].filter((one) => !listDifferences(earlier.get(one.id), one).next().done)
+  const sent = acts
+    .map(({ body, device, path }) => decodeURIComponent(path) + JSON.stringify(body) + device?.subject)
+    .join()
+  const named = [...now.keys(), ...Object.keys(after.people)].filter((id) => sent.includes(id))
+  return uniq([
+    ...named,
+    ...changed.flatMap(({ auctionId, bidderId, id }) => [id, auctionId, bidderId]),
+  ]).filter(Boolean)
+}
+
+const omitLots = ({ people, sales }: View): unknown => [
+  people,
+  sales.map(({ invoices, paddles, purchases, statements }) => [
+    invoices,
+    paddles,
+    purchases,
+    statements.length,
+  ]),
+]
+
+export class Story {
+  readonly cast: Cast
+  readonly reports: Report[] = []
+  /** After a restore, Stripe, the mailbox and the devices know more than the server, so the story cannot go on. */
+  isOver = false
+  readonly #stage: Stage
+  readonly #observer: Observer
+  readonly #moves: Move[] = []
+  readonly #lines: string[] = []
+  #view: View
+
+  private constructor(stage: Stage, view: View) {
+    this.cast = stage.cast
+    this.#stage = stage
+    this.#view = view
+    this.#observer = new Observer(stage)
+  }
+
+  static async begin(deployment: Deployment, serial: number): Promise<Story> {
+    const stage = new Stage(deployment, new Cast(serial))
+    await setScene(stage)
+    await deployment.drain()
+    stage.collectMail()
+    return new Story(stage, await View.read(deployment, stage.cast))
+  }
+
+  get view(): View {
+    return this.#view
+  }
+
+  /** Resolves with `undefined` if the move was refused, or had nothing to act on. */
+  async play(move: Move): Promise<Played | undefined> {
+    try {
+      return await this.#playEpisode(move)
+    } catch (error) {
+      if (!(error instanceof Finding)) throw error
+      this.isOver = true
+      this.#report([{ law: 0, rule: error.kind, detail: error.message }], move)
+      await this.#stage.deployment.interrupt('crash')
+      return undefined
+    }
+  }
+
+  #report(violations: readonly Violation[], last?: Move, lastLines: readonly string[] = []): void {
+    const moves = last === undefined || this.#moves.includes(last) ? [...this.#moves] : [...this.#moves, last]
+    for (const violation of violations) {
+      if (this.reports.some(({ law, rule }) => law === violation.law && rule === violation.rule)) continue
+      const lines = [...this.#lines, ...lastLines].map((line) => this.cast.translate(line))
+      this.reports.push({ ...violation, detail: this.cast.translate(violation.detail), moves, lines })
+    }
+  }
+
+  async #playEpisode(move: Move): Promise<Played | undefined> {
+    const stage = this.#stage
+    const { deployment } = stage
+    // Law 7 compares every read, so none may be left over from an earlier episode.
+    const saleId = this.cast.findId(move.sale)
+    if (isPractice(saleId) && isEmptyObject(this.#view.lists))
+      this.#view = await View.readWithLists(deployment, this.cast)
+    const before = this.#view
+    const keys = [...this.cast.keys]
+    const struck = await this.#perform(move)
+    const [acts, refusals] = [stage.acts.splice(0), stage.refusals.splice(0)]
+    this.#lines.push(...acts.map(formatAct))
+    if (struck !== undefined) this.#lines.push(`(${struck} at event ${move.fault?.at} of ${move.name})`)
+    const episode = { saleId, acts, refusals, keys, struck, before, after: before, mail: [] }
+    if (acts.length === 0 && struck === undefined) {
+      if (!(await this.#hasChangedAnyway(saleId, refusals))) {
+        const lines = refusals.map((refusal) => `${formatAct(refusal)} (refused)`)
+        this.#report(await this.#observer.judgeRefusals(episode), move, lines)
+        return undefined
+      }
+      this.#lines.push(...refusals.map((refusal) => `${formatAct(refusal)} (refused)`))
+    }
+    const isLocal = acts.every(
+      ({ body, path }) => /^(\(|\/(sales|auctions|invoices|purchases)\/)/.test(path) && !body.to,
+    )
+    const isInRealSale = isLocal && struck === undefined && !isPractice(saleId)
+    const untouched = isInRealSale
+      ? before.sales.filter(({ id }) => id !== saleId && !JSON.stringify(acts).includes(id))
+      : []
+    this.#moves.push(move)
+    const mail = []
+    for (let earlier: unknown; ; await setTimeout(200)) {
+      await deployment.drain()
+      mail.push(...stage.collectMail())
+      const after = await (isPractice(saleId)
+        ? View.readWithLists(deployment, this.cast)
+        : View.read(deployment, this.cast, untouched))
+      const observed = { ...episode, after, mail }
+      const violations = (await this.#observer.judge(observed)).filter(
+        (one) => !this.reports.some(({ law, rule }) => law === one.law && rule === one.rule),
+      )
+      // A violation counts only once no background work changes anything any more.
+      const isQuiet = listDifferences(earlier, [after, mail.length]).next().done
+      earlier = [after, mail.length]
+      if ((violations.length > 0 || struck !== undefined) && !isQuiet) continue
+      this.#report(violations)
+      this.#observer.remember(observed)
+      this.#view = after
+      const hasChanged =
+        featureByMove.get(move.name) === 'access' ||
+        keys.length !== this.cast.keys.length ||
+        !listDifferences(omitLots(before), omitLots(after)).next().done
+      return { records: listRecords(before, after, acts), hasChanged, struck }
+    }
+  }
+
+  /** A payment issues any missing invoice first, and can then still be refused. */
+  async #hasChangedAnyway(saleId: string, refusals: readonly Refusal[]): Promise<boolean> {
+    if (refusals.every(({ status }) => status <= 404)) return false
+    const { body, status } = await this.#stage.deployment.read(`/sales/${saleId}/totals`)
+    return status === 200 && !isEqual(body, this.#view.findSale(saleId)?.totals)
+  }
+
+  /** Resolves with the kind of the move's fault, if it struck. */
+  async #perform(move: Move): Promise<Fault['kind'] | undefined> {
+    const stage = this.#stage
+    const { deployment } = stage
+    const play = (played = move): Promise<void> =>
+      Object.hasOwn(plays, move.name)
+        ? plays[move.name as Deed](stage, played, this.#view)
+        : stage.operate(played, this.#view)
+    const { fault } = move
+    if (fault === undefined) return await play().then(() => undefined)
+    if (fault.kind === 'backup') return await this.#raceBackup(move, play)
+
+    let hasFailed = false
+    await deployment.whileFailing(fault.kind, fault.at, () =>
+      play().catch((error: unknown) => {
+        // An exception may cost the request, but not the server.
+        const isExpected = error instanceof Finding && (fault.kind === 'kill' || error.kind.startsWith('500'))
+        if (!isExpected) throw error
+        hasFailed = true
+      }),
+    )
+    const { incidents } = (await deployment.read('/incidents')).body
+    for (const { id } of incidents) await stage.send('olga', 'DELETE', `/incidents/${id}`)
+    return hasFailed || incidents.length > 0 ? fault.kind : undefined
+  }
+
+  /** Repeats the move with a small amount for as long as a backup takes, and restores that backup. */
+  async #raceBackup(move: Move, play: (move: Move) => Promise<void>): Promise<'backup' | undefined> {
+    const { acts, deployment } = this.#stage
+    const repeated = { ...move, fixed: { ...move.fixed, amount: 7 } }
+    await play(repeated)
+    if (acts.length === 0) return undefined
+    // Only work that reaches several sales is worth the time of a restore.
+    const { sales } = await View.read(deployment, this.cast)
+    const changed = sales.filter((sale) => !listDifferences(this.#view.findSale(sale.id), sale).next().done)
+    if (changed.length < 2) return undefined
+    let isRunning = true
+    const repeat = async (): Promise<void> => {
+      while (isRunning) await play(repeated)
+    }
+    const backup = deployment.takeBackup().finally(() => {
+      isRunning = false
+    })
+    await Promise.all([backup, repeat(), repeat()])
+    await deployment.restore()
+    acts.splice(1)
+    this.isOver = true
+    return 'backup'
+  }
+}

@@ -1,0 +1,146 @@
+/** What an operator reads about one story at one moment. It holds responses as they came, and computes no price. */
+import { isEqual, uniq } from 'es-toolkit'
+import type { Deployment } from '../deployment.ts'
+import { Finding, type Json } from '../steps.ts'
+import { type Cast, guests } from './cast.ts'
+
+export interface SaleView {
+  readonly id: string
+  readonly lots: Json[]
+  readonly paddles: Json[]
+  /** With each guest's table and notes. */
+  readonly people: Json[]
+  /** Voided ones too. */
+  readonly purchases: Json[]
+  readonly invoices: Json[]
+  readonly statements: Json[]
+  readonly problems: Json[]
+  readonly totals: Json
+}
+
+export const isPractice = (id: string): boolean => id.startsWith('practice-')
+
+/** `known` is returned if the totals have not changed. */
+async function readSale(deployment: Deployment, id: string, known?: SaleView): Promise<SaleView> {
+  const read = async (path: string): Promise<Json> => {
+    const { body, status } = await deployment.read(path)
+    if (status !== 200 && status !== 404) throw new Finding(`${status} ${body.code}`, `GET ${path}`)
+    return status === 200 ? body : {}
+  }
+  const parts = ['lots', 'paddles', 'purchases?include=void', 'invoices', 'statements', 'payment-problems']
+  const totals = await read(`/sales/${id}/totals`)
+  if (isEqual(totals, known?.totals)) return known as SaleView
+  const lists = await Promise.all([
+    read(`/people?saleId=${id}`),
+    ...parts.map((part) => read(`/sales/${id}/${part}`)),
+  ])
+  const found = Object.assign({}, ...lists)
+  const { invoices = [], lots = [], paddles = [], people = [] } = found
+  const { problems = [], purchases = [], statements = [] } = found
+  return { id, lots, paddles, people, purchases, invoices, statements, problems, totals }
+}
+
+export class View {
+  readonly sales: readonly SaleView[]
+  /** By the id of each record. A merged record shows the one that was kept. */
+  readonly people: Readonly<Record<string, Json>>
+  /** The lists that span sales, by path. They are read only around a move in a practice sale. */
+  lists: Readonly<Record<string, Json>> = {}
+  readonly #joinedPaddles: ReadonlyMap<string, string>
+
+  private constructor(sales: readonly SaleView[], people: Readonly<Record<string, Json>>, cast: Cast) {
+    this.#joinedPaddles = new Map(cast.joinedPaddles)
+    this.sales = sales
+    this.people = people
+  }
+
+  /** The `untouched` sales are read again only if their totals have changed. */
+  static async read(deployment: Deployment, cast: Cast, untouched: readonly SaleView[] = []): Promise<View> {
+    const sales = await Promise.all(
+      cast.sales.map((id) =>
+        readSale(
+          deployment,
+          id,
+          untouched.find((sale) => sale.id === id),
+        ),
+      ),
+    )
+    const ids = uniq([
+      ...guests.map((guest) => cast.findId(guest)),
+      ...sales.flatMap(({ paddles }) => paddles.map(({ bidderId }) => bidderId)),
+    ])
+    const people = ids.map(async (id) => {
+      const { body, status } = await deployment.read(`/buyers/${id}`)
+      return [id, status === 200 ? body : undefined]
+    })
+    return new View(sales, Object.fromEntries(await Promise.all(people)), cast)
+  }
+
+  static async readWithLists(deployment: Deployment, cast: Cast): Promise<View> {
+    const view = await View.read(deployment, cast)
+    const accounts = guests.map((guest) => `/people/${cast.findId(guest)}/account`)
+    const paths = [
+      `/people?q=${encodeURIComponent(`story ${cast.serial}`)}`,
+      '/consignors',
+      '/blocks',
+      ...accounts,
+    ]
+    const read = async (path: string) => [path, (await deployment.read(path)).body]
+    view.lists = Object.fromEntries(await Promise.all(paths.map(read)))
+    return view
+  }
+
+  get realSales(): SaleView[] {
+    return this.sales.filter(({ id }) => !isPractice(id))
+  }
+
+  /** Of the real sales. */
+  get invoices(): Json[] {
+    return this.realSales.flatMap(({ invoices }) => invoices)
+  }
+
+  /** Of the real sales. */
+  get purchases(): Json[] {
+    return this.realSales.flatMap(({ purchases }) => purchases)
+  }
+
+  findSale(id: string): SaleView | undefined {
+    return this.sales.find((sale) => sale.id === id)
+  }
+
+  findInvoice(id: string | undefined): Json {
+    return this.invoices.find((invoice) => invoice.id === id)
+  }
+
+  /** The id that a merge has kept. */
+  resolve(id: string): string {
+    return this.people[id]?.id ?? id
+  }
+
+  findPaddle(saleId: string, id: string): Json {
+    const paddles = this.findSale(saleId)?.paddles ?? []
+    const joinedTo = this.#joinedPaddles.get(`${saleId} ${this.resolve(id)}`)
+    return (
+      paddles.find(({ bidderId }) => bidderId === id) ??
+      paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(id)) ??
+      (joinedTo && this.resolve(joinedTo) !== this.resolve(id)
+        ? this.findPaddle(saleId, joinedTo)
+        : undefined)
+    )
+  }
+
+  /** Whether two records are merged, or have one paddle number in this sale. */
+  shareBill(saleId: string, one: string, other: string): boolean {
+    const number = this.findPaddle(saleId, one)?.paddle
+    return (
+      this.resolve(one) === this.resolve(other) ||
+      (number !== undefined && number === this.findPaddle(saleId, other)?.paddle)
+    )
+  }
+
+  /** The address to which this record gets mail. Receipts and invoices ignore an unsubscription. */
+  findAddress(id: string, about: 'money' | 'news'): string | undefined {
+    const { email, emailStatus, mailOptOut } = this.people[id] ?? {}
+    return emailStatus === 'unverified' || (mailOptOut && about === 'news') ? undefined : email
+  }
+}
