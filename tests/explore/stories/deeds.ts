@@ -48,7 +48,7 @@ export const plays: Readonly<Record<Deed, Play>> = {
     const readStatus = async ({ id }: Json) => (await stage.deployment.read(`/auctions/${id}`)).body.status
     for (let durationMs = 400; view.findPaddle(saleId, stage.cast.findId(move.guest)); durationMs *= 4) {
       const terms = {
-        lot: `T${move.seed % 1_000}X${durationMs}`,
+        lot: String(durationMs * 10 + (move.seed % 1_000)),
         title: 'Timed',
         openingBid: 10_000,
         durationMs,

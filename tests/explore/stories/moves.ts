@@ -49,6 +49,13 @@ export interface Move {
 export const hasField = ({ body }: Operation, name: string): boolean =>
   body !== undefined && name in httpBodies[body].shape
 
+/** A correction needs a reason. It acts on the result of an earlier operation, so it always makes a pair. */
+export function isCorrection(name: string): boolean {
+  const { body } = registry[name] ?? {}
+  const shape: Json = body === undefined ? {} : httpBodies[body].shape
+  return 'reason' in shape && shape.reason._zod.optin !== 'optional'
+}
+
 /** These have no sale, lot, invoice or person of a story. The broad walk covers them. */
 const otherGroups = ['after-sale', 'exchange', 'incidents', 'ledger', 'marketplace', 'reports', 'setup']
 

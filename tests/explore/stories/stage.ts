@@ -27,6 +27,8 @@ export interface Refusal extends Omit<Act, 'response'> {
   readonly code: string
 }
 
+const salesMax = 5
+
 export class Stage {
   readonly deployment: Deployment
   readonly cast: Cast
@@ -82,7 +84,8 @@ export class Stage {
   /** Plays a move that is one operation of the registry. */
   async operate(move: Move, view: View): Promise<void> {
     const operation = registry[move.name]
-    if (operation === undefined) return
+    // Every further sale makes each episode slower.
+    if (operation === undefined || (move.name === 'copySale' && this.cast.sales.length >= salesMax)) return
     const values = this.drawValues(move, view)
     const { allow = ['bidder'] } = operation
     const isForStaff = allow.includes('operator') || allow.includes('seller')

@@ -9,7 +9,7 @@ import { Random } from '../../../lib/runtime/random.ts'
 import { pickWeighted } from '../choices.ts'
 import type { Json } from '../steps.ts'
 import { type Cast, type Guest, guests, type Name } from './cast.ts'
-import { type Fault, featureByMove, type Move, registry } from './moves.ts'
+import { type Fault, featureByMove, isCorrection, type Move, registry } from './moves.ts'
 import { guestsBySale } from './opening.ts'
 import type { View } from './view.ts'
 
@@ -67,7 +67,7 @@ export class Coverage {
 /** Each story gives most of its moves to a few features, because two rare moves would otherwise seldom meet. */
 const themes = {
   corrections: ['invoices', 'invoices', 'invoices', 'resale', 'sales'],
-  cards: ['invoices', 'invoices', 'resale', 'cards', 'stripe', 'door'],
+  cards: ['invoices', 'invoices', 'resale', 'resale', 'cards', 'stripe', 'sales'],
   accounts: ['customers', 'customers', 'invoices'],
   couples: ['links', 'merges', 'paddles', 'guests', 'invoices'],
   access: ['access', 'access', 'sign-in', 'sign-in', 'mail', 'door'],
@@ -140,13 +140,13 @@ export class Steering {
 
   /** What an office would do next anyway. */
   #listChores(view: View): string[] {
-    const { invoices = [], problems = [], totals } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
+    const { invoices = [], totals } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
     const isInCredit = invoices.some(({ balance }) => balance < 0)
     const chores = {
       issueInvoices: totals?.uninvoiced > 0,
       recordRefund: isInCredit && this.#theme !== 'accounts',
       setOff: isInCredit && view.invoices.some(({ balance }) => balance > 0),
-      resolvePaymentProblem: problems.length > 0,
+
       win: !totals?.sold && !['access', 'practice'].includes(this.#theme),
     }
     return Object.entries(chores).flatMap(([name, isDue]) => (isDue ? name : []))
@@ -183,7 +183,8 @@ export class Steering {
     const feature = random.chance(0.8)
       ? random.pick<string>(themes[this.#theme])
       : pickWeighted(random, features, (one) => rateNovelty(one, earlier.map(findFeature)))
-    const weigh = (name: string): number => coverage.estimateWorth(name) * rateNovelty(name, earlier)
+    const weigh = (name: string): number =>
+      coverage.estimateWorth(name) * rateNovelty(name, earlier) * (isCorrection(name) ? 3 : 1)
     return pickWeighted(random, movesByFeature[feature] ?? [], weigh)
   }
 

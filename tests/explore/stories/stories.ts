@@ -6,8 +6,8 @@ import type { Fault, Move } from './moves.ts'
 import { type Coverage, Steering } from './steering.ts'
 import { type Report, Story } from './story.ts'
 
-/** The successful moves of a story after its beginning. */
-const storyLength = 20
+/** The moves of a story that change money, people or access, after its beginning. */
+const storyLength = 14
 
 export class Theatre {
   readonly coverage: Coverage
@@ -45,12 +45,12 @@ export class Theatre {
         this.coverage.episodes++
         steering.note(move, played.records, played.hasChanged)
         if (played.struck !== undefined) this.coverage.faults[played.struck]++
-        return true
+        return played.hasChanged
       }
       for (const move of steering.drawBeginning()) await play(move)
       for (
         let played = 0, tries = 0;
-        played < storyLength && tries < 8 * storyLength && !story.isOver;
+        played < storyLength && tries < 10 * storyLength && !story.isOver;
         tries++
       )
         if (await play(steering.drawNext(story.view, faults))) played++

@@ -121,6 +121,14 @@ export class StoryValues extends Values {
     return (whole && random.pick([whole, whole, whole, Math.ceil(whole / 2), whole + 700, 0])) || 700
   }
 
+  /** A platform's file repeats a lot that is sold, or sells an open one. */
+  #drawResult(): Json {
+    const { purchase } = this
+    if (purchase !== undefined && this.#move.fixed === undefined && this.random.chance(0.7))
+      return { lot: purchase.lot, hammerPrice: purchase.price }
+    return { lot: this.findOpenLot()?.id.split(':')[1] ?? '1', hammerPrice: 12_000 }
+  }
+
   #listFields(schema: Json): Record<string, () => Json> {
     const { random } = this
     const { guest, other, sale } = this.#move
@@ -167,9 +175,7 @@ export class StoryValues extends Values {
       lot: () => String(10 + random.below(90)),
       lots: () => (schema.enum ? random.pick(schema.enum) : [lotNumber()]),
       people: () => [{ name, email, notes: 'Needs a ramp' }],
-      results: () => [
-        { lot: lotNumber(), hammerPrice: this.purchase?.price ?? 12_000, buyer: { name, email } },
-      ],
+      results: () => [{ ...this.#drawResult(), buyer: { name, email } }],
       premiumBasisPoints: () => random.pick([500, 2_500]),
       charges: () =>
         path.startsWith('/sales')
