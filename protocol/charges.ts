@@ -58,6 +58,8 @@ export interface Charges {
   /** The tax on consignors' expenses, and on the commission of lots without a class. */
   readonly commissionTaxBasisPoints?: number
   readonly classes?: readonly ChargeClass[]
+  /** The fee bears the sale's rate of tax, or the rate that the lot's class has for the premium. */
+  readonly taxesFee?: boolean
 }
 
 /** The charges of one lot. */
@@ -119,6 +121,7 @@ export function mayCostMore(before: Charges, after: Charges): boolean {
     (after.taxBasisPoints > 0 && after.taxOn !== before.taxOn && before.taxOn !== 'both')
   return (
     taxesMore ||
+    (after.taxesFee === true && before.taxesFee !== true) ||
     after.feePerLot > before.feePerLot ||
     [...before.premium, ...after.premium].some(({ from }) => rateAt(after, from) > rateAt(before, from))
   )
@@ -226,9 +229,14 @@ export function billOf(charges: LotCharges, hammer: Amount): Bill | undefined {
   const price = BigInt(hammer)
   let premium = BigInt(applyBands(charges.premium, hammer))
   if (lotClass?.marginScheme?.addsTax) premium += computeTax(premium, lotClass.marginScheme.taxBasisPoints)
+  const taxedFee = BigInt(charges.taxesFee ? charges.feePerLot : 0)
   const tax = lotClass
-    ? computeTax(price, lotClass.hammerTaxBasisPoints) + computeTax(premium, lotClass.premiumTaxBasisPoints)
-    : computeTax({ hammer: price, premium, both: price + premium }[charges.taxOn], charges.taxBasisPoints)
+    ? computeTax(price, lotClass.hammerTaxBasisPoints) +
+      computeTax(premium + taxedFee, lotClass.premiumTaxBasisPoints)
+    : computeTax(
+        { hammer: price, premium, both: price + premium }[charges.taxOn] + taxedFee,
+        charges.taxBasisPoints,
+      )
   const levy = lotClass?.levy ? computeLevy(lotClass.levy, hammer) : 0
   const total = price + premium + tax + BigInt(charges.feePerLot) + BigInt(levy)
   if (total > BigInt(amountMax)) return undefined

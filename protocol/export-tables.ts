@@ -20,22 +20,26 @@ const deal = {
 /** Null for a sale that is not in the books, because the feature `invoices` is off. */
 const purchase = { purchase: 'string?', payer: 'string?', payee: 'string?' } as const
 
+/** `buyer` is the payer. Unknown charges are null, and so is the commission on a lot without a consignor. */
+const bills = {
+  ...deal,
+  title: 'string',
+  premium: 'number?',
+  tax: 'number?',
+  fee: 'number?',
+  taxPercent: 'string?',
+  ...purchase,
+  consignor: 'string?',
+  /** Includes the tax on it. */
+  commission: 'number?',
+} as const
+
 export const exportTables = {
   /** `buyer` is the winner, who is the payee in a reverse auction. */
   sales: { ...deal, ...purchase },
-  /** `buyer` is the payer. Unknown charges are null, and so is the commission on a lot without a consignor. */
-  bills: {
-    ...deal,
-    title: 'string',
-    premium: 'number?',
-    tax: 'number?',
-    fee: 'number?',
-    taxPercent: 'string?',
-    ...purchase,
-    consignor: 'string?',
-    /** Includes the tax on it. */
-    commission: 'number?',
-  },
+  bills,
+  /** The rows of `bills`, and then those whose `what` is `allowance`: a credit or discount on a lot, in negative amounts, or its end. */
+  charges: bills,
   bids: {
     time: 'number',
     what: 'string',

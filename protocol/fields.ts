@@ -225,6 +225,12 @@ export const charges = z
         .readonly()
         .exactOptional()
         .describe('The classes that a lot can name in `chargeClass`. An edit without them keeps them'),
+      taxesFee: z
+        .boolean({ error: 'must be true or false' })
+        .exactOptional()
+        .describe(
+          "The fee bears the sale's tax, or its class's tax on the premium. An edit without it keeps it",
+        ),
     },
     { error: 'must be {premium?, taxBasisPoints?, taxOn?, feePerLot?}' },
   )

@@ -95,6 +95,13 @@ export const httpQueries = {
     versions,
   }),
   document: z.object({ language: language.describe("Default: the addressee's language, or English") }),
+  invoiceReceipt: z.object({
+    language: language.describe("Default: the addressee's language, or English"),
+    scope: z
+      .enum(['payment', 'bill'])
+      .optional()
+      .describe('`bill` covers everything that the buyer has paid in the sale'),
+  }),
   letter: z.object({
     language: language.describe('The language of the standard words. Default: English'),
     recipientId: subjectId.optional().describe('Only this recipient'),

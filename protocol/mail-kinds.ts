@@ -35,7 +35,7 @@ export type MailKind = (typeof mailKinds)[number]
 export const isAlwaysSent = (kind: MailKind): boolean =>
   kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER'
 
-/** An address gets only invitations until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
+/** An address gets only invitations and receipts until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
 export function mayReceiveMail(
   person:
     | { readonly emailStatus?: string; readonly mailOptOut?: boolean; readonly isRetained?: boolean }
@@ -44,7 +44,7 @@ export function mayReceiveMail(
 ): boolean {
   if (person?.emailStatus === undefined || person.isRetained === true) return false
   if (person.mailOptOut === true && !isAlwaysSent(kind)) return false
-  return kind === 'INVITATION' || person.emailStatus !== 'unverified'
+  return kind === 'INVITATION' || kind === 'RECEIPT' || person.emailStatus !== 'unverified'
 }
 
 export const isMailKind = (kind: string): kind is MailKind => (mailKinds as readonly string[]).includes(kind)

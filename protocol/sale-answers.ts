@@ -75,6 +75,7 @@ export const saleBody = z.strictObject({
       taxOn: z.enum(taxBases),
       feePerLot: amount,
       commissionTaxBasisPoints: z.number().exactOptional(),
+      taxesFee: z.boolean().exactOptional(),
       classes: list(chargeClass).exactOptional(),
     })
     .describe('What a buyer pays in addition to the hammer price'),

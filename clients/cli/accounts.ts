@@ -108,12 +108,16 @@ function formatTotals(totals: SaleTotalsBody): string {
       'total',
       'uninvoiced',
       'paid',
+      'writtenOff',
       'outstanding',
       'commission',
     ] as const
   )
     .filter((name) => (totals[name] ?? 0) !== 0 || always.includes(name))
-    .map((name) => [name, formatSigned(totals[name] ?? 0, currency)] as const)
+    .map(
+      (name) =>
+        [name === 'writtenOff' ? 'written off' : name, formatSigned(totals[name] ?? 0, currency)] as const,
+    )
   return facts([
     ['sale', plain(totals.title)],
     [

@@ -228,17 +228,29 @@ function formatStatement(statement: StatementBody): string {
   const money = (amount: number): string => formatAmount(amount, statement.currency)
   const lots = table(
     [{ title: 'LOT' }, { title: 'TITLE' }, ...right('PRICE', 'COMMISSION'), { title: 'STATUS' }],
-    statement.lots.map(({ commission, isMarginScheme, isPaid, lot = '-', price, status, title }) => [
-      lot,
-      clip(plain(title), 50),
-      ...(status === 'sold'
-        ? [
-            money(price),
-            money(commission),
-            `${isPaid ? 'paid' : 'not paid yet'}${isMarginScheme ? ', margin scheme' : ''}`,
-          ]
-        : ['-', '-', status]),
-    ]),
+    statement.lots.map(
+      ({
+        commission,
+        isMarginScheme,
+        isPaid,
+        lot = '-',
+        outcome,
+        payment = isPaid ? 'paid' : 'unpaid',
+        price,
+        status,
+        title,
+      }) => [
+        lot,
+        clip(plain(title), 50),
+        ...(status === 'sold'
+          ? [
+              money(price),
+              money(commission),
+              `${payment === 'unpaid' ? 'not paid yet' : payment.replace('_', ' ')}${isMarginScheme ? ', margin scheme' : ''}`,
+            ]
+          : ['-', '-', outcome ?? status]),
+      ],
+    ),
   )
   const totals = facts([
     ['sold', money(statement.sold)],
@@ -253,6 +265,7 @@ function formatStatement(statement: StatementBody): string {
       ({ amount, kind, method, reference }) =>
         [kind, `${money(amount)}, ${method} ${plain(reference)}`.trim()] as const,
     ),
+    ...(statement.writtenOff ? [['written off', money(statement.writtenOff)] as const] : []),
     ['balance', money(statement.balance)],
     ['settled', formatSettled(statement)],
     ...(statement.number ? [['number', statement.number] as const] : []),

@@ -3,9 +3,11 @@
  *
  * Names change and can be erased, so a report joins them from a snapshot like any outside source, and stays reproducible.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
+import type { TableName } from '../../protocol/export-tables.ts'
 import { writeAtomically } from './files.ts'
 import { columnsOf, type Period } from './report.ts'
 import { type Job, type ReadPage, settleMs } from './rows.ts'
@@ -28,11 +30,15 @@ export const people: Source = {
   },
 }
 
-async function readNames(read: ReadPage, { fromMs, toMs }: Period): Promise<Map<unknown, string>> {
+async function readNames(
+  read: ReadPage,
+  table: TableName,
+  { fromMs, toMs }: Period,
+): Promise<Map<unknown, string>> {
   const names = new Map<unknown, string>()
   let after: string | undefined
   do {
-    const { columns, next, rows, serverTime } = await read('sales', {
+    const { columns, next, rows, serverTime } = await read(table, {
       from: fromMs,
       to: toMs,
       ...(after !== undefined && { after }),
@@ -40,7 +46,7 @@ async function readNames(read: ReadPage, { fromMs, toMs }: Period): Promise<Map<
     // Only operators get names. The report itself refuses a period that is not over.
     if (!columns?.includes('buyerName') || serverTime < toMs + settleMs) break
     for (const row of rows)
-      for (const party of ['buyer', 'seller']) {
+      for (const party of ['buyer', 'seller', 'consignor']) {
         const name = row[columns.indexOf(`${party}Name`)]
         if (typeof name === 'string') names.set(row[columns.indexOf(party)], name)
       }
@@ -58,10 +64,12 @@ export async function findNameFeeds(
   read: ReadPage,
   folder: string,
 ): Promise<readonly Feed[]> {
-  if (report.table !== 'sales' && report.table !== 'bills') return []
-  const feed = { source: people, address: join(folder, 'source-cache', 'names', `${label}.json`) }
+  const { table } = report
+  if (table !== 'sales' && table !== 'bills' && table !== 'charges') return []
+  const file = table === 'sales' ? label : `${label}-${table}`
+  const feed = { source: people, address: join(folder, 'source-cache', 'names', `${file}.json`) }
   if (existsSync(feed.address)) return [feed]
-  const names = await readNames(read, period)
+  const names = await readNames(read, table, period)
   const text = JSON.stringify([...names])
   if (names.size === 0 || Buffer.byteLength(text) > sourceLimits.bytesMax) return []
   writeAtomically(feed.address, text)

@@ -1,16 +1,20 @@
-/** The doctor's checks that need an operator's token: those of "Ready for guests?", drill mode, the cluster and incidents. */
+/** The doctor's checks that need an operator's token: those of "Ready for guests?", drill mode, the cluster, incidents and refunds. */
 
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
 import type { BackupStatusBody } from '../../protocol/backup.ts'
+import type { UnsentRefundsBody } from '../../protocol/billing/payment-problems.ts'
 import { describeCluster } from '../../protocol/cluster-picture.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
 import type { IncidentBody, IncidentsBody } from '../../protocol/incidents.ts'
+import { formatMoney } from '../../protocol/local-formats.ts'
 import type { ServersBody } from '../../protocol/page-answers.ts'
 import type { Readiness } from '../../protocol/readiness.ts'
 import { checkClock } from '../../server/index.ts'
 import type { Finding } from './doctor-stripe.ts'
 
 const responseWaitMs = 5_000
+/** The search for unsent refunds reads every book. */
+const searchWaitMs = 60_000
 
 const notSignedIn: Finding = {
   name: 'sign-in',
@@ -21,11 +25,11 @@ const notSignedIn: Finding = {
 /** Leaves a check out if the server does not respond or is too old to have its route. */
 export async function checkServer(url: string, data: string, io: Io): Promise<readonly Finding[]> {
   let isRefused = false
-  async function read<Body>(path: string): Promise<Body | undefined> {
+  async function read<Body>(path: string, waitMs = responseWaitMs): Promise<Body | undefined> {
     const token = new Target({ url, data }, io).managingToken
     const response = await fetch(url + path, {
       headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
-      signal: AbortSignal.timeout(responseWaitMs),
+      signal: AbortSignal.timeout(waitMs),
     })
     isRefused ||= response.status === 401 || response.status === 403
     return response.ok ? ((await response.json()) as Body) : undefined
@@ -36,12 +40,15 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     read<IncidentsBody>('/incidents').catch(() => undefined),
     read<ServersBody>('/house/servers').catch(() => undefined),
   ])
+  const unsent =
+    open && (await read<UnsentRefundsBody>('/unsent-refunds', searchWaitMs).catch(() => undefined))
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
     ...judgeDrill(backup?.drill),
     ...judgeCluster(servers?.cluster),
     ...(open?.incidents ?? []).map(judgeIncident),
+    ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
   ]
 }
 
@@ -80,4 +87,15 @@ function judgeIncident({ at, auctionId, held, id, paused, saleId, source }: Inci
     : 'Please report the log line with this id, then close the incident in the office'
   const text = `${failure}. ${advice}`.replace(/\p{C}/gu, '')
   return { name: 'incident', state: held ? 'fault' : 'warning', text }
+}
+
+function judgeUnsentRefund({
+  amount,
+  at,
+  currency,
+  invoiceNumber,
+}: UnsentRefundsBody['refunds'][number]): Finding {
+  const refund = `${invoiceNumber}: a card refund of ${formatMoney(amount, currency, 'en')} was recorded on ${new Date(at).toISOString().slice(0, 10)}`
+  const text = `${refund}, but Stripe never made it. Open the invoice, undo the refund with Correct, and refund to the card again`
+  return { name: 'refund', state: 'fault', text: text.replace(/\p{C}/gu, '') }
 }

@@ -85,7 +85,8 @@ export const saleTotalsBody = z.strictObject({
   testPayments: signed
     .exactOptional()
     .describe("Payments in Stripe's test mode, less their refunds. They are part of `outstanding`"),
-  outstanding: signed.describe('`total` less `paid`'),
+  writtenOff: signed.exactOptional().describe("Buyers' debts that the house no longer expects"),
+  outstanding: signed.describe('`total` less `paid` and `writtenOff`'),
   commission: amount.describe('Kept from the hammer prices of consigned lots'),
   incomplete: count.describe('Purchases from an earlier release whose charges are unknown'),
 })

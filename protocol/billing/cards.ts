@@ -1,6 +1,6 @@
 /** Schemas of card payments. Source: docs/reference/billing.md. */
 import { z } from 'zod'
-import { count, subjectId } from '../fields.ts'
+import { count, list, subjectId } from '../fields.ts'
 import { cardStatuses } from './card-terms.ts'
 
 export const savedCardBody = z.strictObject({
@@ -19,12 +19,22 @@ export type CardPageBody = z.infer<typeof cardPageBody>
 export const cardCheckBody = z.strictObject({ card: savedCardBody.exactOptional() })
 export type CardCheckBody = z.infer<typeof cardCheckBody>
 
+const customer = z.strictObject({ bidderId: subjectId, name: z.string().exactOptional() })
+
 /** 200 of POST /sales/:id/charges. Each count is of invoices that had a balance. */
 export const chargesBody = z.strictObject({
   charged: count,
   pending: count.describe('Not decided yet. The server finishes these by itself'),
   failed: count.describe('Declined, or the buyer must confirm the payment'),
-  skipped: count.describe('Without a saved card or consent, or waiting for a decision by staff'),
+  skipped: count.describe(
+    'Without a saved card or consent, covered by credit, or waiting for a decision by staff',
+  ),
+  inCredit: list(customer)
+    .exactOptional()
+    .describe('The buyers who were skipped because their credit can be set off'),
+  withoutReceipt: list(customer)
+    .exactOptional()
+    .describe('The buyers who were charged, and have no e-mail address'),
 })
 export type ChargesBody = z.infer<typeof chargesBody>
 

@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/billing.md, "Consignors".
  */
+
 import { z } from 'zod'
 import { basisPointsMax, premiumBandsMax } from '../charges.ts'
 import { contactFields } from '../contact-fields.ts'
@@ -21,6 +22,8 @@ import {
 } from '../fields.ts'
 import { nameLengthMax } from '../limits.ts'
 import { amountMax } from '../money.ts'
+import { paymentStates } from './invoice-terms.ts'
+import { dayOfMoney, writeOffRequest } from './invoices.ts'
 import { otherDebts } from './other-debts.ts'
 
 /** Characters in a consignor's code. */
@@ -108,7 +111,12 @@ const statementLot = z.strictObject({
     .literal(true)
     .exactOptional()
     .describe('The commission includes tax that must not be shown'),
-  isPaid: z.boolean().describe("Whether the buyer's invoice is paid in full"),
+  isPaid: z.boolean().describe('Whether the buyer has paid for it in full'),
+  payment: z.enum(paymentStates).exactOptional().describe('For a sold lot: whether it is paid, or why not'),
+  outcome: z
+    .enum(['withdrawn', 'returned', 'carried'])
+    .exactOptional()
+    .describe('For an unsold lot that was withdrawn, went back to its owner, or moved to another sale'),
 })
 export type StatementLot = z.infer<typeof statementLot>
 
@@ -123,6 +131,7 @@ const payoutBody = z.strictObject({
   amount,
   method: z.enum([...payoutMethods, 'set_off']),
   reference: z.string(),
+  paidOn: z.string().exactOptional().describe('The date that staff gave. Otherwise it is that of `at`'),
 })
 export type PayoutBody = z.infer<typeof payoutBody>
 
@@ -150,7 +159,10 @@ export const statementBody = z.strictObject({
   tax: amount.exactOptional().describe('On commission and expenses. Absent if there is none'),
   due: signedAmount.describe('sold − commission − expenseTotal − tax'),
   paidOut: signedAmount.describe('Payouts less repayments'),
-  balance: signedAmount.describe('due − paidOut. Negative if the consignor owes money, as after a return'),
+  writtenOff: amount.exactOptional().describe("The consignor's debt that the house no longer expects"),
+  balance: signedAmount.describe(
+    'due − paidOut + writtenOff. Negative if the consignor owes money, as after a return',
+  ),
   otherDebts,
   settledAt: instantMs.exactOptional().describe('When the latest commitment was written to the ledger'),
   isChanged: z
@@ -251,7 +263,16 @@ export const consignorBodies = {
       .boolean({ error: 'must be true or false' })
       .exactOptional()
       .describe('Counts it even if the reference was used before'),
+    paidOn: dayOfMoney,
+    overpay: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .describe(
+        'Records more than is due, because the money has already left. The consignor then owes the excess',
+      ),
   }),
+  /** POST /sales/:id/statements/:consignorId/write-off */
+  writeOffStatement: writeOffRequest,
   /** POST /sales/:id/statements/:consignorId/payouts/:payoutId/undo */
   undoPayout: z.object({ reason: text }),
 } as const

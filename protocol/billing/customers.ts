@@ -85,6 +85,7 @@ const entry = z.strictObject({
     'expense',
     'payout',
     'repayment',
+    'write_off',
   ]),
   method: z.enum(settlementMethods).exactOptional(),
   reference: text.exactOptional(),

@@ -15,8 +15,32 @@ export type ExtraLineKind = (typeof extraLineKinds)[number]
 export const lineParts = ['price', 'premium', 'fee'] as const
 export type LinePart = (typeof lineParts)[number]
 
-export const invoiceStatuses = ['open', 'part_paid', 'paid', 'refund_due', 'credited'] as const
+export const invoiceStatuses = ['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off'] as const
 export type InvoiceStatus = (typeof invoiceStatuses)[number]
+
+/** Whether the buyer has paid for a line. In the last three states nothing is owed, although nobody paid. */
+export const paymentStates = ['unpaid', 'paid', 'credited', 'written_off', 'lost'] as const
+export type PaymentState = (typeof paymentStates)[number]
+
+interface Settlement {
+  readonly balance: number
+  readonly paid: number
+  readonly refunded: number
+  readonly writtenOff?: number
+}
+
+/** The state of an invoice's line that cost `total`, of which credits and discounts have left `remaining`. */
+export function judgePayment(
+  invoice: Settlement,
+  total: number,
+  remaining = total,
+): Exclude<PaymentState, 'lost'> {
+  const { balance, paid, refunded, writtenOff = 0 } = invoice
+  if (total > 0 && remaining <= 0) return 'credited'
+  if (balance > 0) return 'unpaid'
+  if (writtenOff > 0) return 'written_off'
+  return total > 0 && paid <= refunded ? 'credited' : 'paid'
+}
 
 /** Characters in the reference of a payment or a refund. */
 export const paymentReferenceLengthMax = 128

@@ -75,6 +75,8 @@ export const invoiceLineBody = z.strictObject({
     .exactOptional()
     .describe('What credits and discounts have left of this line. Absent if it has none'),
   appliesTo: text.exactOptional().describe('For a discount or a credit: the id of the line that it reduces'),
+  taxesFee: z.literal(true).exactOptional().describe('The fee is taxed like the premium'),
+  lost: z.literal(true).exactOptional().describe('The lot was lost or broken, and its buyer was credited'),
 })
 export type InvoiceLineBody = z.infer<typeof invoiceLineBody>
 
@@ -99,14 +101,34 @@ const paymentBody = z.strictObject({
   chargeback: z.literal(true).exactOptional().describe('The refund is a lost dispute'),
   receivedOn: text
     .exactOptional()
-    .describe('The date of receipt, if staff gave one. Otherwise it is that of `at`'),
+    .describe('The date of the payment or refund, if staff gave one. Otherwise it is that of `at`'),
   tenderAmount: amount.exactOptional().describe('The whole payment, if it covers several invoices'),
   undone: z
     .strictObject({ cause: z.enum(['mistake', 'bounced', 'moved']), reason: text, ...recorded })
     .exactOptional()
     .describe('Present if it no longer counts'),
+  unsent: z
+    .literal(true)
+    .exactOptional()
+    .describe(
+      'An earlier release recorded this card refund without asking Stripe. Undo it, and refund again',
+    ),
 })
 export type PaymentBody = z.infer<typeof paymentBody>
+
+const fundBody = paymentBody
+  .pick({ method: true, reference: true, provider: true, simulated: true, livemode: true })
+  .extend({
+    paymentId: text.describe('The payment that brought the money in. It may be on another invoice'),
+    at: instantMs.describe('When it was received'),
+    transferId: text.exactOptional().describe("For a payment or set-off on the customer's account"),
+    amount: signed.describe('How much of it this invoice holds now'),
+    returned: signed.describe('How much of it refunds and set-offs have taken from this invoice'),
+    refundable: amount
+      .exactOptional()
+      .describe('How much of the whole payment its provider can still return'),
+  })
+export type FundBody = z.infer<typeof fundBody>
 
 const creditNoteBody = z.strictObject({
   id: text,
@@ -199,9 +221,17 @@ export const invoiceBody = z.strictObject({
   credited: amount,
   paid: amount,
   refunded: amount,
-  balance: signed.describe('total - credited - paid + refunded. If negative, a refund is due'),
+  writtenOff: amount.exactOptional().describe('What the house no longer expects. Absent if there is none'),
+  writeOff: z
+    .strictObject({ reason: text, ...recorded })
+    .exactOptional()
+    .describe('The latest write-off. Only staff see it'),
+  balance: signed.describe('total - credited - paid + refunded - writtenOff. If negative, a refund is due'),
   status: z.enum(invoiceStatuses),
   payments: list(paymentBody),
+  funds: list(fundBody)
+    .exactOptional()
+    .describe('The payments that its money came from, however it got here'),
   undonePayments: list(paymentBody)
     .exactOptional()
     .describe('Payments and refunds that were keyed wrongly, bounced or were moved'),
@@ -352,14 +382,20 @@ const money = {
 const keepCredit = flag
   .exactOptional()
   .describe("Accepts more than is owed. The rest pays the buyer's other invoices in the sale")
-const payment = {
-  ...money,
-  receivedOn: z.iso
-    .date({ error: 'must be a date such as 2027-03-06' })
+export const dayOfMoney = z.iso
+  .date({ error: 'must be a date such as 2027-03-06' })
+  .exactOptional()
+  .describe("In the organisation's time zone. Default: today")
+const payment = { ...money, receivedOn: dayOfMoney, keepCredit }
+
+export const writeOffRequest = z.object({
+  reason: line(invoiceTextLengthMax).describe('Only staff see it'),
+  writtenOff: flag.exactOptional().describe('`false` makes it a debt again. Default: true'),
+  balance: signed
     .exactOptional()
-    .describe("In the organisation's time zone. Default: today"),
-  keepCredit,
-}
+    .describe('The balance that staff saw. If it has changed, the request is refused'),
+})
+
 const undoing = {
   reason: line(invoiceTextLengthMax).describe('The buyer sees it'),
   uncollect: flag
@@ -432,9 +468,17 @@ export const invoiceBodies = {
     paymentId: line(256)
       .exactOptional()
       .describe(
-        'For the method `card`: the payment to refund. Default: the latest Stripe payment that is large enough',
+        'The payment to refund, from `payments` or `funds`. Default for a card: the latest Stripe payment that is large enough',
+      ),
+    paidOn: dayOfMoney,
+    overpay: flag
+      .exactOptional()
+      .describe(
+        'Records more than was paid, because the money has already left. The buyer then owes the excess',
       ),
   }),
+  /** POST /invoices/:id/write-off */
+  writeOffInvoice: writeOffRequest,
   /** POST /invoices/:id/credit-notes */
   issueCreditNote: z.object({
     reason: line(invoiceTextLengthMax),
@@ -444,6 +488,11 @@ export const invoiceBodies = {
       .exactOptional()
       .describe('The line that the amount reduces. Default: the lines in order, and donations last'),
     part,
+    lost: flag
+      .exactOptional()
+      .describe(
+        'Instead of an amount: the lot `lineId` is lost or broken. Its buyer is credited, and its consignor stays owed',
+      ),
     credited: amount
       .exactOptional()
       .describe("The invoice's `credited` as staff saw it. If it has changed, the request is refused"),

@@ -48,7 +48,11 @@ export const letterBody = z.strictObject({
       owed: amount
         .exactOptional()
         .describe('In thanks to buyers: what this buyer has not paid yet, if anything'),
-      status: z.enum(['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice']),
+      status: z
+        .enum(['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice', 'in_credit'])
+        .describe(
+          "`in_credit`: no reminder is due, because credit on the customer's account covers their debts",
+        ),
       queuedAt: instantMs.exactOptional(),
     }),
   ),

@@ -58,3 +58,18 @@ export const paymentProblemBodies = {
   }),
 } as const
 export type ResolutionRequest = z.input<typeof paymentProblemBodies.resolvePaymentProblem>
+
+/** 200 of GET /unsent-refunds. */
+export const unsentRefundsBody = z.strictObject({
+  refunds: list(
+    z.strictObject({
+      id: z.string(),
+      invoiceId: z.string(),
+      invoiceNumber: z.string(),
+      amount,
+      currency,
+      at: instantMs,
+    }),
+  ),
+})
+export type UnsentRefundsBody = z.infer<typeof unsentRefundsBody>

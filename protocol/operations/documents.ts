@@ -33,7 +33,8 @@ export const documentOperations = {
   getReceiptPdf: {
     ...pdf,
     path: '/invoices/:id/receipt',
-    summary: 'A receipt for the payments on an invoice, as PDF',
+    summary: 'A receipt for the payments on an invoice and all that they paid, as PDF',
+    query: 'invoiceReceipt',
     allow: staffOrParty,
     resource: 'invoice',
     permission: 'money.read',

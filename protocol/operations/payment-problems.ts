@@ -1,5 +1,5 @@
 /** Operations on payment problems. Source: docs/reference/billing.md. */
-import { paymentProblemsBody } from '../billing/payment-problems.ts'
+import { paymentProblemsBody, unsentRefundsBody } from '../billing/payment-problems.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
@@ -26,6 +26,17 @@ export const paymentProblemOperations = {
     permission: 'money.read',
     audit: 'none',
     refusals: ['sale_not_found'],
+  },
+  listUnsentRefunds: {
+    method: 'GET',
+    path: '/unsent-refunds',
+    summary: 'Searches all books for card refunds that an earlier release recorded and never sent to Stripe',
+    allow: ['operator'],
+    resource: 'none',
+    permission: 'money.read',
+    audit: 'none',
+    status: 200,
+    answer: unsentRefundsBody,
   },
   resolvePaymentProblem: {
     ...forStaff,

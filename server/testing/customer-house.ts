@@ -19,7 +19,12 @@ interface SaleOptions {
 export class CustomerHouse {
   house!: TestHouse<SingleNode>
   readonly #bench = new NodeBench()
+  readonly #settings: object
   #sales = 0
+
+  constructor(settings: object = {}) {
+    this.#settings = settings
+  }
 
   async start(): Promise<void> {
     const onFatal = (error: Error): never => {
@@ -31,7 +36,8 @@ export class CustomerHouse {
       clock: systemClock,
       onFatal,
     })
-    this.house = await TestHouse.openOn(node, { settings: { serverId: 'test', requestsBurst: 1_000_000 } })
+    const settings = { serverId: 'test', requestsBurst: 1_000_000, ...this.#settings }
+    this.house = await TestHouse.openOn(node, { settings })
   }
 
   async restart(): Promise<void> {

@@ -394,6 +394,7 @@ describe('the link on the wire', () => {
       lotProgress: { bookId: 'spring', after: '12A' },
       pledge: { bookId: 'spring', id: 'spring:l4' },
       pledges: { bookId: 'spring', kind: 'item', payerId: 'bob' as SubjectId, after: 7 },
+      drawnFunds: { bookId: 'spring', id: 'spring:m4' },
       invoiceLine: { bookId: 'spring', lineId: 'spring:l4' },
       takings: { bookId: 'spring', fromMs: 1, toMs: 2, after: 0 },
       billingReadiness: { groupId: group(1) },

@@ -22,7 +22,7 @@ import { buildStandIn } from './stand-in.ts'
 import { stateHash } from './state.ts'
 import { commandCodes, replyCodec } from './tables.ts'
 import { playStaffJobs } from './testing/access.ts'
-import { playCards } from './testing/cards.ts'
+import { playCards, playTracedMoney } from './testing/cards.ts'
 import { CatalogueStream } from './testing/catalogue-stream.ts'
 import { recordChargeClasses } from './testing/charge-classes.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
@@ -685,6 +685,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-money-corrections': () => withFeatures(22, playMoneyCorrections),
   'v1-transfers': () => withFeatures(25, playTransfers),
   'v1-cards': () => withFeatures(15, playCards),
+  'v1-traced-money': () => withFeatures(28, playTracedMoney),
   'v1-giving': () => withFeatures(16, playGiving),
   'v1-whole-sale': () => withFeatures(22, playWholeSale),
   'v1-copies': () => withFeatures(25, playCopies),

@@ -34,7 +34,7 @@ export async function auditBooks(deployment: Deployment, salePath: string): Prom
     (await readPages(deployment, `${salePath}/${name}?limit=7`)).flatMap((page) => page[name] ?? [])
 
   const invoices = await list('invoices')
-  for (const { balance, credited, creditNotes, lines, paid, refunded, total } of invoices) {
+  for (const { balance, credited, creditNotes, lines, paid, refunded, total, writtenOff = 0 } of invoices) {
     for (const line of lines) same('line', [line.total], [line.price, line.premium, line.fee, line.tax])
     same(
       'invoice total',
@@ -46,7 +46,7 @@ export async function auditBooks(deployment: Deployment, salePath: string): Prom
       [credited],
       creditNotes.map((note: Json) => note.total),
     )
-    same('invoice balance', [balance], [total, -credited, -paid, refunded])
+    same('invoice balance', [balance], [total, -credited, -paid, refunded, -writtenOff])
   }
 
   const { body: totals, status } = await deployment.read(`${salePath}/totals`)

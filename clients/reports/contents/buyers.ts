@@ -1,17 +1,17 @@
 /**
  * Buyers' statements: hammer price, premium, tax and fee of each lot.
  *
- * The charges are those recorded when the lot was sold. An undone sale appears as a credit, so amounts can be
- * summed.
+ * The charges are those recorded when the lot was sold. Allowances and undone sales appear as credits, so
+ * amounts can be summed.
  * Source: docs/guides/reports.md.
  */
 import { decimalOf } from '../decimals.ts'
 import { columnsOf, type Report } from '../report.ts'
 
-export const buyers: Report<'bills'> = {
+export const buyers: Report<'charges'> = {
   name: 'buyers',
   description: "buyers' statements: hammer price, premium, tax and fee",
-  table: 'bills',
+  table: 'charges',
   terms: ['party', 'issuer'],
   // This is a statement rather than an invoice. Only the server issues invoices, because their numbers must
   // have no gaps.

@@ -1,7 +1,8 @@
 /**
  * Sellers' statements: hammer price, commission and proceeds of each lot.
  *
- * A consigned lot has the commission that its purchase records. For other lots it is `--commission`, rounded half up.
+ * A consigned lot has its consignor as the seller, and the recorded commission. For other lots the commission is
+ * `--commission`, rounded half up.
  * The row for an undone sale has exactly the negated amounts of the sale.
  * Source: docs/guides/reports.md.
  */
@@ -27,14 +28,14 @@ export const sellers: Report<'bills'> = {
     net: 'decimal',
   }),
   rowOf(
-    { auction, commission: recorded, currency, hammerPrice, quantity, seller, time, title, what },
+    { auction, commission: recorded, consignor, currency, hammerPrice, quantity, seller, time, title, what },
     { commissionBasisPoints = 0, party = seller },
   ) {
-    if (party !== seller) return undefined
+    if (party !== seller && party !== consignor) return undefined
     const hammer = BigInt(hammerPrice)
     const commission = BigInt(recorded ?? (hammer * BigInt(commissionBasisPoints) + 5_000n) / 10_000n)
     const sign = what === 'undone' ? -1n : 1n
     const amounts = [hammer, commission, hammer - commission].map((one) => decimalOf(sign * one, currency))
-    return [time, what, seller, auction, title, quantity, currency, ...amounts]
+    return [time, what, consignor ?? seller, auction, title, quantity, currency, ...amounts]
   },
 }

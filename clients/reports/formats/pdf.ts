@@ -55,7 +55,7 @@ function composeStatement(batch: Batch, rows: readonly Row[]): Sheet {
   const lines = rows.map((row) => {
     const text = (name: string): string => readCell(batch, row, name)
     const units = Number(text('quantity')) > 1 ? `${text('quantity')} × ` : ''
-    const label = `${text('what') === 'undone' ? 'Credit: ' : units}${text('title')}`
+    const label = `${{ undone: 'Credit: ', allowance: 'Allowance: ' }[text('what')] ?? units}${text('title')}`
     const date = formatLocalDate(Number(text('time')), period.timeZone ?? 'UTC')
     const rate = text('tax_rate') && `Tax rate ${text('tax_rate')}%`
     return {

@@ -89,7 +89,7 @@ function listClassCharges(lotClass: ChargeClass, currency: string): (string | fa
 
 /** The charges of a sale, as `Buyer’s premium 25%; 20% tax on the premium; €2.00 for each lot`. */
 export function chargesInWords(
-  { classes = [], feePerLot, lotClass, premium, taxBasisPoints, taxOn }: LotCharges,
+  { classes = [], feePerLot, lotClass, premium, taxBasisPoints, taxesFee, taxOn }: LotCharges,
   currency: string,
 ): string {
   const hasPremium = premium.some(({ basisPoints }) => basisPoints > 0)
@@ -101,7 +101,10 @@ export function chargesInWords(
       taxBasisPoints > 0 &&
       (hasPremium || taxOn !== 'premium') &&
       t`${percent(taxBasisPoints)} tax on ${taxed}`,
-    feePerLot > 0 && t`${money(feePerLot, currency)} per lot`,
+    feePerLot > 0 &&
+      (taxesFee
+        ? t`${money(feePerLot, currency)} per lot, plus tax`
+        : t`${money(feePerLot, currency)} per lot`),
     classes.length > 0 && t`some lots have another tax or a levy, which their pages show`,
   ].filter((part) => part !== false)
   return parts.length === 0 ? t`Nothing is added to the winning bid` : parts.join('; ')

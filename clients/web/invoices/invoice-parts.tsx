@@ -1,6 +1,11 @@
 /** The parts of an invoice that buyers and staff both see. */
 import type { ComponentChildren, JSX } from 'preact'
-import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
+import type {
+  FundBody,
+  InvoiceBody,
+  InvoiceLineBody,
+  PaymentBody,
+} from '../../../protocol/billing/invoices.ts'
 import { createDateFormat } from '../../../protocol/local-formats.ts'
 import { buildPath } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
@@ -13,6 +18,7 @@ import {
   describePayment,
   describeStatus,
   formatSigned,
+  methodWords,
   undoWords,
 } from './words.ts'
 import './invoices.css'
@@ -75,7 +81,7 @@ export function LineRow({ line, currency, timeZone, children }: LineRowProps): J
       notes={[
         describeCharges(line, currency),
         remaining && t`${money(remaining.total, currency)} after credits and discounts`,
-        credited ? t`Credited` : collected,
+        credited ? t`Credited` : line.lost ? t`Lost or broken` : collected,
       ]}
       amount={formatSigned(line.total, currency)}
       tone={credited ? 'void' : undefined}
@@ -94,7 +100,12 @@ interface InvoiceRowsProps extends InvoiceProps {
 /** The lines and the total, followed by everything that has changed the balance. */
 export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRowsProps): JSX.Element {
   const { balance, creditNotes, currency, id, lines, payments, total, undonePayments = [] } = invoice
+  const { writeOff, writtenOff = 0 } = invoice
   const timeZone = invoice.issuer?.timeZone
+  const firstCredit = payments.find(({ kind, method }) => kind === 'payment' && method === 'credit')
+  const origins = listMovedFunds(invoice).map(({ amount, at, method }) =>
+    joinDetails(methodWords[method], momentInWords(at, timeZone), money(amount, currency)),
+  )
   return (
     <ul class="invoice-rows">
       {lines.map((line) => (
@@ -128,7 +139,11 @@ export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRow
             notes={[
               simulated && t`No money has moved.`,
               reason,
-              receivedOn && t`Received on ${formatDay(receivedOn)}`,
+              ...(payment === firstCredit ? origins : []),
+              receivedOn &&
+                (kind === 'refund'
+                  ? t`Paid on ${formatDay(receivedOn)}`
+                  : t`Received on ${formatDay(receivedOn)}`),
               joinDetails(momentInWords(at, timeZone), byName ?? by, reference),
               undone &&
                 joinDetails(
@@ -144,14 +159,35 @@ export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRow
           </AmountRow>
         )
       })}
-      {creditNotes.length + payments.length > 0 && (
+      {writtenOff > 0 && (
+        <AmountRow
+          label={t`Written off`}
+          notes={
+            writeOff
+              ? [
+                  writeOff.reason,
+                  joinDetails(momentInWords(writeOff.at, timeZone), writeOff.byName ?? writeOff.by),
+                ]
+              : []
+          }
+          amount={formatSigned(-writtenOff, currency)}
+        />
+      )}
+      {creditNotes.length + payments.length + writtenOff > 0 && (
         <AmountRow label={describeBalance(balance)} amount={money(Math.abs(balance), currency)} tone="sum" />
       )}
     </ul>
   )
 }
 
-const formatDay = (day: string): string =>
+/** The payments on other invoices whose money this one holds. */
+export const listMovedFunds = ({ funds = [], payments }: InvoiceBody): FundBody[] =>
+  funds.filter(
+    ({ amount, paymentId }) =>
+      amount > 0 && payments.every(({ id, tenderAmount }) => id !== paymentId && !tenderAmount),
+  )
+
+export const formatDay = (day: string): string =>
   new Date(day).toLocaleDateString(locale, { dateStyle: 'medium', timeZone: 'UTC' })
 
 const joinDetails = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(' · ')
@@ -175,7 +211,8 @@ interface CollectionProps {
 /** Says where to collect, while there is something to collect. */
 export function Collection({ text, lines }: CollectionProps): JSX.Element | null {
   const isDue = lines.some(
-    ({ collectedAt, credited, kind }) => (kind === 'lot' || kind === 'item') && !credited && !collectedAt,
+    ({ collectedAt, credited, kind, lost }) =>
+      (kind === 'lot' || kind === 'item') && !credited && !collectedAt && !lost,
   )
   return text && isDue ? (
     <p class="invoice-text">
@@ -186,12 +223,14 @@ export function Collection({ text, lines }: CollectionProps): JSX.Element | null
   ) : null
 }
 
+/** The receipt covers everything that the buyer has paid in the sale. */
 export function ReceiptButton({ invoice: { id, number } }: InvoiceProps): JSX.Element {
   return (
     <DownloadButton
       label={t`Receipt (PDF)`}
       about={number}
       path={buildPath('/invoices/:id/receipt', { id })}
+      query={{ scope: 'bill' }}
     />
   )
 }

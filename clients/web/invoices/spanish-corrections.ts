@@ -1,6 +1,12 @@
 /** Spanish for undone payments, credits on a line and reissued invoices. */
 export const spanish: Readonly<Record<string, string>> = {
   '{0} after credits and discounts': '{0} tras abonos y descuentos',
+  'Written off': 'Incobrable',
+  'Changed what is written off': 'Cambió lo que se da por incobrable',
+  'Lost or broken': 'Perdido o roto',
+  '{0} (never sent to the card)': '{0} (nunca se envió a la tarjeta)',
+  '{0} per lot, plus tax': '{0} por lote, más impuestos',
+  'Paid on {0}': 'Pagado el {0}',
   'Received on {0}': 'Recibido el {0}',
   Replaces: 'Sustituye a',
   'Replaced by': 'Sustituida por',

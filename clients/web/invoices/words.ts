@@ -17,9 +17,11 @@ export const statusWords: Readonly<Record<InvoiceStatus, string>> = {
   paid: t`Paid`,
   refund_due: t`Refund due`,
   credited: t`Credited`,
+  written_off: t`Written off`,
 }
 
-export function describeStatus({ balance, card, payments, status }: InvoiceBody): string {
+export function describeStatus({ balance, card, funds = [], payments: own, status }: InvoiceBody): string {
+  const payments = [...own, ...funds]
   const words = card?.status === 'pending' && balance > 0 ? t`Waiting for the bank` : statusWords[status]
   if (payments.some(({ livemode }) => livemode === false)) return t`${words} (test)`
   return payments.some(({ simulated }) => simulated) ? t`${words} (simulated)` : words
@@ -103,11 +105,13 @@ export function describePayment({
   method,
   simulated,
   status,
+  unsent,
 }: PaymentBody): string {
   if (method === 'credit' || method === 'set_off') return methodWords[method]
   const refund =
     status === 'failed' ? t`Refund failed` : status === 'pending' ? t`Refund in progress` : t`Refund`
   const label = `${kind === 'payment' ? t`Payment` : chargeback ? t`Dispute lost` : refund} · ${methodWords[method]}`
+  if (unsent) return t`${label} (never sent to the card)`
   if (livemode === false) return t`${label} (test)`
   return simulated ? t`${label} (simulated)` : label
 }

@@ -76,8 +76,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Show a code to pay by card': 'Mostrar un código para pagar con tarjeta',
   'Refund to card': 'Reembolsar a la tarjeta',
   'Refund through Stripe': 'Reembolsar con Stripe',
-  'Stripe returns the money to the card that paid {0}. You can return a part. This cannot be undone.':
-    'Stripe devuelve el dinero a la tarjeta que pagó {0}. Puedes devolver una parte. No se puede deshacer.',
   'This invoice was paid through Stripe. If you choose Card, Stripe returns the money.':
     'Esta factura se pagó con Stripe. Si eliges Tarjeta, Stripe devuelve el dinero.',
   'This records a payment that you took on your own terminal. It charges no card.':

@@ -30,6 +30,8 @@ interface Entry {
   readonly lowEstimate: number
   readonly hash: string
   prices: Prices
+  /** What the lot sold for, with all its units and second ones. */
+  hammer: number
 }
 
 const hashText = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16)
@@ -51,14 +53,15 @@ const orders = {
 }
 
 /** Updates `known` in place if the lot has not been edited. */
-function buildEntry(view: AuctionView, known: Entry | undefined): Entry {
+function buildEntry(view: AuctionView, hammerTotal: number | undefined, known: Entry | undefined): Entry {
+  const hammer = hammerTotal ?? (view.status === 'sold' ? (view.hammerPrice ?? 0) : 0)
   const { allocations: _, increments: __, item, tags, title, ...prices } = view
   if (
     known !== undefined &&
     known.prices.version === view.version &&
     known.prices.relistedSeq === view.relistedSeq
   )
-    return Object.assign(known, { prices })
+    return Object.assign(known, { prices, hammer })
   const { estimate, images } = detailsOf(item)
   const brief = JSON.stringify({ estimate, images: images?.slice(0, 1) })
   return {
@@ -68,6 +71,7 @@ function buildEntry(view: AuctionView, known: Entry | undefined): Entry {
     lowEstimate: typeof estimate === 'object' ? estimate.low : view.openingBid,
     hash: hashText(JSON.stringify([view.id, title, tags, item, view.section])),
     prices,
+    hammer,
   }
 }
 
@@ -147,9 +151,9 @@ export class SaleIndex {
     let closing: Entry | undefined
     let opening: Entry | undefined
     for (const entry of this.#entries.values()) {
-      const { closesAt, hammerPrice, opensAt, status } = entry.prices
+      const { closesAt, opensAt, status } = entry.prices
       counts[status] += 1
-      if (status === 'sold') hammer = addCapped(hammer, hammerPrice ?? 0)
+      hammer = addCapped(hammer, entry.hammer)
       if (status === 'scheduled' && opensAt < (opening?.prices.opensAt ?? Infinity)) opening = entry
       if ((status === 'open' || status === 'paused') && closesAt < (closing?.prices.closesAt ?? Infinity))
         closing = entry
@@ -196,7 +200,7 @@ export class SaleIndex {
     const view = await this.#cluster.read(reads.auction, { auctionId })
     const known = this.#entries.get(auctionId)
     if (view === undefined) this.#entries.delete(auctionId)
-    else this.#entries.set(auctionId, buildEntry(wireView(view), known))
+    else this.#entries.set(auctionId, buildEntry(wireView(view), view.hammerTotal, known))
     if (this.#entries.get(auctionId) !== known) this.#texts = undefined
   }
 
@@ -212,7 +216,10 @@ export class SaleIndex {
         ...(after && { after }),
       })
       for (const view of page?.lots ?? [])
-        entries.set(view.id, buildEntry({ ...wireView(view), ...draft }, this.#entries.get(view.id)))
+        entries.set(
+          view.id,
+          buildEntry({ ...wireView(view), ...draft }, view.hammerTotal, this.#entries.get(view.id)),
+        )
       after = page?.next
       // Lets bids through, which an in-process read would not do by itself.
       await new Promise(setImmediate)

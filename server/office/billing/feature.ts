@@ -37,7 +37,7 @@ export const billing = {
     accountsHandlers,
     documentHandlers,
     letterHandlers,
-    ({ prover }: Engine) => statementHandlers(prover),
+    statementHandlers,
     (context: Parameters<typeof consignorHandlers>[0] & { readonly changePerson: ChangePerson }) =>
       consignorHandlers(context, context.changePerson),
   ],

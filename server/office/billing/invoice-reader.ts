@@ -147,6 +147,7 @@ export async function describeInvoices(
       recipient,
       supplier,
       undonePayments,
+      writeOff,
       ...view
     }) => {
       const payer = { bidderId: view.bidderId, disclosure }
@@ -167,6 +168,7 @@ export async function describeInvoices(
         ...(payee && { payee }),
         issuer: view.issuer === undefined ? issuer : { ...howToPay, ...view.issuer },
         ...(isStaff && issuedBy && { issuedBy }),
+        ...(isStaff && writeOff && { writeOff: sign(writeOff) }),
         payments: payments.map(sign),
         creditNotes: creditNotes.map(sign),
         ...(undonePayments && {

@@ -51,6 +51,7 @@ export function invoiceHandlers(context: InvoiceContext) {
     ...paymentHandlers(context),
     reissueInvoice: (call, body, found) => reissueInvoice(context, call, body, found),
     issueCreditNote,
+    writeOffInvoice,
     recordCollection,
   } satisfies Partial<Handlers>
 }
@@ -158,11 +159,14 @@ async function reissueInvoice(
 
 async function issueCreditNote(
   call: Call,
-  { amount, credited, lineId, lines, part, reason }: HttpBodyOf<'issueCreditNote'>,
+  { amount, credited, lineId, lines, lost, part, reason }: HttpBodyOf<'issueCreditNote'>,
   found: Resources['invoice'],
 ) {
-  if ((amount === undefined) === (lines === undefined)) return invalid('give either lines or an amount')
-  if (lineId === undefined ? part !== undefined : amount === undefined)
+  if (lost && (lineId === undefined || (amount ?? lines ?? part) !== undefined))
+    return invalid('lost needs lineId, and takes no amount, lines or part')
+  if (!lost && (amount === undefined) === (lines === undefined))
+    return invalid('give either lines or an amount')
+  if (!lost && (lineId === undefined ? part !== undefined : amount === undefined))
     return invalid('part needs lineId, and lineId needs an amount')
   if (lineId !== undefined && bookIdOfRecord(lineId) !== found.book.id)
     return invalid('lineId must be a line of this invoice')
@@ -173,6 +177,7 @@ async function issueCreditNote(
     ...(amount && { amount }),
     ...(lineId && { lineId }),
     ...(part && { part }),
+    ...(lost && { isLost: lost }),
     ...seen,
   }
   const reply = await proposeToBook(call, { type: 'issue_credit_note', ...fields, reason, ...what })
@@ -181,7 +186,9 @@ async function issueCreditNote(
       terms_invalid:
         reply.field === 'sellersPrice'
           ? 'the seller would still be owed this amount: correct the price of the purchase, or cancel its line'
-          : 'each line must be on this invoice, and a discount can be cancelled only with lines that cover it',
+          : reply.field === 'lost'
+            ? 'only a lot that the buyer bought on this invoice can be lost'
+            : 'each line must be on this invoice, and a discount can be cancelled only with lines that cover it',
       state_changed: 'one of these lines is credited already',
       over_balance: `the amount is more than credits and discounts have left of the ${part ?? (lineId ? 'line' : 'invoice')}`,
       balance_changed: 'nothing was credited, because the invoice has had another credit note meanwhile',
@@ -195,6 +202,26 @@ async function issueCreditNote(
     creditNote,
     ...(repeated && { repeated }),
   } satisfies CreditNoteIssuedBody)
+}
+
+async function writeOffInvoice(
+  call: Call,
+  { writtenOff = true, ...body }: HttpBodyOf<'writeOffInvoice'>,
+  found: Resources['invoice'],
+): Promise<HttpAnswer> {
+  const fields = onInvoice(call, found)
+  const reply = await proposeToBook(call, {
+    type: 'write_off_invoice',
+    ...fields,
+    ...body,
+    isWrittenOff: writtenOff,
+  })
+  if (reply.ok) return jsonAnswer(200, await readChanged(call, fields.invoiceId))
+  return refusalAnswer(reply, {
+    terms_invalid: 'this invoice is owed to a supplier, so it is no debt to you',
+    state_changed: writtenOff ? 'nothing is owed on this invoice' : 'nothing is written off on this invoice',
+    balance_changed: 'nothing was changed, because the balance has changed',
+  })
 }
 
 async function recordCollection(
@@ -212,7 +239,7 @@ async function recordCollection(
   if (!reply.ok)
     return refusalAnswer(reply, {
       terms_invalid: 'each purchase must be on this invoice',
-      state_changed: 'one of these purchases is void, so its lot must not be handed over',
+      state_changed: 'one of these purchases is void or lost, so its lot must not be handed over',
     })
   const changed = await findInvoice(call, fields.invoiceId)
   return changed === undefined ? problemAnswer('invoice_not_found') : jsonAnswer(200, changed.invoice)

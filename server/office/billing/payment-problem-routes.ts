@@ -1,4 +1,5 @@
 /** HTTP handlers that list payment problems and settle them by hand. Source: docs/reference/billing.md. */
+
 import { paymentProblemsMax } from '../../../protocol/billing/card-terms.ts'
 import type { PaymentProblemBody, PaymentProblemsBody } from '../../../protocol/billing/payment-problems.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
@@ -16,6 +17,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/an
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { readUnsentRefunds } from './cards/unsent-refunds.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { disclose, readRecipients } from './invoice-reader.ts'
 import { areCardsOn } from './provider-payments.ts'
@@ -23,6 +25,7 @@ import { areCardsOn } from './provider-payments.ts'
 export const paymentProblemHandlers: Pick<Handlers, keyof typeof paymentProblemOperations> = {
   listPaymentProblems: (call) => listProblems(call),
   listSalePaymentProblems: (call, _, book) => listProblems(call, book.id),
+  listUnsentRefunds: async ({ cluster }) => jsonAnswer(200, { refunds: await readUnsentRefunds(cluster) }),
   resolvePaymentProblem: resolveProblem,
 }
 

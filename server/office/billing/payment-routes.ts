@@ -19,19 +19,22 @@ import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts
 import {
   type BillingBookView,
   bookIdOfRecord,
+  type Cluster,
   type Command,
   type Rejected,
   type Reply,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
+import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import type { Intents } from '../intents.ts'
 import type { Cards } from './cards/cards.ts'
-import { refundThroughStripe } from './cards/refunds.ts'
-import { onBook, proposeToBook } from './find-book.ts'
+import { listPaymentIds, refundThroughStripe } from './cards/refunds.ts'
+import { defineTransfers } from './customers/transfer.ts'
+import { type FieldsOf, onBook, proposeToBook } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, recordsFull, refusalAnswer } from './invoice-commands.ts'
 import { readInvoices, readIssuer } from './invoice-reader.ts'
 import { issueInvoices } from './issue-invoices.ts'
@@ -40,6 +43,8 @@ export interface PaymentContext {
   readonly config: ServerConfig
   readonly clock: Clock
   readonly cards: Cards | undefined
+  readonly cluster: Cluster
+  readonly intents: Intents
 }
 
 type Found = Resources['invoice']
@@ -50,15 +55,14 @@ type Undoing = Pick<
 >
 
 export function paymentHandlers(context: PaymentContext) {
+  const refunder = { link: context.cards?.link, transfers: defineTransfers(context) }
   return {
-    recordPayment: (call, body, found) => recordMoney(context, call, 'payment', body, found),
-    async recordRefund(call, body, found) {
-      const { paymentId: _, ...money } = body
-      return (
-        (await refundThroughStripe(context.cards?.link, call, body)) ??
-        recordMoney(context, call, 'refund', money, found)
-      )
+    async recordPayment(call, body, found) {
+      const tender = await readTender(context, call, body)
+      return tender === undefined ? badDay() : recordMoney(call, { ...tender, kind: 'payment' }, found)
     },
+    recordRefund: async (call, body, found) =>
+      (await refundThroughStripe(refunder, call, body, found)) ?? recordRefund(context, call, body, found),
     payAccount: (call, body, book) => payAccount(context, call, body, book),
     undoPayment: (call, { bounced, reason, uncollect: uncollects = false }, found) =>
       undoPayment(call, found, { cause: bounced ? 'bounced' : 'mistake', reason, uncollects }),
@@ -77,45 +81,66 @@ const sumBalances = (invoices: readonly InvoiceBody[]): number =>
 const isRepeat = (reply: Reply, before: readonly InvoiceBody[]): boolean =>
   'isRepeat' in reply || before.flatMap(listAll).some(({ id }) => id === readRecordId(reply))
 
-export const badDay = (): HttpAnswer =>
-  invalid('receivedOn must be a date such as 2027-03-06, and not in the future')
+export const badDay = (field = 'receivedOn'): HttpAnswer =>
+  invalid(`${field} must be a date such as 2027-03-06, and not in the future`)
 
-/** Converts a request to the fields of a command. `undefined` if its date is impossible. */
-export async function readTender(
-  { clock }: PaymentContext,
+/** The field `received` of a command, which is absent for today. `undefined` if the date is impossible. */
+export async function readDay(
+  { clock }: Pick<PaymentContext, 'clock'>,
   { cluster }: Call,
-  body: HttpBodyOf<'recordPayment'>,
-) {
-  const { again, keepCredit, receivedOn: day, ...money } = body
-  const tender = { ...money, ...(again && { again }), ...(keepCredit && { keepsCredit: keepCredit }) }
-  if (day === undefined) return tender
+  day: string | undefined,
+): Promise<{ readonly received?: { readonly atMs: number; readonly day: string } } | undefined> {
+  if (day === undefined) return {}
   const { timeZone } = await readIssuer(cluster)
   const atMs = parseLocalTime(`${day} 12:00`, timeZone)?.atMs ?? -1
-  return atMs < 0 || day > formatLocalTime(clock.nowMs(), timeZone).slice(0, 10)
-    ? undefined
-    : { ...tender, received: { atMs, day } }
+  const isPossible = atMs >= 0 && day <= formatLocalTime(clock.nowMs(), timeZone).slice(0, 10)
+  return isPossible ? { received: { atMs, day } } : undefined
+}
+
+/** Converts a request to the fields of a command. `undefined` if its date is impossible. */
+export async function readTender(context: PaymentContext, call: Call, body: HttpBodyOf<'recordPayment'>) {
+  const { again, keepCredit, receivedOn, ...money } = body
+  const day = await readDay(context, call, receivedOn)
+  return day && { ...money, ...day, ...(again && { again }), ...(keepCredit && { keepsCredit: keepCredit }) }
+}
+
+/** Records money that staff gave back themselves. */
+async function recordRefund(
+  context: PaymentContext,
+  call: Call,
+  { again, overpay, paidOn, paymentId, ...money }: HttpBodyOf<'recordRefund'>,
+  found: Found,
+): Promise<HttpAnswer> {
+  const day = await readDay(context, call, paidOn)
+  if (day === undefined) return badDay('paidOn')
+  const isTraced = (overpay || paymentId !== undefined) && (await isFeatureOn(call.cluster, 'traced_money'))
+  if (overpay && !isTraced) return featureOffAnswer('traced_money')
+  const origin = isTraced && listPaymentIds(found.invoice).find((id) => id === paymentId)
+  const options = {
+    ...(again && { again }),
+    ...(overpay && { overpays: overpay }),
+    ...(origin && { origin }),
+  }
+  return recordMoney(call, { ...money, ...day, ...options, kind: 'refund' }, found)
 }
 
 async function recordMoney(
-  context: PaymentContext,
   call: Call,
-  kind: PaymentBody['kind'],
-  body: HttpBodyOf<'recordPayment'>,
+  money: Omit<FieldsOf<'record_payment'>, 'invoiceId'>,
   found: Found,
 ): Promise<HttpAnswer> {
-  const tender = await readTender(context, call, body)
-  if (tender === undefined) return badDay()
-  const reply = await proposeToBook(call, {
-    type: 'record_payment',
-    ...onInvoice(call, found),
-    kind,
-    ...tender,
-  })
+  const { keepsCredit, kind, origin } = money
+  const reply = await proposeToBook(call, { type: 'record_payment', ...onInvoice(call, found), ...money })
+  if (!reply.ok && reply.code === 'over_balance' && origin !== undefined)
+    return problemAnswer(reply.code, {
+      balance: found.invoice.balance,
+      detail: 'this is more than the invoice still holds of that payment',
+    })
   if (!reply.ok) return explainMoney(reply, kind, [await readChanged(call, found.invoice.id)])
   const id = readRecordId(reply)
   const repeated = isRepeat(reply, [found.invoice])
   // An overpayment may move on to other invoices within the same command.
-  const invoice = await readChanged(call, found.invoice.id, repeated || body.keepCredit ? undefined : id)
+  const invoice = await readChanged(call, found.invoice.id, repeated || keepsCredit ? undefined : id)
   const payment = listAll(invoice).find((one) => one.id === id) as PaymentBody
   return jsonAnswer(201, { ...invoice, payment, ...(repeated && { repeated }) } satisfies PaymentRecordedBody)
 }
@@ -129,6 +154,8 @@ function explainMoney(
   const [first] = invoices
   if (first === undefined || (code !== 'over_balance' && code !== 'balance_changed'))
     return refusalAnswer(reply, {
+      terms_invalid:
+        'Stripe took some of this money, so it must go back through Stripe: refund each payment by itself',
       invoice_not_found: 'this person has no invoice in this sale: issue it first',
       reference_used:
         'a deposit or another payment in this sale has this reference: if this is other money, send `again`',
@@ -141,11 +168,12 @@ function explainMoney(
     return refuse(`nothing was recorded: the balance is now ${formatAmount(balance)}`)
   if (kind === 'refund')
     return refuse(
-      `at most ${formatAmount(Math.max(0, first.paid - first.refunded))} can be refunded, which is what was paid`,
+      `at most ${formatAmount(Math.max(0, first.paid - first.refunded))} can be refunded, which is what was paid: if more has already left, send \`overpay\``,
     )
+  const owed = invoices.reduce((sum, { writtenOff = 0 }) => sum + writtenOff, balance)
   return refuse(
-    balance > 0
-      ? `the balance is ${formatAmount(balance)}: record at most that, or keep the rest as credit`
+    owed > 0
+      ? `the ${owed === balance ? 'balance' : 'debt, with what was written off,'} is ${formatAmount(owed)}: record at most that, or keep the rest as credit`
       : 'nothing is owed on this invoice',
   )
 }

@@ -257,6 +257,8 @@ export interface NewRefund extends OnPayment {
   readonly amount?: Amount | undefined
   /** The invoice's balance as the cashier saw it. */
   readonly balance?: number | undefined
+  /** The invoice that the cashier has open. It needs the feature `traced_money`. */
+  readonly invoiceId?: string | undefined
   readonly by?: SubjectId | undefined
 }
 

@@ -82,7 +82,7 @@ test('a correction says why it is refused, and an exemption leaves the rest of t
   ).toBe(true)
   expect((await post(paddles, { bidderId: 'ann' })).status).toBe(400)
   expect((await post(`${paddles}/merge`, { from: 1, into: 2, reason: 'One person' })).status).toBe(200)
-  expect(await live()).toMatchObject([{ payerId: 'bob', tax: 100 }])
+  expect(await live()).toMatchObject([{ payerId: 'bob', tax: 0 }])
 })
 
 test('the automatic second chance and relisting count once, however often they run', async () => {

@@ -6,6 +6,7 @@
 
 import { randomBytes } from 'node:crypto'
 import pLimit from 'p-limit'
+import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { PayoutRecordedBody, StatementBody } from '../../../protocol/billing/consignors.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
@@ -21,6 +22,7 @@ import type { Prover } from '../../engine/ledger/prover.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { type BookCommandType, type FieldsOf, proposeToBook, sendToBook } from './find-book.ts'
+import { badDay, readDay } from './payment-routes.ts'
 import { buildStatementProof } from './statement-proof.ts'
 import { readStatement, readStatements } from './statements.ts'
 
@@ -29,7 +31,7 @@ const settlementsAtOnce = 4
 
 type UseStatement = (statement: StatementBody) => HttpAnswer | Promise<HttpAnswer>
 
-export function statementHandlers(prover: Prover) {
+export function statementHandlers({ clock, prover }: { readonly clock: Clock; readonly prover: Prover }) {
   return {
     listStatements: async (call, _, book) => {
       const found = await readStatements(call.cluster, book, identityOf(call))
@@ -48,13 +50,24 @@ export function statementHandlers(prover: Prover) {
       fields: (_, { consignorId, recordId }) => ({ consignorId, expenseId: recordId }),
     }),
     recordPayout: (call, body, book) =>
-      withStatement(call, book, (statement) => recordPayout(call, book, statement, body)),
+      withStatement(call, book, (statement) => recordPayout(clock, call, book, statement, body)),
     undoPayout: bindToStatement('undoPayout', 'undo_payout', {
       record: 'payout',
       fields: ({ reason }, { consignorId, recordId }) => ({ consignorId, payoutId: recordId, reason }),
       refusals: {
         state_changed: 'this payout is no longer on the statement',
         terms_invalid: "this was entered on the customer's account, and may cover other sales: undo it there",
+      },
+    }),
+    writeOffStatement: bindToStatement('writeOffStatement', 'write_off_statement', {
+      fields: ({ writtenOff = true, ...body }, { consignorId }) => ({
+        consignorId,
+        isWrittenOff: writtenOff,
+        ...body,
+      }),
+      refusals: {
+        state_changed: 'this consignor has no debt to write off, or no write-off to take back',
+        balance_changed: 'nothing was changed, because the balance has changed',
       },
     }),
     settleSale: (call, _, book) => settle(call, book),
@@ -118,19 +131,36 @@ function bindToStatement<Id extends OperationId, Type extends BookCommandType>(
 }
 
 async function recordPayout(
+  clock: Clock,
   call: Call,
   book: BillingBookView,
   { consignorId, payouts: before }: StatementBody,
-  { again, amount, kind = 'payout', method, reference = '' }: HttpBodyOf<'recordPayout'>,
+  { again, amount, kind = 'payout', method, overpay, paidOn, reference = '' }: HttpBodyOf<'recordPayout'>,
 ): Promise<HttpAnswer> {
-  const payment = { consignorId, kind, amount, method, reference, ...(again && { again }) }
-  const reply = await sendToBook(call, book, 'record_payout', { ...payment })
+  const day = await readDay({ clock }, call, paidOn)
+  if (day === undefined) return badDay('paidOn')
+  const options = { ...day, ...(again && { again }), ...(overpay && { overpays: overpay }) }
+  const reply = await sendToBook(call, book, 'record_payout', {
+    consignorId,
+    kind,
+    amount,
+    method,
+    reference,
+    ...options,
+  })
   return withStatement(call, book, (statement) => {
-    const { balance, currency, payouts } = statement
+    const { balance, currency, payouts, writtenOff = 0 } = statement
     if (!reply.ok) {
       if (reply.code !== 'over_balance') return rejectionAnswer(reply, { details })
-      const most = formatMoney(Math.max(0, kind === 'payout' ? balance : -balance), currency, 'en')
-      const detail = kind === 'payout' ? `${most} is left to pay out` : `the consignor owes ${most}`
+      const most = formatMoney(
+        Math.max(0, kind === 'payout' ? balance : writtenOff - balance),
+        currency,
+        'en',
+      )
+      const detail =
+        kind === 'payout'
+          ? `${most} is left to pay out: if more has already left, send \`overpay\``
+          : `the consignor owes ${most}`
       return problemAnswer(reply.code, { detail, balance })
     }
     const payout = payouts.find(({ id }) => reply.type === 'payout' && id === reply.payoutId)

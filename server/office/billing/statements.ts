@@ -110,13 +110,14 @@ function describeAccount(
   const rows: StatementLot[] = lots.map((lot) => ({ ...lot, status: 'sold' }))
   // A lot can be sold between the two reads.
   const soldIds = new Set(lots.map(({ auctionId }) => auctionId))
-  for (const { auctionId, lot, title } of unsold)
+  for (const { auctionId, lot, outcome, title } of unsold)
     if (!soldIds.has(auctionId))
       rows.push({
         auctionId,
         ...(lot && { lot }),
         title,
         status: 'unsold',
+        ...(outcome && { outcome }),
         price: 0,
         commission: 0,
         isPaid: false,
@@ -135,7 +136,8 @@ function describeAccount(
       by,
       at,
     })),
-    payouts: payouts.map(({ amount, atMs: at, by, id, kind, method, reference }) => ({
+    payouts: payouts.map(({ amount, atMs: at, by, id, kind, method, received, reference }) => ({
+      ...(received?.day && { paidOn: received.day }),
       id,
       kind,
       amount,

@@ -82,12 +82,18 @@ function readCursor(text: string): { readonly group: number; readonly after?: Ex
 const writeCursor = (group: number, { floor, head, key, position, timeline }: ExportCursor): string =>
   [group, timeline, head, floor, position, key].join('.')
 
-/** Appends the present names of each row's buyer and seller. Rows come and go as JSON text. */
+const listPartyColumns = (columns: readonly string[]): string[] => [
+  'buyer',
+  'seller',
+  ...columns.filter((name) => name === 'consignor'),
+]
+
+/** Appends the present names of each row's buyer, seller and any consignor. Rows come and go as JSON text. */
 async function appendNames(cluster: Cluster, columns: readonly string[], text: string): Promise<string> {
   const rows: unknown[][] = JSON.parse(text)
   const listParties = (row: unknown[]) =>
-    ['buyer', 'seller'].map((name) => row[columns.indexOf(name)] as SubjectId)
-  const people = await readPeople(cluster, rows.flatMap(listParties))
+    listPartyColumns(columns).map((name) => row[columns.indexOf(name)] as SubjectId)
+  const people = await readPeople(cluster, rows.flatMap(listParties).filter(Boolean))
   const names = new Map(people.map(({ id, name }) => [id, name]))
   return JSON.stringify(
     rows.map((row) => [...columns.map((_, at) => row[at]), ...listParties(row).map((id) => names.get(id))]),
@@ -121,7 +127,7 @@ async function exportPage(
   const columns = Object.keys(exportTables[table])
   const rows = hasNames ? await appendNames(cluster, columns, page.rows) : page.rows
   const answer = jsonAnswer(200, {
-    columns: hasNames ? [...columns, 'buyerName', 'sellerName'] : columns,
+    columns: hasNames ? [...columns, ...listPartyColumns(columns).map((name) => `${name}Name`)] : columns,
     head: { group, timeline: page.timeline, position: page.head },
     ...(next !== undefined && { next }),
     waitedMs,

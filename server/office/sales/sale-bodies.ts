@@ -141,9 +141,10 @@ export function inferMode({ closesAt, sections }: SaleChanges): Pick<SaleChanges
 
 /** A client that knows nothing of classes must not remove them. An empty list and a rate of 0 do. */
 export function keepTaxRules(given: Charges, sale: SaleView | undefined): Charges {
-  const { classes, commissionTaxBasisPoints, ...rest } = { ...sale?.terms.charges, ...given }
+  const { classes, commissionTaxBasisPoints, taxesFee, ...rest } = { ...sale?.terms.charges, ...given }
   return {
     ...rest,
+    ...(taxesFee && { taxesFee }),
     ...(commissionTaxBasisPoints ? { commissionTaxBasisPoints } : {}),
     ...(classes?.length ? { classes } : {}),
   }

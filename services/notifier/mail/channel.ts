@@ -164,8 +164,8 @@ export class MailChannel {
     }
     const organisation = await source.readOrganisation()
     const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
-    if (isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified') return unconfirmed
-    if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind)) return obsolete
+    if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind))
+      return isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified' ? unconfirmed : obsolete
     const content =
       found === undefined
         ? await this.#writeBillingMail(source, notice, reader, organisation)

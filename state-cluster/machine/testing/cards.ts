@@ -1,10 +1,12 @@
 /** A sale whose buyers can be charged in one line, for tests and for a recorded history. */
+
 import type { GroupId } from '../../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
 import type { Command, Reply } from '../core/domain.ts'
 import type { ChargeDecided, ReturnDecided } from '../office/billing/cards/commands.ts'
 import { cardReads } from '../office/billing/cards/reads.ts'
 import type { PaymentProblemView, PurchaseStanding } from '../office/billing/cards/view.ts'
+import { consignor } from './consignors.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { saleId } from './room.ts'
 
@@ -87,7 +89,46 @@ export function playCards(): EntryTuple[] {
   return room.entries
 }
 
+/** Uses every command and event of the feature `traced_money`. */
+export function playTracedMoney(): EntryTuple[] {
+  const premium = [{ from: 0, basisPoints: 2_000 }]
+  const room = new CardRoom({
+    charges: { premium, taxBasisPoints: 800, taxOn: 'both', feePerLot: 50, taxesFee: true },
+  })
+  const reason = 'A slip'
+  room.sell('1', 'ann')
+  room.sell('2', 'ann')
+  room.paid(room.charge(room.invoice('ann'), { kind: 'checkout' }), 'pi_1')
+  room.sell('3', 'bob')
+  const invoiceId = room.invoice('bob').id
+  room.onBook('write_off_invoice', { invoiceId, isWrittenOff: true, reason })
+  room.onBook('merge_paddles', { from: 1, into: 2, reason })
+  const merged = room.invoice('bob')
+  room.onBook('issue_credit_note', {
+    invoiceId: merged.id,
+    reason,
+    lineId: merged.lines[0]?.id,
+    isLost: true,
+  })
+  const refundId = room.refund('pi_1', 'first', { invoiceId: merged.id }).record?.id
+  room.returned('pi_1', 're_1', 'failed', 500, { refundId })
+  room.onBook('record_payment', { invoiceId, kind: 'payment', method: 'cash', amount: 100 })
+  const consignorId = 'cleo'
+  const payout = { consignorId, method: 'transfer', reference: '' }
+  room.ask({ type: 'set_consignor', consignor: consignor(consignorId) })
+  room.onBook('record_payout', {
+    ...payout,
+    kind: 'payout',
+    amount: 900,
+    overpays: true,
+    received: { atMs: 5 },
+  })
+  room.onBook('write_off_statement', { consignorId, isWrittenOff: true, reason })
+  room.onBook('record_payout', { ...payout, kind: 'repayment', amount: 100 })
+  return room.entries
+}
+
 export const cardCommands = (): Command[] =>
-  playCards()
+  [...playCards(), ...playTracedMoney()]
     .flatMap((entry) => decodeEntry(entry).commands)
     .filter((command) => 'bookId' in command)

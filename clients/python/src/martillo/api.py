@@ -502,6 +502,10 @@ class Api:
         """Takes back a payout or a repayment that was keyed wrongly."""
         return cast(models.StatementBody, await self._house.request("POST", path_of("sales", id, "statements", consignor_id, "payouts", payout_id, "undo"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def write_off_statement(self, id: str, consignor_id: str, body: models.WriteOffStatementRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.StatementBody:
+        """Writes off what a consignor owes, or takes that back."""
+        return cast(models.StatementBody, await self._house.request("POST", path_of("sales", id, "statements", consignor_id, "write-off"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def settle_sale(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.StatementsBody:
         """Writes a salted commitment to the ledger for each statement that is new or has changed."""
         return cast(models.StatementsBody, await self._house.request("POST", path_of("sales", id, "settlement"), result="json", key=idempotency_key, headers=headers))
@@ -514,7 +518,7 @@ class Api:
         """Issues an invoice to each buyer for everything that is not invoiced yet."""
         return cast(models.InvoicesIssuedBody, await self._house.request("POST", path_of("sales", id, "invoices"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def list_invoices(self, id: str, *, bidder_id: str | None = None, status: Literal['open', 'part_paid', 'paid', 'refund_due', 'credited'] | None = None, after: int | None = None, limit: int | None = None) -> models.InvoicesBody:
+    async def list_invoices(self, id: str, *, bidder_id: str | None = None, status: Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off'] | None = None, after: int | None = None, limit: int | None = None) -> models.InvoicesBody:
         """Lists the invoices of a sale; buyers see only their own."""
         return cast(models.InvoicesBody, await self._house.request("GET", path_of("sales", id, "invoices"), result="json", query={"bidderId": bidder_id, "status": status, "after": after, "limit": limit}))
 
@@ -522,7 +526,7 @@ class Api:
         """Issues the invoices of a standalone auction."""
         return cast(models.InvoicesIssuedBody, await self._house.request("POST", path_of("auctions", id, "invoices"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def list_auction_invoices(self, id: str, *, bidder_id: str | None = None, status: Literal['open', 'part_paid', 'paid', 'refund_due', 'credited'] | None = None, after: int | None = None, limit: int | None = None) -> models.InvoicesBody:
+    async def list_auction_invoices(self, id: str, *, bidder_id: str | None = None, status: Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off'] | None = None, after: int | None = None, limit: int | None = None) -> models.InvoicesBody:
         """Lists the invoices of a standalone auction, and first issues any that are missing."""
         return cast(models.InvoicesBody, await self._house.request("GET", path_of("auctions", id, "invoices"), result="json", query={"bidderId": bidder_id, "status": status, "after": after, "limit": limit}))
 
@@ -561,6 +565,10 @@ class Api:
     async def issue_credit_note(self, id: str, body: models.IssueCreditNoteRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CreditNoteIssuedBody:
         """Issues a credit note for lines or for an amount."""
         return cast(models.CreditNoteIssuedBody, await self._house.request("POST", path_of("invoices", id, "credit-notes"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def write_off_invoice(self, id: str, body: models.WriteOffInvoiceRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.InvoiceBody:
+        """Writes off the balance as a bad debt, or takes that back."""
+        return cast(models.InvoiceBody, await self._house.request("POST", path_of("invoices", id, "write-off"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def record_collection(self, id: str, body: models.RecordCollectionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.InvoiceBody:
         """Marks lots as collected, or takes that mark back."""
@@ -649,6 +657,10 @@ class Api:
     async def list_sale_payment_problems(self, id: str) -> models.PaymentProblemsBody:
         """Lists the payment problems of a sale."""
         return cast(models.PaymentProblemsBody, await self._house.request("GET", path_of("sales", id, "payment-problems"), result="json"))
+
+    async def list_unsent_refunds(self) -> models.UnsentRefundsBody:
+        """Searches all books for card refunds that an earlier release recorded and never sent to Stripe."""
+        return cast(models.UnsentRefundsBody, await self._house.request("GET", path_of("unsent-refunds"), result="json"))
 
     async def resolve_payment_problem(self, id: str, body: models.ResolvePaymentProblemRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PaymentProblemsBody:
         """Settles a payment problem by hand, and lists those that are left in its sale."""
@@ -918,9 +930,9 @@ class Api:
         """An invoice as PDF."""
         return cast(bytes, await self._house.request("GET", path_of("invoices", id, "pdf"), result="bytes", query={"language": language}))
 
-    async def get_receipt_pdf(self, id: str, *, language: Literal['en', 'es'] | None = None) -> bytes:
-        """A receipt for the payments on an invoice, as PDF."""
-        return cast(bytes, await self._house.request("GET", path_of("invoices", id, "receipt"), result="bytes", query={"language": language}))
+    async def get_receipt_pdf(self, id: str, *, language: Literal['en', 'es'] | None = None, scope: Literal['payment', 'bill'] | None = None) -> bytes:
+        """A receipt for the payments on an invoice and all that they paid, as PDF."""
+        return cast(bytes, await self._house.request("GET", path_of("invoices", id, "receipt"), result="bytes", query={"language": language, "scope": scope}))
 
     async def get_credit_note_pdf(self, id: str, note_id: str, *, language: Literal['en', 'es'] | None = None) -> bytes:
         """A credit note as PDF."""
@@ -1030,7 +1042,7 @@ class Api:
         """A workbook of a sale's winners, donors and totals."""
         return cast(bytes, await self._house.request("GET", path_of("sales", id, "workbook"), result="bytes"))
 
-    async def export_table(self, table: Literal['sales', 'bills', 'bids', 'sealed-bids', 'deposits', 'orders', 'trades', 'acts'], *, from_: int | None = None, to: int | None = None, after: str | None = None, names: Literal['true'] | None = None) -> models.ExportBody:
+    async def export_table(self, table: Literal['sales', 'bills', 'charges', 'bids', 'sealed-bids', 'deposits', 'orders', 'trades', 'acts'], *, from_: int | None = None, to: int | None = None, after: str | None = None, names: Literal['true'] | None = None) -> models.ExportBody:
         """One page of the history of a period, as rows."""
         return cast(models.ExportBody, await self._house.request("GET", path_of("exports", table), result="json", query={"from": from_, "to": to, "after": after, "names": names}))
 

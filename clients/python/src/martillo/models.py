@@ -379,6 +379,7 @@ _CreateSaleRequest_charges = TypedDict("_CreateSaleRequest_charges", {
     "feePerLot": "NotRequired[float]",
     "commissionTaxBasisPoints": "NotRequired[float]",
     "classes": "NotRequired[list[_CreateSaleRequest_charges_classes]]",
+    "taxesFee": "NotRequired[bool]",
 })
 
 _CreateSaleRequest_deposit = TypedDict("_CreateSaleRequest_deposit", {
@@ -456,6 +457,7 @@ _SaleBody_charges = TypedDict("_SaleBody_charges", {
     "taxOn": "Literal['hammer', 'premium', 'both']",
     "feePerLot": "int",
     "commissionTaxBasisPoints": "NotRequired[float]",
+    "taxesFee": "NotRequired[bool]",
     "classes": "NotRequired[list[_SaleBody_charges_classes]]",
 })
 
@@ -1480,6 +1482,8 @@ _StatementBody_lots = TypedDict("_StatementBody_lots", {
     "tax": "NotRequired[_StatementBody_lots_tax]",
     "isMarginScheme": "NotRequired[Literal[True]]",
     "isPaid": "bool",
+    "payment": "NotRequired[Literal['unpaid', 'paid', 'credited', 'written_off', 'lost']]",
+    "outcome": "NotRequired[Literal['withdrawn', 'returned', 'carried']]",
 })
 
 _StatementBody_expenses = TypedDict("_StatementBody_expenses", {
@@ -1499,6 +1503,7 @@ _StatementBody_payouts = TypedDict("_StatementBody_payouts", {
     "amount": "int",
     "method": "Literal['transfer', 'cheque', 'cash', 'card', 'set_off']",
     "reference": "str",
+    "paidOn": "NotRequired[str]",
 })
 
 StatementBody = TypedDict("StatementBody", {
@@ -1523,6 +1528,7 @@ StatementBody = TypedDict("StatementBody", {
     "tax": "NotRequired[int]",
     "due": "int",
     "paidOut": "int",
+    "writtenOff": "NotRequired[int]",
     "balance": "int",
     "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "settledAt": "NotRequired[int]",
@@ -1639,6 +1645,8 @@ RecordPayoutRequest = TypedDict("RecordPayoutRequest", {
     "reference": "NotRequired[str]",
     "kind": "NotRequired[Literal['payout', 'repayment']]",
     "again": "NotRequired[bool]",
+    "paidOn": "NotRequired[str]",
+    "overpay": "NotRequired[bool]",
 })
 
 PayoutRecordedBody = TypedDict("PayoutRecordedBody", {
@@ -1663,6 +1671,7 @@ PayoutRecordedBody = TypedDict("PayoutRecordedBody", {
     "tax": "NotRequired[int]",
     "due": "int",
     "paidOut": "int",
+    "writtenOff": "NotRequired[int]",
     "balance": "int",
     "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "settledAt": "NotRequired[int]",
@@ -1674,6 +1683,12 @@ PayoutRecordedBody = TypedDict("PayoutRecordedBody", {
 
 UndoPayoutRequest = TypedDict("UndoPayoutRequest", {
     "reason": "str",
+})
+
+WriteOffStatementRequest = TypedDict("WriteOffStatementRequest", {
+    "reason": "str",
+    "writtenOff": "NotRequired[bool]",
+    "balance": "NotRequired[int]",
 })
 
 _StatementProofBody_statement_lots = TypedDict("_StatementProofBody_statement_lots", {
@@ -1772,6 +1787,15 @@ InvoiceLineBody = TypedDict("InvoiceLineBody", {
     "discounted": "NotRequired[_InvoiceLineBody_discounted]",
     "remaining": "NotRequired[_InvoiceLineBody_remaining]",
     "appliesTo": "NotRequired[str]",
+    "taxesFee": "NotRequired[Literal[True]]",
+    "lost": "NotRequired[Literal[True]]",
+})
+
+_InvoiceBody_writeOff = TypedDict("_InvoiceBody_writeOff", {
+    "reason": "str",
+    "by": "NotRequired[str]",
+    "byName": "NotRequired[str]",
+    "at": "int",
 })
 
 _InvoiceBody_payments_undone = TypedDict("_InvoiceBody_payments_undone", {
@@ -1800,6 +1824,21 @@ _InvoiceBody_payments = TypedDict("_InvoiceBody_payments", {
     "receivedOn": "NotRequired[str]",
     "tenderAmount": "NotRequired[int]",
     "undone": "NotRequired[_InvoiceBody_payments_undone]",
+    "unsent": "NotRequired[Literal[True]]",
+})
+
+_InvoiceBody_funds = TypedDict("_InvoiceBody_funds", {
+    "method": "Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']",
+    "reference": "NotRequired[str]",
+    "provider": "NotRequired[Literal['stripe', 'http', 'simulated', 'staff']]",
+    "simulated": "NotRequired[Literal[True]]",
+    "livemode": "NotRequired[bool]",
+    "paymentId": "str",
+    "at": "int",
+    "transferId": "NotRequired[str]",
+    "amount": "int",
+    "returned": "int",
+    "refundable": "NotRequired[int]",
 })
 
 _InvoiceBody_creditNotes = TypedDict("_InvoiceBody_creditNotes", {
@@ -1861,9 +1900,12 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "credited": "int",
     "paid": "int",
     "refunded": "int",
+    "writtenOff": "NotRequired[int]",
+    "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
-    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited']",
+    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
+    "funds": "NotRequired[list[_InvoiceBody_funds]]",
     "undonePayments": "NotRequired[list[_InvoiceBody_payments]]",
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
@@ -1925,9 +1967,12 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "credited": "int",
     "paid": "int",
     "refunded": "int",
+    "writtenOff": "NotRequired[int]",
+    "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
-    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited']",
+    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
+    "funds": "NotRequired[list[_InvoiceBody_funds]]",
     "undonePayments": "NotRequired[list[_InvoiceBody_payments]]",
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
@@ -1991,6 +2036,8 @@ RecordRefundRequest = TypedDict("RecordRefundRequest", {
     "again": "NotRequired[bool]",
     "reason": "NotRequired[str]",
     "paymentId": "NotRequired[str]",
+    "paidOn": "NotRequired[str]",
+    "overpay": "NotRequired[bool]",
 })
 
 IssueCreditNoteRequest = TypedDict("IssueCreditNoteRequest", {
@@ -1999,6 +2046,7 @@ IssueCreditNoteRequest = TypedDict("IssueCreditNoteRequest", {
     "amount": "NotRequired[int]",
     "lineId": "NotRequired[str]",
     "part": "NotRequired[Literal['price', 'premium', 'fee']]",
+    "lost": "NotRequired[bool]",
     "credited": "NotRequired[int]",
 })
 
@@ -2029,9 +2077,12 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "credited": "int",
     "paid": "int",
     "refunded": "int",
+    "writtenOff": "NotRequired[int]",
+    "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
-    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited']",
+    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
+    "funds": "NotRequired[list[_InvoiceBody_funds]]",
     "undonePayments": "NotRequired[list[_InvoiceBody_payments]]",
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
@@ -2044,6 +2095,12 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "creditNote": "_InvoiceBody_creditNotes",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
+})
+
+WriteOffInvoiceRequest = TypedDict("WriteOffInvoiceRequest", {
+    "reason": "str",
+    "writtenOff": "NotRequired[bool]",
+    "balance": "NotRequired[int]",
 })
 
 RecordCollectionRequest = TypedDict("RecordCollectionRequest", {
@@ -2111,6 +2168,8 @@ ExtraLineBody = TypedDict("ExtraLineBody", {
     "discounted": "NotRequired[_InvoiceLineBody_discounted]",
     "remaining": "NotRequired[_InvoiceLineBody_remaining]",
     "appliesTo": "NotRequired[str]",
+    "taxesFee": "NotRequired[Literal[True]]",
+    "lost": "NotRequired[Literal[True]]",
     "bidderId": "str",
     "ignoredFields": "NotRequired[list[str]]",
 })
@@ -2229,7 +2288,7 @@ _ShowCustomerHistoryResponse_entries = TypedDict("_ShowCustomerHistoryResponse_e
     "number": "NotRequired[str]",
     "amount": "int",
     "at": "int",
-    "kind": "Literal['invoice', 'credit_note', 'payment', 'refund', 'undone', 'bounced', 'uninvoiced', 'proceeds', 'proceeds_changed', 'expense', 'payout', 'repayment']",
+    "kind": "Literal['invoice', 'credit_note', 'payment', 'refund', 'undone', 'bounced', 'uninvoiced', 'proceeds', 'proceeds_changed', 'expense', 'payout', 'repayment', 'write_off']",
     "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']]",
     "reference": "NotRequired[str]",
     "transferId": "NotRequired[str]",
@@ -2316,9 +2375,12 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "credited": "int",
     "paid": "int",
     "refunded": "int",
+    "writtenOff": "NotRequired[int]",
+    "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
-    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited']",
+    "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
+    "funds": "NotRequired[list[_InvoiceBody_funds]]",
     "undonePayments": "NotRequired[list[_InvoiceBody_payments]]",
     "creditNotes": "list[_InvoiceBody_creditNotes]",
     "replaces": "NotRequired[_InvoiceBody_replaces]",
@@ -2331,11 +2393,18 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "outcome": "Literal['charged', 'pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'balance_changed', 'nothing_owed', 'parked', 'taken_back']",
 })
 
+_ChargesBody_inCredit = TypedDict("_ChargesBody_inCredit", {
+    "bidderId": "str",
+    "name": "NotRequired[str]",
+})
+
 ChargesBody = TypedDict("ChargesBody", {
     "charged": "int",
     "pending": "int",
     "failed": "int",
     "skipped": "int",
+    "inCredit": "NotRequired[list[_ChargesBody_inCredit]]",
+    "withoutReceipt": "NotRequired[list[_ChargesBody_inCredit]]",
 })
 
 OpenCardPageRequest = TypedDict("OpenCardPageRequest", {
@@ -2383,6 +2452,19 @@ PaymentProblemsBody = TypedDict("PaymentProblemsBody", {
     "problems": "list[_PaymentProblemsBody_problems]",
     "hasMore": "bool",
     "ignoredFields": "NotRequired[list[str]]",
+})
+
+_UnsentRefundsBody_refunds = TypedDict("_UnsentRefundsBody_refunds", {
+    "id": "str",
+    "invoiceId": "str",
+    "invoiceNumber": "str",
+    "amount": "int",
+    "currency": "str",
+    "at": "int",
+})
+
+UnsentRefundsBody = TypedDict("UnsentRefundsBody", {
+    "refunds": "list[_UnsentRefundsBody_refunds]",
 })
 
 ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
@@ -3439,7 +3521,7 @@ _ShowLetterResponse_recipients = TypedDict("_ShowLetterResponse_recipients", {
     "email": "NotRequired[str]",
     "amount": "int",
     "owed": "NotRequired[int]",
-    "status": "Literal['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice']",
+    "status": "Literal['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice', 'in_credit']",
     "queuedAt": "NotRequired[int]",
 })
 
@@ -3612,6 +3694,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "paid": "int",
     "simulated": "NotRequired[int]",
     "testPayments": "NotRequired[int]",
+    "writtenOff": "NotRequired[int]",
     "outstanding": "int",
     "commission": "int",
     "incomplete": "int",

@@ -1,4 +1,5 @@
 /** Returns all or part of a Stripe payment to the card that made it. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
@@ -9,6 +10,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { momentInWords } from '../../base/words.ts'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { readPositiveAmount } from '../checkout/money-form.tsx'
@@ -18,19 +20,25 @@ import { problemsVersion } from './state.ts'
 export const isStripePayment = ({ kind, provider }: PaymentBody): boolean =>
   kind === 'payment' && provider === 'stripe'
 
+/** A Stripe payment, and how much of it can still go back. */
+export interface Card {
+  readonly paymentId: string
+  readonly at: number
+  readonly refundable: number
+}
+
 interface CardRefundProps {
   readonly invoice: StaffInvoice
-  readonly payment: PaymentBody
+  readonly card: Card
   readonly reload: () => Promise<void>
   readonly onClose: () => void
 }
 
-export function CardRefundDialog({ invoice, payment, reload, onClose }: CardRefundProps): JSX.Element {
+export function CardRefundDialog({ invoice, card, reload, onClose }: CardRefundProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const { balance, currency, id, paid, refunded } = invoice
-  // A reissued invoice has passed its money on, and the server knows how much is left.
-  const limit = invoice.replacedBy ? payment.amount : Math.min(payment.amount, paid - refunded)
+  const { balance, currency, id } = invoice
+  const { at, paymentId, refundable: limit } = card
   const due = suggestRefund(invoice)
   const amount = useSignal(due > 0 ? plainAmount(Math.min(due, limit), currency) : '')
   const reason = useSignal('')
@@ -41,7 +49,7 @@ export function CardRefundDialog({ invoice, payment, reload, onClose }: CardRefu
     const request = {
       amount: given,
       method: 'card',
-      paymentId: payment.id,
+      paymentId,
       balance,
       ...(why && { reason: why }),
     } as const
@@ -56,8 +64,8 @@ export function CardRefundDialog({ invoice, payment, reload, onClose }: CardRefu
   }
   return (
     <Dialog title={t`Refund to card`} onClose={onClose}>
-      <p>{t`Stripe returns the money to the card that paid ${money(payment.amount, currency)}. You can return a part. This cannot be undone.`}</p>
-      {balance >= 0 && !invoice.replacedBy && (
+      <p>{t`Stripe returns up to ${money(limit, currency)} to the card that paid on ${momentInWords(at)}. This cannot be undone.`}</p>
+      {balance >= 0 && invoice.paid > invoice.refunded && (
         <p class="office-warning">{t`No refund is due, so the buyer will owe this amount again. For a returned lot, credit its line first.`}</p>
       )}
       <ReservedCredit invoice={invoice} />

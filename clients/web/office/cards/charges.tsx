@@ -1,5 +1,7 @@
 /** Charging saved cards, and what staff see when a card has not paid an invoice or a payment is disputed. */
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { ChargesBody } from '../../../../protocol/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { chargeAllInvoices, chargeInvoice } from '../../../core/billing/cards.ts'
 import { money } from '../../base/money-text.ts'
@@ -8,6 +10,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
+import { SetOffOffer } from '../customers/set-off-offer.tsx'
 import { problemsVersion } from './state.ts'
 import { outcomeWords, problemWords } from './words.ts'
 
@@ -28,19 +31,25 @@ export function ChargeAllPanel({
   readonly reload: Reload
 }): JSX.Element {
   const app = useApp()
+  const result = useSignal<ChargesBody | undefined>(undefined)
+  const { inCredit = [], withoutReceipt = [] } = result.value ?? {}
   async function chargeAll(): Promise<string | undefined> {
     if (!(await app.ask(warnOfCharge(t`Charge every unpaid invoice to its buyer’s saved card?`), t`Charge`)))
       return undefined
-    const { charged, failed, pending, skipped } = await reloadAfter(
-      chargeAllInvoices(app.http, saleId),
-      reload,
-    )
+    result.value = await reloadAfter(chargeAllInvoices(app.http, saleId), reload)
+    const { charged, failed, pending, skipped } = result.value
     return t`Charged: ${charged}. Waiting for the bank: ${pending}. Failed: ${failed}. Skipped: ${skipped}.`
   }
   return (
     <Panel title={t`Saved cards`}>
       <p>{t`This charges the balance of each issued invoice. Buyers without a saved card are skipped. It is safe to repeat: nobody is charged twice.`}</p>
       <Form submit={t`Charge all saved cards`} onSubmit={chargeAll} />
+      <SetOffOffer customers={inCredit.map(({ bidderId: id, name }) => ({ id, name }))} />
+      {withoutReceipt.length > 0 && (
+        <p class="office-warning">
+          {t`Charged, but without an e-mail address for the receipt: ${withoutReceipt.map(({ bidderId, name }) => name ?? bidderId).join(', ')}.`}
+        </p>
+      )}
     </Panel>
   )
 }

@@ -44,6 +44,7 @@ export function TaxFields({ edits }: { readonly edits: Edits<SaleValues> }): JSX
         inputMode="decimal"
         hint={t`Added to expenses, and to the commission of lots without a class.`}
       />
+      <Checkbox label={saleLabels.taxesFee} checked={edits.bind('taxesFee')} />
     </Section>
   )
 }

@@ -65,7 +65,7 @@ const catalogueFields = ['kind', 'description', 'conditions', 'opensAt', 'closes
 /** Bidders are told why a sale changed, unless only these fields did. */
 const fieldsWithoutReason = ['clerks', 'coverPicture', 'videoUrl']
 
-const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commissionTax']
+const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commissionTax', 'taxesFee']
 
 type Upload = Bound<Promise<void> | undefined>
 

@@ -48,6 +48,7 @@ export const saleLabels = {
   taxOn: t`Tax applies to`,
   fee: t`Fee per lot`,
   commissionTax: t`Tax charged to consignors (%)`,
+  taxesFee: t`Tax the fee per lot`,
   classes: t`Charge classes`,
   limit: t`Limit per bidder`,
   clerks: t`Clerks`,
@@ -61,6 +62,7 @@ interface OtherValues {
   readonly kind: SaleKind
   readonly coverPicture: NonNullable<SaleBody['coverPicture']> | null
   readonly increments: readonly Pair[]
+  readonly taxesFee: boolean
   readonly needsApproval: boolean
   readonly consignorsMayBid: boolean
   readonly requiresCard: boolean
@@ -101,6 +103,7 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     tax: formatPercent(charges.taxBasisPoints),
     taxOn: charges.taxOn,
     commissionTax: formatPercent(charges.commissionTaxBasisPoints ?? 0),
+    taxesFee: charges.taxesFee === true,
     classes: (charges.classes ?? []).map((one) => formatClass(one, currency)),
     fee: formatAmountField(charges.feePerLot || undefined, currency),
     limit: formatAmountField(sale.limit, currency),
@@ -132,7 +135,7 @@ export function readSaleChanges(
   Object.assign(patch, values.kind === 'live' ? readStart(values, has) : readSchedule(values, has, nowMs))
   if (has('currency')) patch.currency = values.currency
   if (
-    has('premium', 'tiers', 'tax', 'taxOn', 'fee', 'classes', 'commissionTax') ||
+    has('premium', 'tiers', 'tax', 'taxOn', 'fee', 'classes', 'commissionTax', 'taxesFee') ||
     (has('currency') && (values.tiers.length + values.classes.length > 0 || values.fee !== ''))
   ) {
     patch.charges = {
@@ -142,6 +145,7 @@ export function readSaleChanges(
       taxOn: values.taxOn as SaleBody['charges']['taxOn'],
       commissionTaxBasisPoints: readPercent('commissionTax', values.commissionTax, 4),
       classes: readClasses(values.classes, values.currency),
+      ...((values.taxesFee || has('taxesFee')) && { taxesFee: values.taxesFee }),
     }
   }
   if (has('limit', 'currency')) patch.limit = readAmountField('limit', values.limit, values.currency)

@@ -8,6 +8,7 @@ import type { RequestId } from '../../../../protocol/ids.ts'
 import { issueInvoices, removeInvoiceLine } from '../../../core/billing/invoices.ts'
 import { setTaxExempt } from '../../../core/billing/resale.ts'
 import { newId } from '../../../core/index.ts'
+import type { App } from '../../base/app.ts'
 import { messageOf } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
@@ -69,6 +70,9 @@ export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
         {buyer.invoices.map((invoice) => (
           <CardWarnings key={invoice.id} invoice={invoice} />
         ))}
+        {sumWrittenOff(buyer) > 0 && (
+          <p class="office-warning">{t`${money(sumWrittenOff(buyer), currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
+        )}
         <Payment {...props} />
       </div>
       <div class="stack">
@@ -87,6 +91,16 @@ interface Unconfirmed {
   readonly invoices: readonly InvoiceBody[]
   readonly collect: boolean
   readonly key: RequestId
+}
+
+const sumWrittenOff = ({ invoices }: CheckoutBuyerBody): number =>
+  invoices.reduce((sum, { writtenOff = 0 }) => sum + writtenOff, 0)
+
+async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: string): Promise<boolean> {
+  const unpaid = buyer.balance + sumWrittenOff(buyer)
+  const question = t`This buyer still owes ${money(Math.max(0, unpaid), currency)}. Hand over the lots anyway?`
+  if (unpaid > 0 && !(await app.ask(question, t`Mark collected`))) return false
+  return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
 }
 
 function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): JSX.Element {
@@ -144,9 +158,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
     onPaid({ ...tender, change, left, invoices })
   }
   async function handOver(): Promise<void> {
-    const question = t`This buyer still owes ${money(Math.max(0, buyer.balance), currency)}. Hand over the lots anyway?`
-    if (buyer.balance > 0 && !(await app.ask(question, t`Mark collected`))) return
-    if (!(await confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`))) return
+    if (!(await confirmHandOver(app, buyer, currency))) return
     await collectAll(http, await issue())
     await reload()
   }

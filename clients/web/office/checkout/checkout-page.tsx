@@ -145,7 +145,7 @@ function PaymentResult({
         {change > 0 && <strong>{t`Change: ${money(change, currency)}`}</strong>}
       </p>
       <div class="actions">
-        {invoices.map((invoice) => (
+        {invoices.slice(-1).map((invoice) => (
           <ReceiptButton key={invoice.id} invoice={invoice} />
         ))}
       </div>

@@ -75,6 +75,36 @@ export function CreditDialog({
   )
 }
 
+export function LostLotDialog({
+  invoice,
+  line,
+  onClose,
+}: DialogProps & { readonly line: InvoiceLineBody }): JSX.Element {
+  const { http } = useApp()
+  const sendOnce = useSendOnce()
+  const reason = useSignal('')
+  async function credit(): Promise<void> {
+    const request = { lineId: line.id, lost: true, credited: invoice.credited, reason: requireReason(reason) }
+    await sendOnce(request, (key) => issueCreditNote(http, invoice.id, request, key))
+    onClose()
+  }
+  return (
+    <Dialog title={t`Lost or broken`} onClose={onClose}>
+      <p>{`${describeLine(line)}: ${formatSigned((line.remaining ?? line).total, invoice.currency)}`}</p>
+      <p class="hint">{t`The buyer is credited this amount, and the lot leaves the pick-up list. Its consignor is still owed the proceeds. It cannot be undone.`}</p>
+      <Form submit={t`Issue credit note`} onSubmit={credit}>
+        <TextField
+          label={t`Reason`}
+          name="reason"
+          value={reason}
+          maxLength={invoiceTextLengthMax}
+          hint={t`The buyer sees this on the credit note.`}
+        />
+      </Form>
+    </Dialog>
+  )
+}
+
 export function ReissueDialog({ invoice, onClose }: DialogProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()

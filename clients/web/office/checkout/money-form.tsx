@@ -9,11 +9,13 @@ import {
   paymentReferenceLengthMax,
 } from '../../../../protocol/billing/invoice-terms.ts'
 import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { money, plainAmount, typedAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { formatDay } from '../../invoices/invoice-parts.tsx'
 import { methodWords } from '../../invoices/words.ts'
 import { readAmountField } from '../../staff/typed-values.ts'
 import { useAreCardsOn } from '../cards/state.ts'
@@ -39,6 +41,24 @@ export function readPositiveAmount(text: string, currency: string): number {
   if (!amount) throw new FieldError('amount', t`Enter an amount.`)
   return amount
 }
+
+/** Resolves with false if the date is over a year ago and staff do not confirm it, because that is usually a mistyped year. */
+export const confirmDay = async (app: Pick<App, 'ask'>, day: string): Promise<boolean> =>
+  day === '' ||
+  Date.now() - Date.parse(day) < 366 * 86_400_000 ||
+  (await app.ask(t`${formatDay(day)} is more than a year ago. Is that the right date?`, t`Record it anyway`))
+
+/** Resolves with false if more money is said to have left than was due, and staff do not confirm it. */
+export const confirmExcess = async (
+  app: Pick<App, 'ask'>,
+  excess: number,
+  currency: string,
+): Promise<boolean> =>
+  excess <= 0 ||
+  (await app.ask(
+    t`This is ${money(excess, currency)} too much. Record it only if the money has already left. This person then owes you the excess.`,
+    t`Record it anyway`,
+  ))
 
 export function MoneyForm({
   kind,
@@ -77,8 +97,10 @@ export function MoneyForm({
   async function submit(): Promise<unknown> {
     if (method.value === undefined) throw new InputError(t`Choose a method first.`)
     const given = readPositiveAmount(amount.value, currency)
-    if (given > limit && !givesChange && !keepCredit)
+    if (given > limit && kind === 'payment' && !givesChange && !keepCredit)
       throw new FieldError('amount', t`Enter at most ${money(limit, currency)}.`)
+    if (kind === 'refund' && !(await confirmExcess(app, given - limit, currency))) return undefined
+    if (!(await confirmDay(app, receivedOn.value))) return undefined
     const named = reference.value.trim()
     const twin = earlier.find(
       (one) => one.kind === kind && one.reference?.toLowerCase() === named.toLowerCase(),
@@ -87,7 +109,7 @@ export function MoneyForm({
       twin &&
       t`${money(twin.tenderAmount ?? twin.amount, currency)} with this reference is already recorded for this buyer. Is this another sum?`
     const tender = {
-      amount: keepCredit ? given : Math.min(given, limit),
+      amount: keepCredit || kind === 'refund' ? given : Math.min(given, limit),
       ...(keepCredit && { keepCredit }),
       ...(receivedOn.value && { receivedOn: receivedOn.value }),
       method: method.value,
@@ -124,9 +146,12 @@ export function MoneyForm({
         maxLength={paymentReferenceLengthMax}
         optional
       />
-      {kind === 'payment' && (
-        <TextField label={t`Date received, if not today`} name="receivedOn" type="date" value={receivedOn} />
-      )}
+      <TextField
+        label={kind === 'payment' ? t`Date received, if not today` : t`Date paid, if not today`}
+        name="receivedOn"
+        type="date"
+        value={receivedOn}
+      />
       {children}
     </Form>
   )

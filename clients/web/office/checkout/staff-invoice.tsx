@@ -19,6 +19,7 @@ import {
   InvoiceDocuments,
   InvoiceParties,
   InvoiceRows,
+  listMovedFunds,
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine } from '../../invoices/words.ts'
@@ -26,16 +27,17 @@ import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { Permitted, SalePermissions } from '../../staff/permissions.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
-import { CardRefundDialog, isStripePayment } from '../cards/card-refund.tsx'
+import { type Card, CardRefundDialog, isStripePayment } from '../cards/card-refund.tsx'
 import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { confirmLocalLinks } from '../mail-sending.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
-import { CreditDialog, ReissueDialog } from './invoice-corrections.tsx'
+import { CreditDialog, LostLotDialog, ReissueDialog } from './invoice-corrections.tsx'
 import { MoneyForm } from './money-form.tsx'
 import { loadStaffInvoice, ReservedCredit, type StaffInvoice, suggestRefund } from './reserved-credit.tsx'
 import type { Tender } from './take-payment.ts'
+import { WriteOffButtons } from './write-off.tsx'
 
 export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   const { http } = useApp()
@@ -73,8 +75,22 @@ type Opened =
   | { readonly form: 'payment' | 'refund'; readonly like?: PaymentBody }
   | { readonly form: 'reissue' }
   | { readonly form: 'code' }
-  | { readonly form: 'card refund'; readonly payment: PaymentBody }
+  | { readonly form: 'card refund'; readonly card: Card }
   | { readonly form: 'credit'; readonly line?: InvoiceLineBody }
+  | { readonly form: 'lost'; readonly line: InvoiceLineBody }
+
+/** The cards to which a row's money can go back. The first row of moved credit stands for all of it. */
+function listCards(invoice: StaffInvoice, payment: PaymentBody): Card[] {
+  const { funds = [], payments } = invoice
+  const isFirstCredit =
+    payment === payments.find(({ kind, method }) => kind === 'payment' && method === 'credit')
+  const found = isFirstCredit
+    ? listMovedFunds(invoice)
+    : funds.filter(({ paymentId }) => paymentId === payment.id)
+  return found.flatMap(({ at, paymentId, provider, refundable = 0 }) =>
+    provider === 'stripe' && refundable > 0 ? { at, paymentId, refundable } : [],
+  )
+}
 
 /** The buttons beside each line and each payment. */
 function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) => () => Promise<void>) {
@@ -86,7 +102,8 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
     const collected = collectedAt === undefined
     const small = { class: 'button button-small', about: describeLine(line) }
     return (
-      !credited && (
+      !credited &&
+      !line.lost && (
         <div class="actions checkout-line-actions">
           {purchaseId !== undefined && (
             <ActionButton
@@ -100,6 +117,9 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
           {line.kind !== 'discount' && (
             <Permitted to="invoices.adjust">
               <ActionButton {...small} label={t`Credit`} onPress={open({ form: 'credit', line })} />
+              {purchaseId !== undefined && collected && invoice.payeeId === undefined && (
+                <ActionButton {...small} label={t`Lost or broken`} onPress={open({ form: 'lost', line })} />
+              )}
             </Permitted>
           )}
         </div>
@@ -118,12 +138,21 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
           />
         )
       )
-    if (!isStripePayment(payment))
+    const cards = listCards(invoice, payment)
+    if (cards.length === 0)
       return <CorrectPaymentButton invoice={invoice} payment={payment} onDone={reload} />
     return (
-      hasCards &&
-      (invoice.paid > invoice.refunded || invoice.replacedBy !== undefined) && (
-        <ActionButton {...small} label={t`Refund to card`} onPress={open({ form: 'card refund', payment })} />
+      hasCards && (
+        <Permitted to="refunds.record">
+          {cards.map((card) => (
+            <ActionButton
+              key={card.paymentId}
+              {...small}
+              label={t`Refund to card`}
+              onPress={open({ form: 'card refund', card })}
+            />
+          ))}
+        </Permitted>
       )
     )
   }
@@ -163,13 +192,14 @@ function MoneyActions({
   reload,
   open,
 }: InvoiceProps & { readonly open: (form: Opened) => () => Promise<void> }): JSX.Element {
-  const { balance, saleId } = invoice
+  const { http } = useApp()
+  const { balance, currency, id, saleId, writtenOff = 0 } = invoice
   return (
     <Permitted to="payments.record">
       <div class="actions">
-        {balance > 0 && (
+        {balance + writtenOff > 0 && (
           <ActionButton
-            class="button button-primary"
+            class={balance > 0 ? 'button button-primary' : 'button'}
             label={t`Record a payment`}
             onPress={open({ form: 'payment' })}
           />
@@ -192,6 +222,19 @@ function MoneyActions({
             <ActionButton label={t`Credit an amount`} onPress={open({ form: 'credit' })} />
             <ActionButton label={t`Reissue to another name`} onPress={open({ form: 'reissue' })} />
           </>
+        )}
+        {invoice.payeeId === undefined && (
+          <Permitted to="invoices.adjust">
+            <WriteOffButtons
+              debt={balance}
+              writtenOff={writtenOff}
+              currency={currency}
+              send={(body, idempotencyKey) =>
+                apiOf(http).writeOffInvoice({ id, body: { ...body, balance }, idempotencyKey })
+              }
+              onChanged={reload}
+            />
+          </Permitted>
         )}
       </div>
     </Permitted>
@@ -235,6 +278,9 @@ function Invoice({
           <Balance {...invoice} />
           <ReservedCredit invoice={invoice} />
           <CardWarnings invoice={invoice} />
+          {hasMail && invoice.paid > 0 && invoice.email === undefined && (
+            <p class="hint">{t`This invoice has no e-mail address, so its receipt may not have been sent. You can print it.`}</p>
+          )}
           <MoneyActions invoice={invoice} reload={reload} open={open} />
           <InvoiceParties invoice={invoice} />
         </div>
@@ -257,10 +303,11 @@ function Invoice({
         </div>
       </div>
       {shown?.form === 'credit' && <CreditDialog invoice={invoice} line={shown.line} onClose={close} />}
+      {shown?.form === 'lost' && <LostLotDialog invoice={invoice} line={shown.line} onClose={close} />}
       {shown?.form === 'reissue' && <ReissueDialog invoice={invoice} onClose={close} />}
       {shown?.form === 'code' && <PayCodeDialog invoices={[invoice]} onClose={close} />}
       {shown?.form === 'card refund' && (
-        <CardRefundDialog invoice={invoice} payment={shown.payment} reload={reload} onClose={close} />
+        <CardRefundDialog invoice={invoice} card={shown.card} reload={reload} onClose={close} />
       )}
       {(shown?.form === 'payment' || shown?.form === 'refund') && (
         <MoneyDialog kind={shown.form} like={shown.like} invoice={invoice} reload={reload} onClose={close} />
@@ -279,11 +326,18 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
   const app = useApp()
   const sendOnce = useSendOnce()
   const reason = useSignal('')
-  const { balance, currency, id, paid, refunded } = invoice
+  const { balance, currency, funds = [], id, paid, refunded, writtenOff = 0 } = invoice
   const isRefund = kind === 'refund'
-  async function record(tender: Tender, change: number): Promise<void> {
+  const unpaid = balance + writtenOff
+  async function record({ receivedOn, ...tender }: Tender, change: number): Promise<void> {
     const why = reason.value.trim()
-    const request = { ...tender, balance, ...(why && { reason: why }) }
+    const request = {
+      ...tender,
+      balance,
+      ...(receivedOn && { [isRefund ? 'paidOn' : 'receivedOn']: receivedOn }),
+      ...(isRefund && tender.amount > paid - refunded && { overpay: true }),
+      ...(why && { reason: why }),
+    }
     await sendOnce(request, (key) =>
       (isRefund ? recordRefund : recordPayment)(app.http, id, request, key).catch(async (error: unknown) => {
         // After a lost response the balance must stay as it was, so that a repeat is the same request.
@@ -303,22 +357,25 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
       {isRefund && balance >= 0 && (
         <p class="office-warning">{t`No refund is due, so the buyer will owe this amount again. For a returned lot, credit its line first.`}</p>
       )}
-      {isRefund && invoice.payments.some(isStripePayment) && (
+      {isRefund && funds.some(({ method }) => method === 'set_off') && (
+        <p>{t`Some of this money came from another sale. If Stripe took it there and you choose Card, Stripe returns it.`}</p>
+      )}
+      {isRefund && funds.some(({ provider }) => provider === 'stripe') && (
         <p>
           {t`This invoice was paid through Stripe. If you choose Card, Stripe returns the money.`}{' '}
           {t`This cannot be undone.`}
         </p>
       )}
-      {!isRefund && balance <= 0 ? (
+      {!isRefund && unpaid <= 0 ? (
         <p role="alert">{t`This invoice has been paid in the meantime. Do not take any money.`}</p>
       ) : (
         <MoneyForm
           kind={kind}
           currency={currency}
-          suggested={like?.tenderAmount ?? like?.amount ?? (isRefund ? suggestRefund(invoice) : balance)}
+          suggested={like?.tenderAmount ?? like?.amount ?? (isRefund ? suggestRefund(invoice) : unpaid)}
           like={like}
           earlier={invoice.payments}
-          limit={isRefund ? paid - refunded : balance}
+          limit={isRefund ? paid - refunded : unpaid}
           onSubmit={record}
         >
           {isRefund && (

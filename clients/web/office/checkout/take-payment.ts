@@ -31,8 +31,8 @@ export const hasUninvoiced = ({ uninvoiced }: CheckoutBuyerBody): boolean =>
 
 /** Lists the purchases on an invoice that have not been handed over. */
 export const listUncollected = ({ lines }: InvoiceBody): string[] =>
-  lines.flatMap(({ collectedAt, credited, purchaseId }) =>
-    purchaseId === undefined || credited || collectedAt !== undefined ? [] : [purchaseId],
+  lines.flatMap(({ collectedAt, credited, lost, purchaseId }) =>
+    purchaseId === undefined || credited || lost || collectedAt !== undefined ? [] : [purchaseId],
   )
 
 /** Returns the invoices that received money. The server refuses the payment if another desk has changed the invoices `seen`. */

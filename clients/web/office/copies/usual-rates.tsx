@@ -17,6 +17,7 @@ const taken: readonly (keyof SaleValues)[] = [
   'taxOn',
   'classes',
   'commissionTax',
+  'taxesFee',
   'increments',
   'conditions',
 ]

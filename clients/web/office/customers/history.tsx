@@ -35,6 +35,7 @@ const kindWords: Readonly<Record<Listed['kind'], string>> = {
   expense: t`Expense`,
   payout: t`Payout`,
   repayment: t`Repayment`,
+  write_off: t`Write-off`,
 }
 
 export const formatDay = (atMs: number, timeZone: string): string =>

@@ -1,4 +1,5 @@
 /** The day after: reminds those who have not paid, and thanks buyers and donors, in the organiser's own words. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
@@ -19,6 +20,7 @@ import { Name, Panel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
 import { SaleFrame } from '../checkout/sale-frame.tsx'
+import { SetOffOffer } from '../customers/set-off-offer.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
 import { LetterPreview, WordingDialog } from './wording.tsx'
 import './letters.css'
@@ -48,6 +50,7 @@ const statusWords = {
   no_address: t`Has no e-mail address`,
   unverified: t`Has not confirmed their address`,
   unsubscribed: t`Has unsubscribed`,
+  in_credit: t`Has credit that covers it`,
   practice: t`Gets no practice e-mail`,
 }
 
@@ -121,7 +124,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
   const count = (wanted: Recipient['status']): number =>
     recipients.filter(({ status }) => status === wanted).length
   const [due, queued] = [count('due'), count('queued')]
-  const unreached = recipients.length - due - queued
+  const unreached = recipients.length - due - queued - count('in_credit')
   const debts = warnOfDebts(
     recipients.filter(({ status }) => status !== 'queued'),
     letter,
@@ -156,6 +159,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
         <p class="hint">{t`You can remind the same people again tomorrow.`}</p>
       )}
       {debts && <p class="office-warning">{debts}</p>}
+      <SetOffOffer customers={recipients.filter(({ status }) => status === 'in_credit')} />
       <LetterPreview address={address} letter={letter} />
       {hasMail && due > 0 && (
         <QuotaWarning of={kind === 'reminder' ? 'billingLeft' : 'noticesLeft'} count={() => due} />
@@ -165,7 +169,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
           <ActionButton class="button button-primary" label={words.send} onPress={() => send()} />
         )}
         <button type="button" class="button" onClick={setEditing(true)}>{t`Change the words`}</button>
-        {recipients.length > 0 && <DownloadButton label={t`Print all letters`} path={pdf} />}
+        {recipients.length > count('in_credit') && <DownloadButton label={t`Print all letters`} path={pdf} />}
         {hasMail && unreached > count('practice') && (
           <DownloadButton
             label={t`Print for those without e-mail`}

@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { judgePayment, type PaymentState } from '../../../../protocol/billing/invoice-terms.ts'
 import type { PurchaseOffersBody } from '../../../../protocol/billing/resale.ts'
 import { isLotNumber } from '../../../../protocol/lots.ts'
 import { addCapped } from '../../../../protocol/money.ts'
@@ -102,7 +103,14 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
   )
 }
 
-const isPaid = ({ invoice }: Purchase): boolean => invoice !== undefined && invoice.balance <= 0
+function findPaymentState({ id, invoice }: Purchase): PaymentState {
+  const line = invoice?.lines.find((one) => one.id === id)
+  if (invoice === undefined || line === undefined) return 'unpaid'
+  return line.lost ? 'lost' : judgePayment(invoice, line.total, line.remaining?.total)
+}
+
+const isUnpaid = (purchase: Purchase): boolean =>
+  ['unpaid', 'written_off'].includes(findPaymentState(purchase))
 
 /** A number finds that lot or paddle exactly, so that 12 does not find 112. */
 function matchPurchase(search: string): (purchase: Purchase) => boolean {
@@ -126,7 +134,7 @@ function Purchases({ purchases, reserves, currency, onChange }: PurchasesProps):
   const showsVoid = useSignal(false)
   const live = purchases.filter(isLive)
   const hasRecords = purchases.some(isRecorded)
-  const listed = (showsVoid.value ? purchases : live).filter((one) => !(isUnpaidOnly.value && isPaid(one)))
+  const listed = (showsVoid.value ? purchases : live).filter((one) => !isUnpaidOnly.value || isUnpaid(one))
   const found = search.value.trim() === '' ? listed : listed.filter(matchPurchase(search.value))
   const sum = (name: 'hammerPrice' | 'total'): string =>
     money(
@@ -214,13 +222,14 @@ function PaidStatus({ purchase }: { readonly purchase: Purchase }): JSX.Element 
   if (!isLive(purchase)) return <span class="pill pill-quiet">{t`Purchase cancelled`}</span>
   if (purchase.hasUnknownCharges) return <span class="pill pill-draft">{t`Charges unknown`}</span>
   if (invoice === undefined) return <span class="pill">{t`No invoice yet`}</span>
+  const state = findPaymentState(purchase)
   return (
     <a
-      class={isPaid(purchase) ? 'pill pill-done' : 'pill pill-draft'}
+      class={state === 'paid' ? 'pill pill-done' : 'pill pill-draft'}
       href={hashOf({ page: 'manage', id: invoice.id, section: 'invoice' })}
       title={invoice.number}
     >
-      {describeStatus(invoice)}
+      {state === 'lost' ? t`Lost or broken` : state === 'credited' ? t`Credited` : describeStatus(invoice)}
     </a>
   )
 }

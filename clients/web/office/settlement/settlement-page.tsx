@@ -121,6 +121,7 @@ function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
         figures={[
           always(t`Buyers’ total`, totals.total),
           always(t`Received`, totals.paid),
+          totals.writtenOff !== undefined && always(t`Written off`, totals.writtenOff),
           always(t`Outstanding`, totals.outstanding),
           ifAny(t`Not invoiced yet`, totals.uninvoiced),
           ifAny(t`Commission`, totals.commission),

@@ -1,7 +1,13 @@
 /** One consignor's statement: lots, expenses, payouts and documents. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PayoutBody, PayoutMethod, StatementBody } from '../../../../protocol/billing/consignors.ts'
+import type {
+  PayoutBody,
+  PayoutMethod,
+  StatementBody,
+  StatementLot,
+} from '../../../../protocol/billing/consignors.ts'
 import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
@@ -12,6 +18,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
+import { formatDay } from '../../invoices/invoice-parts.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { AccountLink, confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, SelectField } from '../../staff/parts.tsx'
@@ -21,6 +28,8 @@ import { Table } from '../../staff/table.tsx'
 import { formatAmountField, readPercent } from '../../staff/typed-values.ts'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { Section } from '../catalogue/form-parts.tsx'
+import { confirmDay, confirmExcess } from '../checkout/money-form.tsx'
+import { WriteOffButtons } from '../checkout/write-off.tsx'
 import { describeCommission } from './consignors-page.tsx'
 
 export const isSettled = ({ settledAt, isChanged }: StatementBody): boolean =>
@@ -34,6 +43,21 @@ export function SettledBadge({ statement }: { readonly statement: StatementBody 
     <span class="pill">{t`Not settled`}</span>
   )
 }
+
+const lotWords = {
+  unsold: t`Unsold`,
+  withdrawn: t`Withdrawn`,
+  returned: t`Returned to owner`,
+  carried: t`In a later sale`,
+  paid: t`Buyer has paid`,
+  unpaid: t`Buyer has not paid`,
+  credited: t`Credited, not paid`,
+  written_off: t`Not paid, written off`,
+  lost: t`Lost or broken`,
+}
+
+const describeLot = ({ isPaid, outcome, payment, status }: StatementLot): string =>
+  lotWords[status === 'unsold' ? (outcome ?? status) : (payment ?? (isPaid ? 'paid' : 'unpaid'))]
 
 interface StatementProps {
   readonly statement: StatementBody
@@ -86,6 +110,10 @@ export function StatementDialog(
             [t`Expenses`, formatSigned(statement.expenseTotal, currency)],
             statement.tax !== undefined && [t`Tax`, formatSigned(statement.tax, currency)],
             [t`Paid out`, formatSigned(statement.paidOut, currency)],
+            statement.writtenOff !== undefined && [
+              t`Written off`,
+              formatSigned(statement.writtenOff, currency),
+            ],
             [t`Left to pay`, formatSigned(statement.balance, currency)],
           ]}
         />
@@ -96,11 +124,7 @@ export function StatementDialog(
             empty=""
             columns={[
               [t`Lot`, (lot) => <LotName {...lot} />],
-              [
-                t`Status`,
-                ({ status, isPaid }) =>
-                  status === 'unsold' ? t`Unsold` : isPaid ? t`Buyer has paid` : t`Buyer has not paid`,
-              ],
+              [t`Status`, describeLot],
               [
                 t`Hammer price`,
                 ({ status, price }) => status === 'sold' && formatSigned(price, currency),
@@ -219,7 +243,7 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
           keyOf={({ id }) => id}
           empty=""
           columns={[
-            [t`Date`, ({ at }) => momentInWords(at)],
+            [t`Date`, ({ at, paidOn }) => (paidOn ? formatDay(paidOn) : momentInWords(at))],
             [t`Method`, ({ method }) => methodWords[method]],
             [t`Reference`, ({ reference }) => <Name name={reference} />],
             [
@@ -254,11 +278,25 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
         <p class="office-warning">{t`This consignor owes you ${formatSigned(-balance, currency)}.`}</p>
       )}
       <DebtWarning personId={consignorId} debts={statement.otherDebts} />
-      {balance !== 0 && (
-        <Permitted to="payouts.record">
-          <PayoutForm key={balance} statement={statement} onChanged={onChanged} />
-        </Permitted>
-      )}
+      <Permitted to="payouts.record">
+        <div class="actions">
+          <WriteOffButtons
+            debt={-balance}
+            writtenOff={statement.writtenOff}
+            currency={currency}
+            send={(body, idempotencyKey) =>
+              apiOf(app.http).writeOffStatement({
+                id: saleId,
+                consignorId,
+                body: { ...body, balance },
+                idempotencyKey,
+              })
+            }
+            onChanged={onChanged}
+          />
+        </div>
+        <PayoutForm key={`${balance} ${statement.writtenOff}`} statement={statement} onChanged={onChanged} />
+      </Permitted>
     </Section>
   )
 }
@@ -266,8 +304,12 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
 function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const { saleId, consignorId, currency, balance } = statement
-  const amount = useSignal(formatAmountField(Math.abs(balance), currency))
+  const { saleId, consignorId, currency, balance, writtenOff = 0 } = statement
+  const debt = writtenOff - balance
+  const amount = useSignal(formatAmountField(Math.abs(balance) || undefined, currency))
+  const kind = useSignal(debt > 0 ? 'repayment' : 'payout')
+  const paidOn = useSignal('')
+  const isRepayment = kind.value === 'repayment'
   const method = useSignal('transfer')
   const reference = useSignal('')
   async function record(): Promise<void> {
@@ -275,10 +317,13 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
       amount: requireAmount('payout', amount, currency),
       method: method.value as PayoutMethod,
       ...(reference.value.trim() !== '' && { reference: reference.value.trim() }),
-      ...(balance < 0 && { kind: 'repayment' as const }),
+      ...(isRepayment && { kind: 'repayment' as const }),
+      ...(paidOn.value && { paidOn: paidOn.value }),
     }
-    if (payout.amount > Math.abs(balance))
-      throw new FieldError('payout', t`Enter at most ${formatSigned(Math.abs(balance), currency)}.`)
+    if (isRepayment && payout.amount > debt)
+      throw new FieldError('payout', t`Enter at most ${formatSigned(debt, currency)}.`)
+    const excess = isRepayment ? 0 : payout.amount - Math.max(0, balance)
+    if (!(await confirmExcess(app, excess, currency)) || !(await confirmDay(app, paidOn.value))) return
     if (balance > 0 && !(await confirmDespiteDebts(app, statement.otherDebts, t`Record it anyway`))) return
     const again = statement.payouts.some((one) => one.reference === payout.reference)
     if (
@@ -290,7 +335,7 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
       apiOf(app.http).recordPayout({
         id: saleId,
         consignorId,
-        body: { ...payout, again },
+        body: { ...payout, again, ...(excess > 0 && { overpay: true }) },
         idempotencyKey: key,
       }),
     )
@@ -298,8 +343,19 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
     await onChanged()
   }
   return (
-    <Form submit={balance < 0 ? t`Record repayment` : t`Record payout`} onSubmit={record}>
+    <Form submit={isRepayment ? t`Record repayment` : t`Record payout`} onSubmit={record}>
       <div class="field-pair">
+        {debt > 0 && (
+          <SelectField
+            label={t`Who paid?`}
+            name="kind"
+            value={kind}
+            options={[
+              ['repayment', t`The consignor paid you back`],
+              ['payout', t`You paid the consignor`],
+            ]}
+          />
+        )}
         <AmountField label={t`Amount paid`} name="payout" value={amount} />
         <SelectField
           label={t`Method`}
@@ -308,6 +364,7 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
           options={paymentMethods.map((one) => [one, methodWords[one]])}
         />
         <TextField label={t`Reference`} name="reference" value={reference} optional />
+        <TextField label={t`Date paid, if not today`} name="paidOn" type="date" value={paidOn} />
       </div>
     </Form>
   )

@@ -60,6 +60,9 @@ export const accounts = {
   discount: 'income:discounts',
   recharged: 'income:recharged-expenses',
   forfeits: 'income:forfeited-deposits',
+  /** Written-off debts. The tax on them stays due. */
+  badDebts: 'expenses:bad-debts',
+  consignorBadDebts: 'expenses:bad-debts:consignors',
   supplies: 'expenses:supplies',
   supplierDiscount: 'expenses:supplier-discounts',
 } as const
@@ -95,7 +98,6 @@ type Line = EventOf<'invoice_line_added'>
 interface KeptInvoice {
   readonly issued: EventOf<'invoice_issued'>
   readonly number: string
-  balance: number
 }
 
 /** A colon in an id would start a sub-account. */
@@ -178,7 +180,9 @@ const returnNames = { refund: ['Refund', 'Failed refund'], dispute: ['Lost dispu
 
 const undoNames = { mistake: 'Undone', bounced: 'Bounced', moved: 'Moved' } as const
 
-/** A consignor's expenses and payouts. */
+const nameWriteOff = (amount: number): string => (amount > 0 ? 'Written off' : 'Write-off taken back')
+
+/** A consignor's expenses, payouts and write-offs. */
 function draftStatementEntry(event: BookEvent): Draft | undefined {
   switch (event.type) {
     case 'expense_added':
@@ -194,6 +198,14 @@ function draftStatementEntry(event: BookEvent): Draft | undefined {
           post(accounts.consignorTax, -tax),
         ],
       }
+    }
+    case 'statement_written_off': {
+      const { amount, consignorId: personId, reason: reference } = event
+      const postings = [
+        post(accounts.consignorBadDebts, amount),
+        post(accounts.consignors, -amount, personId),
+      ]
+      return { description: nameWriteOff(amount), personId, reference, postings }
     }
     case 'payout_undone':
     case 'payout_recorded': {
@@ -342,7 +354,7 @@ export class Bookkeeper {
       case 'invoice_issued': {
         const { personId, postOwed, postWaiting } = findSides(event)
         const number = formatNumber(event)
-        this.invoices.set(event.invoiceId, { issued: event, number, balance: event.total })
+        this.invoices.set(event.invoiceId, { issued: event, number })
         return {
           description: `Invoice ${number}`,
           personId,
@@ -357,6 +369,12 @@ export class Bookkeeper {
       case 'payment_undone': {
         const draft = this.#draftPayment({ ...event, amount: -event.amount, reference: event.reason })
         return { ...draft, description: `${undoNames[event.cause]}: ${draft.description}` }
+      }
+      case 'invoice_written_off': {
+        const { amount, invoiceId, payerId: personId, reason: reference } = event
+        const { number } = this.invoices.get(invoiceId) as KeptInvoice
+        const postings = [post(accounts.badDebts, amount), post(accounts.receivable, -amount, personId)]
+        return { description: `${nameWriteOff(amount)} on ${number}`, personId, reference, postings }
       }
       case 'line_reduced':
         return this.#draftReduction(event)
@@ -414,7 +432,6 @@ export class Bookkeeper {
     const invoice = this.invoices.get(invoiceId) as KeptInvoice
     const { personId, postOwed, sign } = findSides(invoice.issued)
     const paid = kind === 'payment' ? amount : -amount
-    invoice.balance -= paid
     if (payment.source !== undefined) this.#addPrepaid(payment.currency, -paid)
     if (payment.source !== undefined)
       return {
@@ -479,7 +496,6 @@ export class Bookkeeper {
     const { lineIds, purchaseCount } = invoice.issued
     const { personId, postOwed, postWaiting, sign } = findSides(invoice.issued)
     const { price = 0, tax = 0 } = note.adjustment ?? {}
-    invoice.balance -= note.total
     return {
       description: `Credit note ${formatNumber(note)} on ${invoice.number}`,
       personId,

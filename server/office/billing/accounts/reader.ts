@@ -16,6 +16,7 @@ import {
   ClusterError,
   type ExportCursor,
   type PaddleView,
+  type PurchaseView,
   reads,
   type StaffTerms,
 } from '../../../../state-cluster/index.ts'
@@ -136,19 +137,18 @@ export class AccountsReader {
     return lots
   }
 
-  /** The invoice of each purchase that is on one. */
-  async readInvoiceIds(bookId: string): Promise<Map<string, string>> {
-    const invoiceIds = new Map<string, string>()
+  /** The purchases that are on an invoice, by id. */
+  async readInvoiced(bookId: string): Promise<Map<string, PurchaseView>> {
+    const invoiced = new Map<string, PurchaseView>()
     for (let next: number | undefined = 0; next !== undefined; ) {
       const after: number = next
       const page = await this.step((limit) =>
         this.#cluster.read(reads.bookPurchases, { bookId, after, limit }),
       )
-      for (const { id, invoiceId } of page.purchases)
-        if (invoiceId !== undefined) invoiceIds.set(id, invoiceId)
+      for (const one of page.purchases) if (one.invoiceId !== undefined) invoiced.set(one.id, one)
       next = page.next
     }
-    return invoiceIds
+    return invoiced
   }
 
   async readPaddles(saleId: SaleId): Promise<PaddleView[]> {

@@ -110,7 +110,7 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
       withAccounts(book, async (reader) => {
         const records = await readRecords(reader, book)
         const people = await readSalePeople(context, call, reader, book, records.keeper)
-        const sheets = layOutWorkbook(records, people, await reader.readInvoiceIds(book.id))
+        const sheets = layOutWorkbook(records, people, await reader.readInvoiced(book.id))
         const isSaleroom = (await readIssuer(cluster)).kind === 'saleroom'
         const shown = sheets.filter(({ name }) => !(isSaleroom && name === 'Donors'))
         const workbook = await reader.collect(packWorkbookInSteps(shown))

@@ -27,7 +27,10 @@ export interface Taxed {
 type EventOf<Type> = Extract<BookEvent, { readonly type: Type }>
 type Purchase = EventOf<'purchase_recorded'>
 type Line = EventOf<'invoice_line_added'>
-type Rates = Pick<ChargeClass, 'hammerTaxBasisPoints' | 'premiumTaxBasisPoints'>
+type Rates = Pick<ChargeClass, 'hammerTaxBasisPoints' | 'premiumTaxBasisPoints'> & {
+  /** Absent if the fee bears no tax. */
+  readonly feeTaxBasisPoints?: number
+}
 type Reduction = Share & { readonly isTaxed: boolean }
 
 interface Item {
@@ -40,29 +43,38 @@ interface Item {
 const negate = (all: readonly Taxed[]): Taxed[] =>
   all.map((one) => ({ ...one, taxable: 0 - one.taxable, tax: 0 - one.tax }))
 
-/** Divides the tax on a lot, or on a discount or credit for it, between hammer price and premium. */
+const computeSignedTax = (amount: number, basisPoints: number): number =>
+  Math.sign(amount) * Number(computeTax(BigInt(Math.abs(amount)), basisPoints))
+
+/** Divides the tax on a lot, or on a discount or credit for it, between hammer price, premium and fee. The fee has no levy in it. */
 export function splitTax(
-  { hammerTaxBasisPoints, premiumTaxBasisPoints }: Rates,
-  { premium, price, tax }: Omit<Share, 'fee'>,
+  { feeTaxBasisPoints, hammerTaxBasisPoints, premiumTaxBasisPoints }: Rates,
+  { fee, premium, price, tax: whole }: Share,
 ): Taxed[] {
-  const exact = Math.sign(price) * Number(computeTax(BigInt(Math.abs(price)), hammerTaxBasisPoints))
-  const onHammer = hammerTaxBasisPoints > 0 && (premiumTaxBasisPoints === 0 || premium === 0) ? tax : exact
+  const onFee = computeSignedTax(fee, feeTaxBasisPoints ?? 0)
+  const tax = whole - onFee
+  const isAllOnHammer = hammerTaxBasisPoints > 0 && (premiumTaxBasisPoints === 0 || premium === 0)
+  const onHammer = isAllOnHammer ? tax : computeSignedTax(price, hammerTaxBasisPoints)
   return [
     { kind: 'hammer', basisPoints: hammerTaxBasisPoints, taxable: price, tax: onHammer },
     { kind: 'premium', basisPoints: premiumTaxBasisPoints, taxable: premium, tax: tax - onHammer },
+    { kind: 'fees', basisPoints: feeTaxBasisPoints, taxable: fee, tax: onFee },
   ]
 }
 
 /** `undefined` for a purchase from an earlier release whose rate is unknown. */
 export function findRates(
-  purchase: Pick<Purchase, keyof Share | 'chargeClass' | 'taxBasisPoints'>,
+  purchase: Pick<Purchase, keyof Share | 'chargeClass' | 'taxBasisPoints' | 'taxesFee'>,
 ): Rates | undefined {
-  const { chargeClass, taxBasisPoints: rate } = purchase
+  const { chargeClass, taxBasisPoints: rate, taxesFee } = purchase
+  if (chargeClass !== undefined)
+    return { ...chargeClass, ...(taxesFee && { feeTaxBasisPoints: chargeClass.premiumTaxBasisPoints }) }
   const base = findTaxBase(purchase)
-  if (chargeClass !== undefined || rate === undefined || base === undefined) return chargeClass
+  if (rate === undefined || base === undefined) return undefined
   return {
     hammerTaxBasisPoints: base.includes('price') ? rate : 0,
     premiumTaxBasisPoints: base.includes('premium') ? rate : 0,
+    ...(taxesFee && { feeTaxBasisPoints: rate }),
   }
 }
 
@@ -73,26 +85,28 @@ function valuePurchase(purchase: Purchase, reductions: readonly Reduction[]): Ta
   const untaxed = sumShares(scheme ? [] : reductions.filter(({ isTaxed }) => !isTaxed))
   const left = addShares(addShares(toShare(purchase), untaxed), sumShares(reductions), -1)
   const levy = chargeClass?.levy?.amount ?? 0
+  const fee = left.fee - levy
+  const untaxedFee: Taxed = { kind: 'fees', taxable: fee, tax: 0 }
   const rest: Taxed[] = [
     { kind: 'levies', taxable: levy, tax: 0 },
-    { kind: 'fees', taxable: left.fee - levy, tax: 0 },
     { kind: 'other', taxable: 0 - sumNet(untaxed), tax: 0 - untaxed.tax },
   ]
   if (scheme) {
-    const paid = left.price + left.premium
+    const paid = left.price + left.premium + (purchase.taxesFee ? fee : 0)
     const margin = Math.max(0, paid - (price - commission))
     const tax = Number(computeIncludedTax(BigInt(margin), scheme.taxBasisPoints))
     return [
       { kind: 'margin', basisPoints: scheme.taxBasisPoints, taxable: margin - tax, tax },
       { kind: 'margin_goods', taxable: paid - margin, tax: 0 },
+      ...(purchase.taxesFee ? [] : [untaxedFee]),
       ...rest,
     ]
   }
   const rates = findRates(purchase)
   return [
     ...(rates
-      ? splitTax(rates, left)
-      : [{ kind: 'hammer', taxable: left.price + left.premium, tax: left.tax } as const]),
+      ? splitTax(rates, { ...left, fee })
+      : [{ kind: 'hammer', taxable: left.price + left.premium, tax: left.tax } as const, untaxedFee]),
     {
       kind: 'commission',
       basisPoints: commissionTax?.basisPoints ?? 0,

@@ -1,13 +1,15 @@
 /** A sale's totals, and its workbook of winners, donors and totals. The amounts are the balances of the sale's accounts. */
+
 import { groupBy } from 'es-toolkit'
 import type { OutputCell } from '../../../../clients/core/tables/write.ts'
 import type { LazySheet } from '../../../../clients/core/tables/write-workbook.ts'
 import type { SaleTotalsBody } from '../../../../protocol/billing/accounts.ts'
+import type { PaymentState } from '../../../../protocol/billing/invoice-terms.ts'
 import { formatPercent } from '../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { readFairValue } from '../../../../protocol/lot-value.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
-import type { BillingBookView, StaffTerms } from '../../../../state-cluster/index.ts'
+import type { BillingBookView, PurchaseView, StaffTerms } from '../../../../state-cluster/index.ts'
 import type { Details } from '../../directory/contacts.ts'
 import { capSum, markCapped } from '../capped-sums.ts'
 import { findDonorContact } from './donor-contact.ts'
@@ -56,6 +58,7 @@ export function computeTotals({ book, entries, keeper, lots }: SaleRecords): Sal
     debit(accounts.receivable),
     credit(accounts.suppliers),
   ])
+  const writtenOff = debit(accounts.badDebts)
   const items = credit(accounts.item)
   const parts = {
     hammer: addUp(purchases.map(({ price }) => price)),
@@ -75,7 +78,15 @@ export function computeTotals({ book, entries, keeper, lots }: SaleRecords): Sal
     ...(lots.length > 0 &&
       sold + unsold > 0 && { sellThroughBasisPoints: Math.round((10_000 * sold) / (sold + unsold)) }),
     buyers: new Set(purchases.map(({ payerId }) => payerId)).size,
-    ...{ ...parts, discounts, total, uninvoiced, paid: addUp([total, -outstanding]), outstanding },
+    ...{
+      ...parts,
+      discounts,
+      total,
+      uninvoiced,
+      paid: addUp([total, -outstanding, -writtenOff]),
+      outstanding,
+    },
+    ...(writtenOff !== 0 && { writtenOff }),
     ...(debit(accounts.simulated) !== 0 && { simulated: debit(accounts.simulated) }),
     ...(testPayments !== 0 && { testPayments }),
     ...markCapped({ ...parts, discounts, total, uninvoiced, outstanding }),
@@ -110,11 +121,19 @@ function addKnown(amounts: readonly (number | undefined)[]): number | undefined 
 
 type Rows = Iterable<readonly OutputCell[]>
 
-/** `invoiceIds` has the invoice of each purchase that is on one. */
+const paymentNames: Readonly<Record<PaymentState, string>> = {
+  unpaid: 'not paid in full',
+  paid: 'paid',
+  credited: 'credited',
+  written_off: 'written off',
+  lost: 'lost or broken',
+}
+
+/** `invoiced` has each purchase that is on an invoice. */
 export function layOutWorkbook(
   records: SaleRecords,
   people: ReadonlyMap<SubjectId, Person>,
-  invoiceIds: ReadonlyMap<string, string>,
+  invoiced: ReadonlyMap<string, Pick<PurchaseView, 'invoiceId' | 'payment'>>,
 ): LazySheet[] {
   const { book, keeper, lots } = records
   const money = (amount: number | undefined): OutputCell =>
@@ -131,9 +150,9 @@ export function layOutWorkbook(
       const charges = [one.premium, one.fee, one.tax, one.total].map((amount) =>
         one.hasUnknownCharges ? undefined : money(amount),
       )
-      const invoice = keeper.invoices.get(invoiceIds.get(one.id) ?? '')
-      const status =
-        invoice === undefined ? 'not invoiced' : invoice.balance > 0 ? 'not paid in full' : 'paid'
+      const { invoiceId = '', payment = 'unpaid' } = invoiced.get(one.id) ?? {}
+      const invoice = keeper.invoices.get(invoiceId)
+      const status = invoice === undefined ? 'not invoiced' : paymentNames[payment]
       yield [
         findNumber(one.auctionId),
         one.title,
@@ -225,6 +244,7 @@ function listTotals(totals: SaleTotalsBody): Rows {
     ['Total', money(totals.total)],
     ['Paid', money(totals.paid)],
     ...(totals.simulated ? [['Of which simulated (no money has moved)', money(totals.simulated)]] : []),
+    ...(totals.writtenOff ? [['Written off', money(totals.writtenOff)]] : []),
     ['Outstanding', money(totals.outstanding)],
     ...(totals.testPayments
       ? [['Of which test payments (no money has moved)', money(totals.testPayments)]]

@@ -205,7 +205,7 @@ describe('with webhooks', () => {
       await deliverAll(() => fake.submitPage(url))
     }
     expect(invoices.map((one) => sale.chargesOf(one).length)).toEqual([1, 1, 1, 1, 0])
-    expect(await problemsOf(sale)).toMatchObject([{ kind: 'no_card' }])
+    expect(await problemsOf(sale)).toEqual([])
   })
 
   test('the latest saved card counts, whichever webhook comes last', async () => {

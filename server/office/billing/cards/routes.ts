@@ -1,5 +1,6 @@
 /** HTTP handlers for card payments: Checkout, the pay page, saved cards, charges and Stripe's webhook. Source: docs/reference/billing.md. */
 
+import { uniqBy } from 'es-toolkit'
 import { StripeCallError } from '../../../../lib/stripe/errors.ts'
 import { isLiveKey } from '../../../../lib/stripe/settings.ts'
 import type { CardCheckBody, ChargeOutcome, ChargesBody } from '../../../../protocol/billing/cards.ts'
@@ -15,7 +16,8 @@ import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
-import { findInvoice, readInvoices } from '../invoice-reader.ts'
+import { findCovered } from '../customers/debtors.ts'
+import { findInvoice, readInvoices, readRecipients } from '../invoice-reader.ts'
 import { areCardsOn, CardsOffError, describeCard } from '../provider-payments.ts'
 import { type Cards, explainNoCards, findCards } from './cards.ts'
 import { showPayPage } from './pay-page.ts'
@@ -26,6 +28,8 @@ import { CardRefusal } from './stripe-link.ts'
 interface CardContext {
   readonly config: ServerConfig
   readonly mailLinks: MailLinks
+  /** Undefined if no mail server is configured. */
+  readonly mailer: unknown
   /** Undefined without a Stripe key. */
   readonly cards: Cards | undefined
 }
@@ -74,11 +78,7 @@ export function cardHandlers(context: CardContext) {
         return { ...(await readAgain(call, invoice)), outcome }
       }),
     chargeInvoices: (call, _, book) =>
-      withCards(context, call, async (cards) => {
-        const { invoices } = await readInvoices(call, book)
-        const owed = invoices.filter(({ balance, payeeId }) => balance > 0 && payeeId === undefined)
-        return countOutcomes(await charge(cards, call, owed))
-      }),
+      withCards(context, call, (cards) => chargeAll(context, cards, call, book)),
     openCardSetup: (call, { returnTo }, book) =>
       withPaddle(call, book, undefined, async ({ link }, holder) => {
         const { currency, id } = book
@@ -177,11 +177,42 @@ async function charge(
   return [...outcomes]
 }
 
-function countOutcomes(outcomes: readonly ChargeOutcome[]): ChargesBody {
+const nameBuyers = (invoices: readonly InvoiceBody[]) =>
+  uniqBy(invoices, ({ bidderId }) => bidderId).map(({ bidderId, name }) => ({
+    bidderId,
+    ...(name && { name }),
+  }))
+
+async function chargeAll(
+  { mailer }: CardContext,
+  cards: Cards,
+  call: Call,
+  book: BillingBookView,
+): Promise<ChargesBody> {
+  const { invoices } = await readInvoices(call, book)
+  const owed = invoices.filter(({ balance, payeeId }) => balance > 0 && payeeId === undefined)
+  const payerIds = [...new Set(owed.map(({ bidderId }) => bidderId))]
+  const [covered, people] = await Promise.all([
+    findCovered(call.cluster, book, payerIds),
+    mailer === undefined ? undefined : readRecipients(call.cluster, payerIds),
+  ])
+  const due = owed.filter(({ bidderId }) => !covered.has(bidderId))
+  const outcomes = await charge(cards, call, due)
   const count = (...kinds: readonly ChargeOutcome[]): number =>
     outcomes.filter((one) => kinds.includes(one)).length
   const [charged, pending, failed] = [count('charged'), count('pending'), count('declined', 'needs_buyer')]
-  return { charged, pending, failed, skipped: outcomes.length - charged - pending - failed }
+  const inCredit = nameBuyers(owed.filter(({ bidderId }) => covered.has(bidderId)))
+  const withoutReceipt = nameBuyers(
+    due.filter(({ bidderId }, at) => outcomes[at] === 'charged' && people && !people.get(bidderId)?.email),
+  )
+  return {
+    charged,
+    pending,
+    failed,
+    skipped: owed.length - charged - pending - failed,
+    ...(inCredit.length > 0 && { inCredit }),
+    ...(withoutReceipt.length > 0 && { withoutReceipt }),
+  }
 }
 
 async function withPayToken(

@@ -100,6 +100,37 @@ type Row = { readonly bidderId: SubjectId } | { readonly consignorId: SubjectId 
 
 const findPerson = (row: Row): SubjectId => ('bidderId' in row ? row.bidderId : row.consignorId)
 
+/** All operators count as one seller. */
+async function readSameSellers(cluster: Cluster, { sellerId }: Sale): Promise<string[]> {
+  const operators = (await cluster.read(reads.invitedStaff, {})).filter(({ role }) => role === 'operator')
+  const house = ['operator', ...operators.map(({ id }) => id)]
+  return house.includes(sellerId) ? house : [sellerId]
+}
+
+/** The payers whom nobody should ask for money, because the seller owes them at least as much as they owe. Rejects with `ClusterError`. */
+export async function findCovered(
+  cluster: Cluster,
+  book: BillingBookView,
+  payerIds: readonly SubjectId[],
+): Promise<Set<SubjectId>> {
+  if (payerIds.length === 0 || isPractice(book.id) || !(await isFeatureOn(cluster, 'customer_accounts')))
+    return new Set()
+  const [survivors, sellers] = await Promise.all([
+    readSurvivors(cluster, payerIds),
+    readSameSellers(cluster, book),
+  ])
+  const items = (await readItems(cluster, { personIds: [...survivors.keys()] })).filter(
+    (item) => item.book.currency === book.currency && sellers.includes(item.book.sellerId),
+  )
+  const accounts = splitByCustomer(items, survivors)
+  return new Set(
+    payerIds.filter((id) => {
+      const own = accounts.get(survivors.get(id) as SubjectId) ?? []
+      return own.some((item) => isDebt(item) && item.book.id === book.id) && sumAmounts(own) <= 0
+    }),
+  )
+}
+
 async function findOtherDebts(
   { cluster, identity }: Call,
   sale: Sale,
@@ -113,10 +144,8 @@ async function findOtherDebts(
     (item) => isDebt(item) && !(item.book.id === sale.id && item.side === 'statement'),
   )
   if (all.length === 0) return []
-  // This week's cashier had no job last week, but works for the same seller. All operators count as one seller.
-  const operators = (await cluster.read(reads.invitedStaff, {})).filter(({ role }) => role === 'operator')
-  const house = ['operator', ...operators.map(({ id }) => id)]
-  const sellers = house.includes(sale.sellerId) ? house : [sale.sellerId]
+  // This week's cashier had no job last week, but works for the same seller.
+  const sellers = await readSameSellers(cluster, sale)
   const debts = splitByCustomer(
     all.filter((item) => sellers.includes(item.book.sellerId) || mayRead(identity, item)),
     survivors,

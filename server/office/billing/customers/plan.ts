@@ -71,9 +71,12 @@ export function planTransfer(who: Principal, visible: readonly Item[], wanted: W
   if ((wanted.owed ?? balance) !== balance)
     return problemAnswer('balance_changed', {
       balance,
-      detail: `nothing was recorded: the customer now owes ${formatAmount(balance)}`,
+      detail: `nothing was recorded: the customer now owes ${balance === 0 ? 'nothing' : formatAmount(balance)}`,
     })
-  if (!items.some(isChosen)) return refuse('this customer owes nothing in that currency and those sales')
+  if (!items.some(isChosen))
+    return refuse(
+      'this customer owes nothing in that currency and those sales: record a payment of a written-off debt on its invoice or statement',
+    )
 
   const allowed = items.filter((item) => mayChange(who, item))
   const debts = allowed

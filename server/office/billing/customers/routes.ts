@@ -8,14 +8,15 @@ import type {
   OpenItem,
 } from '../../../../protocol/billing/customers.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import { type Cluster, ClusterError } from '../../../../state-cluster/index.ts'
+import { ClusterError } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { pickContact } from '../../directory/contacts.ts'
-import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
+import { deriveIntentId, type IntentJob } from '../../intents.ts'
 import { readIssuer } from '../invoice-reader.ts'
 import { issueInvoices } from '../issue-invoices.ts'
 import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
@@ -32,16 +33,11 @@ import {
   sumAmounts,
   sumBalance,
 } from './positions.ts'
-import { stepTransfer, type Tender, type Transfer } from './transfer.ts'
-
-interface CustomerContext extends PaymentContext {
-  readonly cluster: Cluster
-  readonly intents: Intents
-}
+import { defineTransfers, type Tender, type Transfer } from './transfer.ts'
 
 /** One request about one customer. */
 interface Visit {
-  readonly context: CustomerContext
+  readonly context: PaymentContext
   readonly job: IntentJob<Transfer>
   readonly call: Call
   readonly customer: Customer
@@ -49,8 +45,8 @@ interface Visit {
 
 type Prepared = Omit<Transfer, 'personId' | 'by' | 'digest'> | HttpAnswer
 
-export function customerHandlers(context: CustomerContext) {
-  const job = context.intents.define<Transfer>('transfer', (state) => stepTransfer(context.cluster, state))
+export function customerHandlers(context: PaymentContext) {
+  const job = defineTransfers(context)
   const transfer =
     <Body extends object>(status: 200 | 201, prepare: (visit: Visit, body: Body) => Promise<Prepared>) =>
     (call: Call, body: Body) =>
@@ -168,9 +164,14 @@ async function prepareLegs(visit: Visit, wanted: Wanted, tender: Tender): Promis
     return problemAnswer('balance_changed', { detail: refusalDetails.balance_changed })
   const invoiced = items.filter(({ kind }) => kind !== 'uninvoiced')
   const plan = planTransfer(identity, invoiced, { ...omit(wanted, ['owed']), currency: draft.currency })
-  return 'status' in plan
-    ? plan
-    : { transferId: newRequestId(), amount: plan.amount, tender, waiting: plan.legs, posted: [] }
+  if ('status' in plan) return plan
+  // The last leg that reaches an invoice sends the receipt for all of them.
+  const isTraced = await isFeatureOn(call.cluster, 'traced_money')
+  const last = plan.legs.findLast(({ side }) => side === 'invoices')
+  const waiting = plan.legs.map((leg) =>
+    isTraced && leg !== last ? { ...leg, isSilent: true as const } : leg,
+  )
+  return { transferId: newRequestId(), amount: plan.amount, tender, waiting, posted: [] }
 }
 
 async function preparePayment(visit: Visit, body: HttpBodyOf<'payCustomerAccount'>): Promise<Prepared> {
@@ -180,7 +181,7 @@ async function preparePayment(visit: Visit, body: HttpBodyOf<'payCustomerAccount
   const tender = {
     method,
     ...(reference && { reference }),
-    ...('received' in read && { received: read.received }),
+    ...(read.received && { received: read.received }),
   }
   const history = reference && owed === undefined ? await readHistory(visit.call.cluster, visit.customer) : []
   const alike = history.filter(

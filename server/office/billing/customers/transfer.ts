@@ -9,13 +9,18 @@
  * A set-off draws all its credit before it pays anything, so money that is not there never pays a debt.
  * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
  */
+
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, ClusterError, type Command } from '../../../../state-cluster/index.ts'
+import type { IntentJob, Intents } from '../../intents.ts'
 
 type PostLeg = Extract<Command, { readonly type: 'post_leg' }>
 type UndoLeg = Extract<Command, { readonly type: 'undo_leg' }>
 
-export type Leg = Pick<PostLeg, 'bookId' | 'personId' | 'side' | 'direction' | 'amount' | 'balance'>
+export type Leg = Pick<
+  PostLeg,
+  'bookId' | 'personId' | 'side' | 'direction' | 'amount' | 'balance' | 'origin' | 'isSilent'
+>
 export type Tender = Pick<PostLeg, 'method' | 'reference' | 'received'>
 
 export interface Transfer {
@@ -31,6 +36,8 @@ export interface Transfer {
   readonly posted: readonly Pick<UndoLeg, 'bookId' | 'leg'>[]
   /** Present once the posted legs are to be undone. */
   readonly undoing?: Pick<UndoLeg, 'cause' | 'reason'>
+  /** The transfer brings money back to this provider's payment, so that it can be refunded. */
+  readonly refunds?: { readonly bookId: string; readonly paymentId: string }
   readonly refusal?: 'balance_changed' | 'limit_exceeded'
 }
 
@@ -63,10 +70,16 @@ async function advance(cluster: Cluster, transfer: Transfer): Promise<Transfer> 
   }
 }
 
-export async function stepTransfer(
+async function stepTransfer(
   cluster: Cluster,
   transfer: Transfer,
 ): Promise<{ state: Transfer; isDone: boolean }> {
   const state = await advance(cluster, transfer)
   return { state, isDone: (state.undoing ? state.posted : state.waiting).length === 0 }
 }
+
+export const defineTransfers = (context: {
+  readonly cluster: Cluster
+  readonly intents: Intents
+}): IntentJob<Transfer> =>
+  context.intents.define<Transfer>('transfer', (state) => stepTransfer(context.cluster, state))

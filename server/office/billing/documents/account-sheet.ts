@@ -27,6 +27,7 @@ const wordsByLanguage = {
       expense: 'Expense',
       payout: 'Payout',
       repayment: 'Repayment',
+      write_off: 'Write-off',
     },
   },
   es: {
@@ -48,6 +49,7 @@ const wordsByLanguage = {
       expense: 'Gasto',
       payout: 'Pago al consignante',
       repayment: 'Devolución',
+      write_off: 'Incobrable',
     },
   },
 }

@@ -3,6 +3,7 @@
 import type { Block, Column, Row, Sheet, Total } from '../../../../lib/pdf/index.ts'
 import type {
   CreditNoteBody,
+  FundBody,
   InvoiceBody,
   InvoiceLineBody,
   PaymentBody,
@@ -11,6 +12,7 @@ import { computeTax, type PremiumBand } from '../../../../protocol/charges.ts'
 import { parseLocalTime } from '../../../../protocol/local-time.ts'
 import { placeOfLot } from '../../../../protocol/lots.ts'
 import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
+import type { Receipt } from './receipts.ts'
 import { type Stationery, sum } from './stationery.ts'
 import type { Words } from './words.ts'
 
@@ -27,7 +29,7 @@ export function composeInvoice(
     lines.filter(({ kind }) => kind === 'lot').map((line) => describePremium(paper, line, premium)),
   )
   const [commonRate] = rates.size === 1 ? rates : []
-  const hasHistory = payments.length + creditNotes.length > 0
+  const hasHistory = payments.length + creditNotes.length > 0 || invoice.writtenOff !== undefined
   const totals = [...listTaxes(paper, lines), paper.total(words.total, total)]
   const state = paid > 0 && invoice.status === 'paid' ? words.paidInFull : words.nothingDue
   const notes = [
@@ -56,25 +58,55 @@ export function composeInvoice(
   }
 }
 
-/** `carried` comes from `readCarried`. */
-export function composeReceipt(paper: Stationery, invoice: InvoiceBody, carried = 0): Sheet {
+/** The date that staff gave, or else that of the record. */
+export const formatDay = (paper: Stationery, day: string | undefined, atMs: number): string =>
+  paper.formatDate(
+    (day === undefined ? undefined : parseLocalTime(`${day} 12:00`, paper.issuer.timeZone ?? 'UTC'))?.atMs ??
+      atMs,
+  )
+
+/** Each payment once, with its own date and method, however its money reached the invoice. Refunds follow. */
+function listReceived(paper: Stationery, { invoice: { funds = [], payments }, origins }: Receipt): Row[] {
   const { words } = paper
-  const { balance, issuedAt, lines, number, paid, payments, refunded, total } = invoice
-  const rows = payments
+  const describeOrigin = ({ at, method }: FundBody): string =>
+    `${words.methods[method]}, ${paper.formatDate(at)}`
+  const received = funds
+    .filter(({ amount, returned }) => amount + returned > 0)
+    .sort((one, other) => one.at - other.at)
+    .map(
+      ({ amount, at, method, paymentId, reference, returned, simulated }): Row => ({
+        cells: [paper.formatDate(at), words.methods[method], paper.formatAmount(amount + returned)],
+        detail: simulated
+          ? words.simulated
+          : (reference ?? origins.get(paymentId)?.map(describeOrigin).join(' · ') ?? ''),
+      }),
+    )
+  const returns = payments.filter(({ kind, method }) => kind === 'refund' && method !== 'credit')
+  const isTraced =
+    received.length > 0 &&
+    sum(funds.map(({ returned }) => returned)) ===
+      sum(returns.map(({ amount, status }) => (status === 'failed' ? 0 : amount))) &&
+    funds.every(({ amount, returned }) => amount + returned >= 0)
+  // An invoice that has passed all its money on, or has given back more than it got, shows its own records.
+  const rows = (isTraced ? returns : payments)
     .filter(({ status }) => status !== 'failed')
     .map((payment): Row => {
       const { amount, at, kind, receivedOn, reference, simulated } = payment
-      const received =
-        receivedOn === undefined
-          ? undefined
-          : parseLocalTime(`${receivedOn} 12:00`, paper.issuer.timeZone ?? 'UTC')
       const cells = [
-        paper.formatDate(received?.atMs ?? at),
+        formatDay(paper, receivedOn, at),
         describePayment(words, payment),
         paper.formatAmount(kind === 'refund' ? -amount : amount),
       ]
       return { cells, detail: simulated ? words.simulated : (reference ?? '') }
     })
+  return isTraced ? [...received, ...rows] : rows
+}
+
+export function composeReceipt(paper: Stationery, receipt: Receipt): Sheet {
+  const { words } = paper
+  const { carried, invoice } = receipt
+  const { balance, issuedAt, lines, number, paid, payments, refunded, total, writtenOff = 0 } = invoice
+  const rows = listReceived(paper, receipt)
   const gifts = explainGifts(paper, invoice)
   // If nothing was added or taken off, the table of gifts says all that the table of lines would.
   const isListedAsGifts =
@@ -95,6 +127,7 @@ export function composeReceipt(paper: Stationery, invoice: InvoiceBody, carried 
           paper.subtotal(words.invoiceTotal, total),
           ...listCredits(paper, invoice),
           paper.total(words.totalReceived, paid - refunded),
+          ...(writtenOff === 0 ? [] : [paper.subtotal(words.writtenOff, writtenOff)]),
           ...(balance === 0 ? [] : describeBalance(paper, balance, carried)),
         ],
       },
@@ -154,8 +187,8 @@ export function describeLine(words: Words, { description, kind }: InvoiceLineBod
   return description === '' || description.toLowerCase() === kind ? words.kinds[kind] : description
 }
 
-export const isSimulated = ({ payments }: Pick<InvoiceBody, 'payments'>): boolean =>
-  payments.some(({ simulated }) => simulated)
+export const isSimulated = ({ funds = [], payments }: Pick<InvoiceBody, 'funds' | 'payments'>): boolean =>
+  [...payments, ...funds].some(({ simulated }) => simulated)
 
 /** One sentence for each of the latest payments that no longer count. */
 export function describeUndone(
@@ -172,16 +205,19 @@ export function describeUndone(
 /** Money that went to another invoice of the buyer was not refunded, so it is shown apart. */
 export function listMoney(
   words: Words,
-  { paid, payments, refunded }: InvoiceBody,
+  { paid, payments, refunded, writtenOff = 0 }: InvoiceBody,
 ): (readonly [label: string, amount: number])[] {
-  const sumGiven = (by: PaymentBody['method']): number =>
-    Number(sum(payments.map(({ amount, kind, method }) => (kind === 'refund' && method === by ? amount : 0))))
-  const [moved, setOff] = [sumGiven('credit'), sumGiven('set_off')]
+  const sumOf = (kind: PaymentBody['kind'], method: PaymentBody['method']): number =>
+    Number(sum(payments.map((one) => (one.kind === kind && one.method === method ? one.amount : 0))))
+  const [moved, setOff] = [sumOf('refund', 'credit'), sumOf('refund', 'set_off')]
+  // Credit that came and went, or went and came back, was not paid twice.
+  const passing = Math.min(moved, sumOf('payment', 'credit'))
   const rows = [
-    [words.paid, -paid],
-    [words.methods.credit, moved],
+    [words.paid, passing - paid],
+    [words.methods.credit, moved - passing],
     [words.methods.set_off, setOff],
     [words.refunded, refunded - moved - setOff],
+    [words.writtenOff, -writtenOff],
   ] as const
   return rows.filter(([, amount]) => amount !== 0)
 }
@@ -291,6 +327,7 @@ function tabulateLines(
       rate && `${words.premiumRate} ${rate}`,
       ...describeClass(paper, line),
       note && words.cancelledBy(note),
+      line.lost && words.lost,
     ]
     return { cells: columns.map(({ write }) => write(line)), detail: details.filter(Boolean).join(' · ') }
   })
@@ -370,7 +407,7 @@ function explainPayment({ issuer, words }: Stationery, { number }: InvoiceBody):
 /** Says whether goods or services were given in return, and adds the organisation's own wording. */
 function stateReturn(paper: Stationery, live: readonly InvoiceLineBody[]): Block {
   const { issuer, words } = paper
-  const goods = live.filter(({ kind }) => kind !== 'donation' && kind !== 'discount')
+  const goods = live.filter(({ kind, lost }) => !lost && kind !== 'donation' && kind !== 'discount')
   // Shipping and other extras are worth what they cost.
   const values = goods.map(({ kind, price, value }) => (kind === 'lot' || kind === 'item' ? value : price))
   const sentences =
@@ -384,6 +421,7 @@ function stateReturn(paper: Stationery, live: readonly InvoiceLineBody[]): Block
           live.some(({ kind }) => kind === 'donation') && words.nothingForDonations,
           goods.some(({ value }) => value !== undefined) && words.giftRule,
           goods.some(({ price, total }) => price !== total) && words.giftExcludes,
+          paper.currency === 'USD' && issuer.kind !== 'saleroom' && words.deductionLimit,
         ]
   return {
     heading: words.forTax,
@@ -394,7 +432,7 @@ function stateReturn(paper: Stationery, live: readonly InvoiceLineBody[]): Block
 /** A gift is a donation, or the part of a lot's price above its fair market value. Discounts and credits reduce it. */
 function explainGifts(
   paper: Stationery,
-  { balance, creditNotes, lines, paid, refunded }: InvoiceBody,
+  { balance, creditNotes, lines, paid, refunded, writtenOff = 0 }: InvoiceBody,
 ): Block[] {
   const { issuer, words } = paper
   const live = lines.filter(({ credited }) => !credited)
@@ -450,6 +488,6 @@ function explainGifts(
     },
     ...(isGift ? [{ totals }] : []),
     stateReturn(paper, live),
-    ...(isGift && balance > 0 ? [{ text: words.giftIsPending }] : []),
+    ...(isGift && balance + writtenOff > 0 ? [{ text: words.giftIsPending }] : []),
   ]
 }

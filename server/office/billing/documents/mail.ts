@@ -207,6 +207,7 @@ async function writeStatement(
       amounts: [
         { label: words.netProceeds, amount: money(statement.due) },
         { label: words.paidOut, amount: money(statement.paidOut) },
+        ...(statement.writtenOff ? [{ label: words.writtenOff, amount: money(statement.writtenOff) }] : []),
         {
           label: balance < 0 ? words.dueFromYou : words.dueToYou,
           amount: money(Math.abs(balance)),

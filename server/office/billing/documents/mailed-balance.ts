@@ -31,10 +31,18 @@ export async function readMailedBalance(
   money: (amount: number) => string,
 ): Promise<MailedBalance> {
   const { carried, isContinued } = await readCarried(cluster, invoice)
-  const left = invoice.balance + carried
-  const rows = [
+  return { rows: listBalanceRows(words, money, invoice.balance, carried), isContinued }
+}
+
+export function listBalanceRows(
+  words: Words,
+  money: (amount: number) => string,
+  balance: number,
+  carried: number,
+): MailedBalance['rows'] {
+  const left = balance + carried
+  return [
     ...(carried === 0 ? [] : [{ label: words.mail.carried, amount: money(carried) }]),
     { label: left < 0 ? words.refundDue : words.balanceDue, amount: money(Math.abs(left)), isStrong: true },
   ]
-  return { rows, isContinued }
 }

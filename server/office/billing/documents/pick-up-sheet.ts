@@ -1,5 +1,7 @@
 /** The content of a pick-up list: the lots of each buyer, whether they are paid for, and a box to tick. */
+
 import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
+import { judgePayment } from '../../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import type { PurchaseRecord } from '../../../../protocol/billing/purchases.ts'
 import { isSimulated } from './invoice-sheets.ts'
@@ -12,6 +14,7 @@ export type Collectable = Pick<
   PurchaseRecord,
   | 'bidderId'
   | 'collectedAt'
+  | 'id'
   | 'invoiceId'
   | 'lot'
   | 'name'
@@ -23,29 +26,39 @@ export type Collectable = Pick<
   | 'title'
 >
 
-/** `purchases` are the live ones. Buyers are listed by paddle number. */
+/** `purchases` are the live ones, of which lost lots are left out. Buyers are listed by paddle number. */
 export function composePickUpList(
   paper: Stationery,
   title: string,
   purchases: readonly Collectable[],
-  invoices: readonly Pick<InvoiceBody, 'id' | 'balance' | 'status' | 'payments'>[],
+  invoices: readonly InvoiceBody[],
 ): Sheet {
   const { words } = paper
   const invoicesById = new Map(invoices.map((invoice) => [invoice.id, invoice]))
   const simulated = new Set(invoices.filter(isSimulated).map(({ id }) => id))
-  const describePayment = ({ invoiceId = '', prepaid }: Collectable): string => {
+  const lines = new Map(invoices.flatMap((invoice) => invoice.lines).map((line) => [line.id, line]))
+  const describePayment = ({ id, invoiceId = '', prepaid }: Collectable): string => {
     if (prepaid) return words.paid
     const invoice = invoicesById.get(invoiceId)
     if (invoice === undefined) return `${words.unpaid} (${words.notInvoiced})`
-    if (invoice.balance <= 0) return words.paid
-    return invoice.status === 'part_paid' ? words.partPaid : words.unpaid
+    const { remaining, total = 0 } = lines.get(id) ?? {}
+    const unpaid = invoice.status === 'part_paid' ? words.partPaid : words.unpaid
+    const names = {
+      unpaid,
+      paid: words.paid,
+      credited: words.credited,
+      written_off: `${unpaid} (${words.writtenOff.toLowerCase()})`,
+    }
+    return names[judgePayment(invoice, total, remaining?.total)]
   }
-  const sorted = purchases.toSorted(
-    (a, b) =>
-      (a.paddle ?? 0) - (b.paddle ?? 0) ||
-      compare(a.bidderId, b.bidderId) ||
-      compare(a.lot ?? '', b.lot ?? ''),
-  )
+  const sorted = purchases
+    .filter(({ id }) => !lines.get(id)?.lost)
+    .sort(
+      (a, b) =>
+        (a.paddle ?? 0) - (b.paddle ?? 0) ||
+        compare(a.bidderId, b.bidderId) ||
+        compare(a.lot ?? '', b.lot ?? ''),
+    )
   const rows = sorted.flatMap((purchase, at): Row[] => {
     const { bidderId, collectedAt, lot = '', name, paddle, phone = '', quantity } = purchase
     const row = {

@@ -60,7 +60,13 @@ export function listClassTaxes(
     if (lot?.chargeClass?.marginScheme) return []
     const rates = lot && findRates(lot)
     if (rates === undefined) return [{ basisPoints: line.taxBasisPoints || undefined, taxable: price, tax }]
-    return splitTax(rates, { price: price + premium + fee, premium: line.premium - premium, tax })
+    const ownFee = line.fee - fee - (line.chargeClass?.levy?.amount ?? 0)
+    return splitTax(rates, {
+      price: price + premium + fee,
+      premium: line.premium - premium,
+      fee: ownFee,
+      tax,
+    })
   })
   return [
     paper.subtotal(paper.words.pricesAndCharges, sum(lines.flatMap(({ tax, total }) => [total, -tax]))),

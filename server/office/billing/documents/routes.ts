@@ -31,6 +31,7 @@ import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-she
 import { readCarried } from './mailed-balance.ts'
 import { composePickUpList } from './pick-up-sheet.ts'
 import { type Printable, printSheet } from './print.ts'
+import { readReceipt } from './receipts.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
 
@@ -85,11 +86,12 @@ export function documentHandlers(context: DocumentContext) {
         composeInvoice(paper, invoice, book.charges?.premium, carried),
       )
     }),
-    getReceiptPdf: ofInvoice(async (call, invoice) => {
+    getReceiptPdf: limited(async (call: Call<HttpQueryOf<'invoiceReceipt'>>, found: Resources['invoice']) => {
+      const { invoice } = found
       if (invoice.payments.length === 0)
         return refuse('nothing has been paid on this invoice, so there is no receipt')
-      const { carried } = await readCarried(call.cluster, invoice)
-      return respond(context, call, invoice, (paper) => composeReceipt(paper, invoice, carried))
+      const receipt = await readReceipt(call, found, call.query.scope)
+      return respond(context, call, invoice, (paper) => composeReceipt(paper, receipt))
     }),
     getCreditNotePdf: ofInvoice((call, invoice) => {
       const note = invoice.creditNotes.find(({ id }) => id === call.params['noteId'])

@@ -1,7 +1,7 @@
 /** The content of a consignor's statement. It names no buyer. */
 import type { Block, Row, Sheet } from '../../../../lib/pdf/index.ts'
 import type { StatementBody } from '../../../../protocol/billing/consignors.ts'
-import { tabulateEntries } from './invoice-sheets.ts'
+import { formatDay, tabulateEntries } from './invoice-sheets.ts'
 import { sumByRate } from './rate-words.ts'
 import type { Stationery } from './stationery.ts'
 
@@ -9,20 +9,34 @@ export function composeStatement(paper: Stationery, statement: StatementBody): S
   const { words, formatAmount, formatDate } = paper
   const { balance, code, number, revision, settledAt } = statement
   const lots = statement.lots.map(
-    ({ commission, isMarginScheme, isPaid, lot = '', price, status, title }): Row => {
-      if (status === 'unsold') return { cells: [lot, title, words.unsold] }
+    ({
+      commission,
+      isMarginScheme,
+      isPaid,
+      lot = '',
+      outcome,
+      payment = isPaid ? 'paid' : 'unpaid',
+      price,
+      status,
+      title,
+    }): Row => {
+      if (status === 'unsold')
+        return { cells: [lot, title, outcome ? words.outcomes[outcome] : words.unsold] }
       const amounts = [price, commission, price - commission].map(formatAmount)
-      const details = [isMarginScheme && words.marginScheme, !isPaid && words.buyerHasNotPaid]
+      const details = [isMarginScheme && words.marginScheme, payment !== 'paid' && words.buyerStates[payment]]
       return { cells: [lot, title, ...amounts], detail: details.filter(Boolean).join(' · ') }
     },
   )
   const expenses = statement.expenses.map(({ amount, at, description }) => ({
     cells: [formatDate(at), description, formatAmount(amount)],
   }))
-  const payouts = statement.payouts.map(({ amount, at, kind, method, reference }): Row => {
+  const payouts = statement.payouts.map(({ amount, at, kind, method, paidOn, reference }): Row => {
     const isRepayment = kind === 'repayment'
     const label = isRepayment ? `${words.repayment}: ${words.methods[method]}` : words.methods[method]
-    return { cells: [formatDate(at), label, formatAmount(isRepayment ? -amount : amount)], detail: reference }
+    return {
+      cells: [formatDay(paper, paidOn, at), label, formatAmount(isRepayment ? -amount : amount)],
+      detail: reference,
+    }
   })
   const amountHeadings = [words.hammerPrice, words.commission, words.net]
   return {
@@ -58,6 +72,7 @@ export function composeStatement(paper: Stationery, statement: StatementBody): S
           ...sumByRate(paper, listTaxed(statement), -1),
           paper.total(words.netProceeds, statement.due),
           paper.subtotal(words.paidOut, -statement.paidOut),
+          ...(statement.writtenOff ? [paper.subtotal(words.writtenOff, statement.writtenOff)] : []),
           paper.total(balance < 0 ? words.dueFromYou : words.dueToYou, Math.abs(balance)),
         ],
       },

@@ -14,6 +14,7 @@ import {
 } from '../../../../state-cluster/index.ts'
 import { pickDetails, readPeople } from '../../directory/contacts.ts'
 import { findDonorContact } from '../accounts/donor-contact.ts'
+import { findCovered } from '../customers/debtors.ts'
 import type { Language } from '../documents/words.ts'
 import { readPurchases } from '../find-book.ts'
 import { disclose, type Reader, readInvoices } from '../invoice-reader.ts'
@@ -24,8 +25,8 @@ export interface Addressee extends RecipientBody {
   /** For a donor, the ids of all their lots. An earlier letter may have been recorded under any of them. */
   readonly lotIds?: readonly SubjectId[]
   readonly language?: Language | undefined
-  /** Why e-mail cannot reach this person. */
-  readonly obstacle?: 'no_address' | 'unverified' | 'unsubscribed' | undefined
+  /** Why e-mail cannot reach this person, or why no reminder is due. */
+  readonly obstacle?: 'no_address' | 'unverified' | 'unsubscribed' | 'in_credit' | undefined
   readonly amount: number
   readonly gifts: readonly { readonly title: string; readonly price: number; readonly isDonation?: boolean }[]
   readonly unpaid?: readonly InvoiceBody[]
@@ -98,7 +99,8 @@ async function readGuests(
     }
     after = page.next as number | undefined
   }
-  return found
+  const covered = await findCovered(cluster, book, isReminder ? found.map(({ id }) => id) : [])
+  return found.map((one) => (covered.has(one.id) ? { ...one, obstacle: 'in_credit' } : one))
 }
 
 /** The numbers of the lots that went back to their owners. */

@@ -1,4 +1,5 @@
 /** Receipts, reminders and thanks through the API, with three Raft groups, the notifier and an SMTP server. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { extractText } from 'unpdf'
@@ -19,6 +20,7 @@ import { TestHouse } from '../../../testing/test-server.ts'
 import { folderStore } from '../../pictures/folder-store.ts'
 import { inspect } from '../../pictures/picture.ts'
 import { composeReceipt } from '../documents/invoice-sheets.ts'
+import type { Receipt } from '../documents/receipts.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { cutContactDetails } from './donor-credit.ts'
 
@@ -165,10 +167,16 @@ it.each([
     amount: 30_000,
     method: 'cash',
   })) as InvoiceBody
-  const sheet = JSON.stringify(composeReceipt(new Stationery(invoice.issuer ?? {}, 'USD', 'en', 0), invoice))
+  const sheet = JSON.stringify(
+    composeReceipt(new Stationery(invoice.issuer ?? {}, 'USD', 'en', 0), toReceipt(invoice)),
+  )
   expect(sheet).toMatch(wanted)
   expect(sheet).toContain('We are exempt.')
 })
+
+function toReceipt(invoice: InvoiceBody): Receipt {
+  return { invoice, parts: [invoice], carried: 0, origins: new Map() }
+}
 
 it('LETTER2: two presses remind each unpaid guest once, unless they pay before the reminder leaves', async () => {
   const { addGuest, path } = await openGala()
@@ -358,7 +366,7 @@ it('INVOICE8: a corrected value and a reissue keep the time of the collection', 
   expect(await operate(`${corrected}/reissue`, { name: 'Ana Ltd', reason: 'Her firm' })).toMatchObject(wanted)
 })
 
-it('LETTER1: a corrected value brings receipts on which each lot appears once', async () => {
+it('LETTER1: a corrected value brings one receipt, on which each lot appears once', async () => {
   const { addGuest, addLot } = await openGala()
   const ana = await addGuest()
   for (const title of ['Flowers', 'Bowl']) await ana.win(await addLot({ title, item: { value: '$70' } }))
@@ -372,7 +380,7 @@ it('LETTER1: a corrected value brings receipts on which each lot appears once', 
       const { text } = await extractText(new Uint8Array(content), { mergePages: true })
       return text.match(/Total gift (\S+)/)?.[1]
     })
-  expect(await Promise.all(gifts)).toEqual(['60.00', '30.00'])
+  expect(await Promise.all(gifts)).toEqual(['90.00'])
   expect(ana.count(/receipt/)).toBe(2)
 })
 
@@ -422,7 +430,9 @@ it('a receipt for lots that fetched no more than their value shows no gift of 0.
   for (const lot of [{ item: { value: '$150' } }, {}]) await ana.win(await addLot(lot))
   const payment = { amount: 20_000, method: 'cash' }
   const invoice = (await operate(`/invoices/${await ana.invoice()}/payments`, payment)) as InvoiceBody
-  const sheet = JSON.stringify(composeReceipt(new Stationery(invoice.issuer ?? {}, 'USD', 'en', 0), invoice))
+  const sheet = JSON.stringify(
+    composeReceipt(new Stationery(invoice.issuer ?? {}, 'USD', 'en', 0), toReceipt(invoice)),
+  )
   expect(sheet).toMatch(/Your purchases.*"100.00","150.00"\].*"100.00","Not stated"\].*For your tax records/)
   expect(sheet).not.toMatch(/Your gift|Total gift|"0.00"/)
 })

@@ -1,19 +1,21 @@
 /** Writes receipts, winners' messages, announcements, reminders and thanks. It runs at delivery, so nothing outdated is sent. */
+import { sumBy } from 'es-toolkit'
 import { isolate, nameMail } from '../../../../lib/mail/layout.ts'
 import type { MailAttachment } from '../../../../lib/mail/mailer.ts'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { formatMoney } from '../../../../protocol/local-formats.ts'
 import type { MailNotice } from '../../../../protocol/mail.ts'
 import { isLetterMail } from '../../../../protocol/mail-kinds.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { type PurchaseView, reads } from '../../../../state-cluster/index.ts'
 import { theServer } from '../../../engine/access/policy.ts'
+import { readLegs } from '../customers/origins.ts'
 import { composeReceipt, isSimulated, listMoney } from '../documents/invoice-sheets.ts'
 import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
-import { readCarried, readMailedBalance } from '../documents/mailed-balance.ts'
+import { listBalanceRows } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
+import { type Receipt, readReceipt } from '../documents/receipts.ts'
 import { Stationery } from '../documents/stationery.ts'
-import { findInvoice, type Reader, readInvoices, readIssuer } from '../invoice-reader.ts'
+import { findInvoice, type Reader, readIssuer } from '../invoice-reader.ts'
 import { readAddressees } from './addressees.ts'
 import { composeLetter, splitParagraphs } from './compose.ts'
 import { letterWords } from './words.ts'
@@ -22,7 +24,7 @@ import { letterWords } from './words.ts'
 export async function writeBillingMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
   if (!isLetterMail(notice.kind)) {
     const letter = await writeDocumentMail(parts, notice)
-    return letter && notice.kind === 'INVOICE' ? addCreditReceipts(parts, notice, letter) : letter
+    return letter && notice.kind === 'INVOICE' ? addCreditReceipt(parts, notice, letter) : letter
   }
   const { clock, cluster, language } = parts
   const { about: bookId = '', baseUrl, payUrls, recipient, seq = 0 } = notice
@@ -55,24 +57,21 @@ export async function writeBillingMail(parts: MailParts, notice: MailNotice): Pr
     kind,
     recipient,
   )
-  if (to?.email === undefined) return undefined
+  if (to?.email === undefined || to.obstacle === 'in_credit') return undefined
   const letter = composeLetter(paper, { kind, baseUrl, saleTitle: book.title, wording }, to)
   return { ...letter, name: undefined, ...(kind === 'donors' && { to: to.email, toName: to.name }) }
 }
 
-async function printReceipt(parts: MailParts, invoice: InvoiceBody): Promise<MailAttachment> {
+async function printReceipt(parts: MailParts, receipt: Receipt): Promise<MailAttachment> {
+  const { invoice } = receipt
   const issuer = invoice.issuer ?? (await readIssuer(parts.cluster))
   const paper = new Stationery(issuer, invoice.currency, parts.language, parts.clock.nowMs())
-  const { carried } = await readCarried(parts.cluster, invoice)
-  const { bytes, name } = await printSheet(composeReceipt(paper, invoice, carried), paper, parts, invoice.id)
+  const { bytes, name } = await printSheet(composeReceipt(paper, receipt), paper, parts, invoice.id)
   return { filename: `${name}.pdf`, contentType: 'application/pdf', content: bytes }
 }
 
-/**
- * Attaches receipts to the mail of an invoice that credit has paid in full, because only a payment triggers a receipt mail.
- * Invoices that gave the credit and still hold money get an updated receipt too, so that no gift is on two receipts.
- */
-async function addCreditReceipts(
+/** Attaches the receipt to the mail of an invoice that credit has paid in full, because only a payment triggers a receipt mail. */
+async function addCreditReceipt(
   parts: MailParts,
   { about = '' }: MailNotice,
   letter: Letter,
@@ -80,24 +79,22 @@ async function addCreditReceipts(
   const reader: Reader = { cluster: parts.cluster, identity: theServer }
   const found = await findInvoice(reader, about)
   if (found === undefined) return letter
-  const { book, invoice } = found
-  const holdsMoney = ({ paid, refunded }: InvoiceBody): boolean => paid > refunded
+  const { invoice } = found
   const received = invoice.payments.filter(({ kind }) => kind === 'payment')
-  if (invoice.balance !== 0 || !holdsMoney(invoice) || received.some(({ method }) => method !== 'credit'))
-    return letter
-  const { invoices } = await readInvoices(reader, book, { bidderId: invoice.bidderId })
-  const sources = invoices.filter(
-    (one) => holdsMoney(one) && received.some(({ reference }) => reference === one.number),
+  if (
+    invoice.balance !== 0 ||
+    invoice.paid <= invoice.refunded ||
+    received.some(({ method }) => method !== 'credit')
   )
-  const attachments: MailAttachment[] = []
-  for (const one of [invoice, ...sources]) attachments.push(await printReceipt(parts, one))
+    return letter
+  const attachments = [await printReceipt(parts, await readReceipt(reader, found))]
   const { invoiceAndReceipt, paidFromCredit } = letterWords[parts.language]
   const numbers = [...new Set(received.flatMap(({ reference }) => reference ?? []))].join(', ')
   return {
     ...(invoice.creditNotes.length > 0
       ? letter
       : { ...letter, subject: invoiceAndReceipt(invoice.number, isolate(invoice.title)) }),
-    blocks: [paidFromCredit(numbers, attachments.length), ...letter.blocks],
+    blocks: [paidFromCredit(numbers), ...letter.blocks],
     attachments,
   }
 }
@@ -106,45 +103,49 @@ interface Tender {
   readonly amount: number
   readonly isCorrection: boolean
   readonly invoiceIds: readonly string[]
+  readonly transferId?: string
 }
 
 async function writeReceipt(
   parts: MailParts,
   paper: Stationery,
   { baseUrl, recipient }: MailNotice,
-  { amount, invoiceIds, isCorrection }: Tender,
+  tender: Tender,
 ): Promise<Letter | undefined> {
+  const { cluster } = parts
   const { currency, language, words } = paper
-  const invoices: InvoiceBody[] = []
-  const attachments = []
-  for (const id of invoiceIds) {
-    const invoice = (await findInvoice({ cluster: parts.cluster, identity: theServer }, id))?.invoice
-    if (invoice?.bidderId !== recipient) continue
-    invoices.push(invoice)
-    attachments.push(await printReceipt(parts, invoice))
-  }
-  const last = invoices.at(-1)
-  if (last === undefined) return undefined
+  const { invoiceIds, isCorrection, transferId } = tender
+  const reader: Reader = { cluster, identity: theServer }
+  const holders = await Promise.all(invoiceIds.map((id) => findInvoice(reader, id)))
+  const found =
+    holders.find((one) => one?.invoice.bidderId === recipient) ??
+    holders.find((one) => one?.invoice.sharedWith?.includes(recipient))
+  if (found === undefined) return undefined
+  const whole = await readReceipt(reader, found)
+  const { carried, invoice } = whole
+  const legs = transferId === undefined ? [] : await readLegs(cluster, recipient, transferId)
+  const amount = Math.max(
+    tender.amount,
+    sumBy(legs, (leg) => Math.max(0, -leg.amount)),
+  )
   const { receipt, received, updated, updatedReceipt } = letterWords[language]
   const money = (value: number): string => formatMoney(value, currency, language)
   const row = (label: string, value: number) => ({ label, amount: money(value) })
-  const balances = await Promise.all(
-    invoices.map((one) => readMailedBalance(parts.cluster, one, words, money)),
-  )
-  const blocks = [
-    isCorrection ? updated : received(formatMoney(amount, currency, language)),
-    ...(invoices.some(isSimulated) ? [words.noMoneyMoved] : []),
-    ...invoices.map((one, at) => ({
-      amounts: [
-        row(`${words.invoice} ${one.number}`, one.total - one.credited),
-        ...(one.refunded === 0 ? [] : listMoney(words, one)).map(([label, value]) => row(label, -value)),
-        row(words.totalReceived, one.paid - one.refunded),
-        ...(balances[at]?.rows ?? []),
-      ],
-    })),
-    { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(last.id)}` },
+  const changes = listMoney(words, invoice)
+  const amounts = [
+    ...whole.parts.map((one) => row(`${words.invoice} ${one.number}`, one.total - one.credited)),
+    ...(changes.length > 1 ? changes : []).map(([label, value]) => row(label, -value)),
+    row(words.totalReceived, invoice.paid - invoice.refunded),
+    ...listBalanceRows(words, money, invoice.balance, carried),
   ]
-  return { subject: (isCorrection ? updatedReceipt : receipt)(isolate(last.title)), blocks, attachments }
+  const blocks = [
+    isCorrection ? updated : received(money(amount)),
+    ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
+    { amounts },
+    { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
+  ]
+  const subject = (isCorrection ? updatedReceipt : receipt)(isolate(invoice.title))
+  return { subject, blocks, attachments: [await printReceipt(parts, whole)] }
 }
 
 function writeWins(

@@ -103,7 +103,11 @@ async function readMailing(
     const queuedAt = Math.max(...(one.lotIds ?? [one.id]).map((id) => times.get(id) ?? 0)) || undefined
     const isDue = isLetterDue(kind, queuedAt && nowMs - queuedAt, again)
     const obstacle = one.obstacle ?? (kind === 'donors' && isPractice(book.id) ? 'practice' : undefined)
-    return { ...one, queuedAt, status: isDue ? (obstacle ?? 'due') : 'queued' } as const
+    return {
+      ...one,
+      queuedAt,
+      status: isDue || obstacle === 'in_credit' ? (obstacle ?? 'due') : 'queued',
+    } as const
   })
   const mailing: Mailing = { kind, wording, saleTitle: book.title, baseUrl: mailLinks.baseUrl }
   return { mailing, addressees }
@@ -140,7 +144,7 @@ async function save(
 /** Before the sale there may be no recipient, so the preview is for an invented one. */
 async function preview(context: Context, call: LetterCall, book: BillingBookView): Promise<HttpAnswer> {
   const { addressees, mailing } = await readMailing(context, call, book, call.query)
-  const [first] = addressees
+  const first = addressees.find(({ status }) => status !== 'in_credit')
   if (first === undefined && call.query.recipientId !== undefined) return noRecipient()
   const language = (first ?? call.query).language ?? 'en'
   const to = first ?? {
@@ -166,7 +170,8 @@ export async function composeLetters(
 ): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
   const refusal = await findRefusal(call)
   if (refusal !== undefined) return refusal
-  const { addressees, mailing } = await readMailing(context, call, book, call.query)
+  const { addressees: all, mailing } = await readMailing(context, call, book, call.query)
+  const addressees = all.filter(({ status }) => status !== 'in_credit')
   if (addressees.length === 0) return refuse('there is nobody to print this letter for')
   if (addressees.length > printedLettersMax)
     return problemAnswer('limit_exceeded', {

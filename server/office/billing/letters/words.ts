@@ -27,8 +27,8 @@ const english = {
   updated:
     'A refund has changed your receipt. The attached one replaces any earlier receipt for this invoice.',
   invoiceAndReceipt: (number: string, sale: string) => `Invoice ${number} and your receipt: ${sale}`,
-  paidFromCredit: (numbers: string, receipts: number) =>
-    `What you paid on ${numbers} covers this invoice. The attached ${receipts > 1 ? 'receipts replace' : 'receipt replaces'} any earlier receipt for that money.`,
+  paidFromCredit: (numbers: string) =>
+    `What you paid on ${numbers} covers this invoice. The attached receipt replaces any earlier receipt for that money.`,
   wonOne: (lot: string) => `You won ${lot}`,
   wonMany: (count: number, sale: string) => `You won ${count} lots at ${sale}`,
   lotNumber: (number: string) => `lot ${number}`,
@@ -64,8 +64,8 @@ const spanish: typeof english = {
   updated:
     'Un reembolso ha cambiado tu recibo. El adjunto sustituye a cualquier recibo anterior de esta factura.',
   invoiceAndReceipt: (number, sale) => `Factura ${number} y tu recibo: ${sale}`,
-  paidFromCredit: (numbers, receipts) =>
-    `Lo que pagaste en ${numbers} cubre esta factura. ${receipts > 1 ? 'Los recibos adjuntos sustituyen' : 'El recibo adjunto sustituye'} a cualquier recibo anterior de ese dinero.`,
+  paidFromCredit: (numbers) =>
+    `Lo que pagaste en ${numbers} cubre esta factura. El recibo adjunto sustituye a cualquier recibo anterior de ese dinero.`,
   wonOne: (lot) => `Has ganado ${lot}`,
   wonMany: (count, sale) => `Has ganado ${count} lotes en ${sale}`,
   lotNumber: (number) => `el lote ${number}`,

@@ -80,6 +80,8 @@ export const viewShape = {
   onPaper: added(mark),
   section: added(text()),
   chargeClass: added(text()),
+  /** The prices of all its purchases, if it has several or sold several units. Only for the sale's total. */
+  hammerTotal: added(count),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

@@ -38,6 +38,7 @@ export interface BookPart<Part> {
 
 /** Collects what the books write during one log entry. */
 export interface BookWriter {
+  readonly isTraced: boolean
   queue(context: ApplyContext, event: BookEvent, joined: readonly SubjectId[]): void
 }
 
@@ -84,6 +85,7 @@ function toPurchase(bookId: BookId, facts: PurchaseFacts): Purchase {
     chargeClass: facts.chargeClass,
     commissionTax: facts.commissionTax,
     premiumBasisPoints: facts.premiumBasisPoints,
+    taxesFee: facts.taxesFee,
     bookId,
     lot: facts.auctionId === bookId ? undefined : lotOfId(facts.auctionId)?.number,
     voided: undefined,
@@ -104,6 +106,7 @@ export class Book {
   /** Whether its events have a header. A provider can report a payment for a sale that a restore has forgotten. */
   hasHeader = false
   hasProviderEvents = false
+  hasConsignorWriteOffs = false
   private readonly byId = new Map<string, Purchase>()
   private readonly byAuction = new Map<AuctionId, Purchase[]>()
   /** Has an entry for everybody whom the book names. */
@@ -129,6 +132,11 @@ export class Book {
   get header(): BookHeader {
     const { described, id, sale } = this
     return sale === undefined ? (described ?? fail('a book has a header', { id })) : headerOfSale(sale)
+  }
+
+  /** Whether the feature `traced_money` is on. No fold may depend on it. */
+  get isTraced(): boolean {
+    return this.writer.isTraced
   }
 
   hasStaff({ operator, subject }: { readonly operator: boolean; readonly subject: SubjectId }): boolean {
@@ -213,6 +221,7 @@ export class Book {
       this.hasHeader = true
     } else if (event.type === 'attempt_recorded' || event.type === 'provider_payment_recorded')
       this.hasProviderEvents = true
+    else if (event.type === 'statement_written_off') this.hasConsignorWriteOffs = true
     else if (event.type === 'lot_relisted') this.copies = (this.copies ?? new Set()).add(event.newId)
     else if (event.type === 'purchase_recorded') this.add(event)
     else if (event.type === 'purchase_voided') {

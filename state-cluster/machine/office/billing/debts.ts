@@ -9,7 +9,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type Book, isLive } from './book.ts'
-import { isPaid } from './cards/cover.ts'
+import { isPrepaid } from './cards/cover.ts'
 import { findAccount } from './consignors/accounts.ts'
 import { headerShape } from './events.ts'
 import { bookId } from './ids.ts'
@@ -32,7 +32,7 @@ export function findDebt(state: DomainState, book: Book, payerId: SubjectId): De
     .filter((one) => {
       if (!isLive(one) || one.payerId !== payerId || one.total === 0) return false
       if (findInvoicing(book, one)?.invoiceId !== undefined) return owesInvoice
-      if (isPaid(book, one)) return false
+      if (isPrepaid(book, one)) return false
       // Earlier releases recorded no payments, so an old purchase counts only while its sale exists, as it did then.
       return one.via !== 'derived' || book.sale !== undefined
     })

@@ -119,7 +119,12 @@ export const purchaseTaxShape = {
   premiumBasisPoints: added(count),
 }
 
-export const purchaseRecorded = bookEvent('purchase_recorded', 241, { ...purchaseShape, ...purchaseTaxShape })
+/** The fee, apart from any levy, is taxed like the premium. Under a margin scheme, it is part of the margin. */
+export const taxesFee = added(mark)
+
+const recordedShape = { ...purchaseShape, ...purchaseTaxShape, taxesFee }
+
+export const purchaseRecorded = bookEvent('purchase_recorded', 241, recordedShape)
 
 export const purchaseVoided = bookEvent('purchase_voided', 242, {
   purchaseId: recordId,
@@ -141,7 +146,7 @@ export const bookJoined = eventOf<{ readonly bidderId: SubjectId }>()('book_join
 /** Lists the books to which the preceding events belong, in order, with the number of events for each. */
 export const booksChanged = eventOf<object>()('books_changed', 245, { runs: list(pair(bookId, count)) })
 
-export type PurchaseFacts = RecordOf<typeof purchaseShape & typeof purchaseTaxShape>
+export type PurchaseFacts = RecordOf<typeof recordedShape>
 
 export const purchaseEvents = [bookDescribed, purchaseRecorded, purchaseVoided, commissionSet] as const
 

@@ -7,6 +7,7 @@
 import type { Domain } from '../../core/domain.ts'
 import { Books, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
+import { trimWriteOffs } from './consignors/statements.ts'
 import { indexOpenAccounts } from './customers/follow.ts'
 import { deriveSome } from './derive.ts'
 import * as events from './events.ts'
@@ -48,6 +49,7 @@ export const billing: Domain = {
     const { state } = context
     announceSectionWins(context)
     if (state.books.written.length > 0) {
+      trimWriteOffs(context)
       watchPayers(state, state.books.written)
       resendCorrected(context)
       if (state.group.has('whole_gala')) mailReceipts(context)

@@ -20,9 +20,10 @@ import { type Commission, commissionOn } from './consignors/commission.ts'
 import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } from './events.ts'
 import { publishToSales } from './feed.ts'
 import { creditVoided } from './invoices/follow.ts'
+import { isExemptOn } from './invoices/inherit.ts'
 import { type Agreement, capCharges } from './rates/agreed-rates.ts'
 import { correctWinNotice } from './resale/notices.ts'
-import { isSecondOne, isTaxExempt } from './resale/offers.ts'
+import { isSecondOne } from './resale/offers.ts'
 import { tellBuyer } from './resale/outcome.ts'
 import { findPayerId } from './shared-bills.ts'
 import { computeCharges, type PurchaseCharges } from './tax/classes.ts'
@@ -105,8 +106,9 @@ export function chargesFor(
   const { charges: ofSale, kind } = book.header
   if (kind === 'auction') return { premium: 0, tax: 0, fee: 0, taxBasisPoints: 0 }
   if (ofSale === undefined) return undefined
-  const ofLot = chargesOn(capCharges(book, ofSale, agreement, price), lotFee, className)
-  const isExempt = isTaxExempt(book, bidderId)
+  const agreed = chargesOn(capCharges(book, ofSale, agreement, price), lotFee, className)
+  const ofLot = book.isTraced && agreed.lotClass?.marginScheme ? { ...agreed, taxesFee: true } : agreed
+  const isExempt = isExemptOn(book, auctionId, bidderId)
   const basisPoints = findOwnPremium(book, auctionId, bidderId)
   if (basisPoints === undefined) return computeCharges(ofLot, price, isExempt)
   const charges = computeCharges({ ...ofLot, premium: [{ from: 0, basisPoints }] }, price, isExempt)
@@ -199,6 +201,7 @@ export function writePurchase(
     chargeClass,
     commissionTax,
     premiumBasisPoints,
+    taxesFee: charges?.taxesFee,
   } as PurchaseFacts)
   return book.purchase(id) as Purchase
 }

@@ -1,4 +1,5 @@
 /** The results of reading a book and its purchases. */
+
 import {
   added,
   count,
@@ -16,12 +17,13 @@ import type { DomainState } from '../../core/domain.ts'
 import { saleStaff } from '../../engine/auctions/sales/commands.ts'
 import { type Disclosure, disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import type { Book, Purchase } from './book.ts'
-import { hasTestPayment, isPrepaid } from './cards/cover.ts'
+import { findPaymentState, hasTestPayment, isPrepaid } from './cards/cover.ts'
 import { isMarketplaceBook } from './consignors/platform-fee.ts'
-import { headerShape, purchaseShape, purchaseTaxShape } from './events.ts'
+import { headerShape, purchaseShape, purchaseTaxShape, taxesFee } from './events.ts'
 import { givingOf } from './giving/giving.ts'
 import { bookId, recordId } from './ids.ts'
 import { findInvoicing } from './invoices/follow.ts'
+import { paymentState } from './invoices/view.ts'
 import { describeSharing } from './shared-bills.ts'
 
 export const bookViewCodec = message('book', {
@@ -66,6 +68,8 @@ export const purchaseViewCodec = message('purchase', {
   testPayment: added(mark),
   ...purchaseTaxShape,
   sharedWith: added(list(id<SubjectId>())),
+  taxesFee,
+  payment: added(paymentState),
 })
 export type PurchaseView = ValueOf<typeof purchaseViewCodec>
 
@@ -94,5 +98,6 @@ export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
     ...(isPrepaid(book, purchase) && { prepaid: true as const }),
     ...(hasTestPayment(book, purchase) && { testPayment: true as const }),
     ...findInvoicing(book, purchase),
+    payment: findPaymentState(book, purchase),
   }
 }

@@ -12,9 +12,13 @@ import type { DomainState, StreamEvent, StreamKinds } from '../../core/domain.ts
 import { countShownTax } from '../../engine/auctions/sales/charge-classes.ts'
 import type { Purchase } from '../billing/book.ts'
 import { bookIdOfAuction, bookIdOfRecord } from '../billing/ids.ts'
+import { invoicesOf } from '../billing/invoices/invoice.ts'
+import { addShares, noShare } from '../billing/invoices/shares.ts'
 
 export interface Table<Name extends TableName> {
   readonly kind: keyof StreamKinds
+  /** Streams that are scanned afterwards. The first kind then has one stream, whose key is empty. */
+  readonly laterKind?: keyof StreamKinds
   /** Whether its rows need history that the house removes by age. */
   readonly expires: boolean
   /** `undefined`: the event is not in this table. */
@@ -23,7 +27,7 @@ export interface Table<Name extends TableName> {
     state: DomainState,
     group: number,
     position: number,
-  ): TableRecord<Name> | undefined
+  ): TableRecord<Name> | readonly TableRecord<Name>[] | undefined
 }
 
 type Deal = Extract<StreamEvent, { type: 'sale_made' | 'sale_undone' }>
@@ -105,6 +109,41 @@ function billOf(event: StreamEvent, state: DomainState): TableRecord<'bills'> | 
   }
   // The winner of a reverse auction supplies, and its owner pays.
   return auction?.format.direction === 'falling' ? { ...bill, buyer: bill.seller, seller: bill.buyer } : bill
+}
+
+/** A credit note that cancels a lot ends its allowances too, because the lot's `undone` row has its full amounts. */
+function listAllowances(event: StreamEvent, { books }: DomainState): TableRecord<'charges'>[] {
+  if (event.type !== 'line_reduced' && event.type !== 'credit_note_issued') return []
+  const book = books.getAny(event.bookId)
+  const earlier = invoicesOf(book).byId.get(event.invoiceId)?.reductions ?? []
+  const isEnd = event.type === 'credit_note_issued'
+  const reductions = isEnd ? earlier.filter(({ position }) => event.positions.includes(position)) : [event]
+  return reductions.flatMap((reduction) => {
+    const purchase = book.purchase(reduction.lineId)
+    if (purchase === undefined) return []
+    const { auctionId: auction, currency, id, payeeId, payerId, title } = purchase
+    const { fee, premium, price, tax } = addShares(noShare, reduction, isEnd ? 1 : -1)
+    return {
+      time: event.atMs,
+      what: 'allowance',
+      auction,
+      seller: payeeId,
+      buyer: payerId,
+      quantity: undefined,
+      currency,
+      hammerPrice: price,
+      title,
+      premium,
+      tax,
+      fee,
+      taxPercent: formatTaxRate(purchase),
+      purchase: id,
+      payer: payerId,
+      payee: payeeId,
+      consignor: undefined,
+      commission: undefined,
+    }
+  })
 }
 
 function bidOf(event: StreamEvent, { auctions }: DomainState): TableRecord<'bids'> | undefined {
@@ -194,6 +233,12 @@ function actOf(
 export const tables: { readonly [Name in TableName]: Table<Name> } = {
   sales: { kind: 'sales', expires: false, recordOf: saleOf },
   bills: { kind: 'sales', expires: true, recordOf: billOf },
+  charges: {
+    kind: 'sales',
+    laterKind: 'billing',
+    expires: true,
+    recordOf: (event, state) => billOf(event, state) ?? listAllowances(event, state),
+  },
   bids: { kind: 'auction', expires: true, recordOf: bidOf },
   'sealed-bids': { kind: 'dossier', expires: true, recordOf: sealedBidOf },
   deposits: { kind: 'sales', expires: false, recordOf: depositOf },

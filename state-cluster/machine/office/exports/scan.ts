@@ -52,6 +52,7 @@ const query = record('export', {
     trades: 6,
     acts: 7,
     'sealed-bids': 8,
+    charges: 9,
   }),
   fromMs: count,
   toMs: count,
@@ -100,13 +101,9 @@ function run(source: ReadSource, args: Query): Page | undefined {
   const columns = Object.keys(exportTables[args.table])
   const rows: unknown[] = []
   const next = scan(source, args, { ...start, floor }, ({ event, position }) => {
-    const found: Readonly<Record<string, unknown>> | undefined = table.recordOf(
-      event,
-      state,
-      args.groupId,
-      position,
-    )
-    if (found !== undefined) rows.push(columns.map((column) => found[column]))
+    const found = table.recordOf(event, state, args.groupId, position) ?? []
+    for (const one of [found].flat() as Readonly<Record<string, unknown>>[])
+      rows.push(columns.map((column) => one[column]))
   })
   return { rows: JSON.stringify(rows), timeline, head, ...(next && { next }) }
 }
@@ -119,12 +116,13 @@ function scan(
   visit: (placed: PlacedEvent) => void,
 ): ExportCursor | undefined {
   const { auctions, group, past, retention } = source.state
-  const { kind } = tables[table]
+  const { kind: firstKind, laterKind = firstKind } = tables[table]
   // Stamps rise with positions unless house time was shifted.
   const isOrdered = group.shifts === 0
-  const mayBeRemoved = (kind === 'auction' || kind === 'dossier') && retention.removed.position > 0
+  const mayBeRemoved = (firstKind === 'auction' || firstKind === 'dossier') && retention.removed.position > 0
   let { floor, key, position } = start
   for (let left = limit; left > 0; ) {
+    const kind = key === '' ? firstKind : laterKind
     const isRemoved = mayBeRemoved && auctions.endOfRemoved(key as AuctionId) !== undefined
     const events =
       isRemoved || isPractice(key)
@@ -139,7 +137,7 @@ function scan(
     }
     if (end === -1 && events.length === left) break
     // A space sorts before every character of an id.
-    const following = past.keyFrom(kind, `${key} `)
+    const following = past.keyFrom(laterKind, `${key} `)
     if (following === undefined) return undefined
     key = following
     position = 0

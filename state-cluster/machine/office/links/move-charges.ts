@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/spec.md COUPLE4 to COUPLE6.
  */
+
 import { purchasesPerStep } from '../../../../protocol/billing/resale-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
@@ -10,9 +11,10 @@ import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { type Book, isLive, type Purchase } from '../billing/book.ts'
 import { isPrepaid } from '../billing/cards/cover.ts'
 import { cancelLine, retax, writeLine } from '../billing/giving/lines.ts'
+import { asOneCorrection } from '../billing/invoices/cancel.ts'
 import type { InvoiceLineAdded } from '../billing/invoices/events.ts'
 import { invoicesOf, type Line } from '../billing/invoices/invoice.ts'
-import { applyChanges, findCharges } from '../billing/resale/corrections.ts'
+import { applyChanges, findMovedCharges } from '../billing/resale/corrections.ts'
 
 export type Charge = Purchase | InvoiceLineAdded
 
@@ -78,22 +80,25 @@ export function moveCharges(
   why: { readonly by: SubjectId; readonly reason: string },
 ): Reply {
   const { bidderId } = to
-  const isTaxedAlike = ({ payerId }: Charge) => book.paddleOf(payerId)?.isTaxExempt === to.isTaxExempt
+  const keepsTax = ({ payerId }: Charge) =>
+    book.isTraced || book.paddleOf(payerId)?.isTaxExempt === to.isTaxExempt
   const purchases = all.filter(isPurchase)
   const changes = purchases.slice(0, purchasesPerStep).flatMap((old) => {
-    const charges = findCharges(book, old, bidderId, old.price)
+    const charges = findMovedCharges(book, old, bidderId)
     return 'ok' in charges ? [] : [{ old, bidderId, price: old.price, charges }]
   })
-  const reply = applyChanges(context, book, changes, { ...why, isMerge: true })
-  if (purchases.length > purchasesPerStep) return reply
-  for (const line of all) {
-    if (isPurchase(line)) continue
-    cancelLine(context, book, line, why)
-    writeLine(context, book, to, {
-      ...line,
-      ...(!isTaxedAlike(line) && retax(book, line, to)),
-      replaces: line.id,
-    })
-  }
-  return reply
+  return asOneCorrection(context, book, () => {
+    const reply = applyChanges(context, book, changes, { ...why, isMerge: true })
+    if (purchases.length > purchasesPerStep) return reply
+    for (const line of all) {
+      if (isPurchase(line)) continue
+      cancelLine(context, book, line, why)
+      writeLine(context, book, to, {
+        ...line,
+        ...(!keepsTax(line) && retax(book, line, to)),
+        replaces: line.id,
+      })
+    }
+    return reply
+  })
 }

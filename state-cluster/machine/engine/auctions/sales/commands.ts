@@ -39,6 +39,7 @@ export const charges: Codec<Charges> = record('charges', {
   feePerLot: number,
   commissionTaxBasisPoints: added(number),
   classes: added(list(chargeClass)),
+  taxesFee: added(flag),
 })
 
 /** A bidder who has deposited at least `least` may owe `multiple` times the deposit. */

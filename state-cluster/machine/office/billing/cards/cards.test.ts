@@ -81,7 +81,8 @@ describe('attempts', () => {
     room.sell('1', 'ann')
     const invoice = room.invoice('ann')
     expect(room.charge(invoice).outcome).toBe('no_card')
-    const payBy = (room.problems()[0]?.atMs as number) + payWithinMs
+    expect(room.problems()).toEqual([])
+    const payBy = room.atMs + payWithinMs
     room.pass(5_000).saveCard('ann')
     const attempt = room.charge(invoice)
     room.report(attempt, 'declined', { reason: 'Expired card' })

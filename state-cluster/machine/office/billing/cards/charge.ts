@@ -21,13 +21,14 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
 import { bookId, recordId } from '../ids.ts'
 import { provider } from '../invoices/events.ts'
-import { type Invoice, listPooledInvoices } from '../invoices/invoice.ts'
+import { type Invoice, invoicesOf, listPooledInvoices } from '../invoices/invoice.ts'
 import { listSharers } from '../shared-bills.ts'
 import { type ChargeDecided, person, reason, reference, target } from './commands.ts'
 import { dueFor, findParking, lotOf } from './cover.ts'
 import { type AttemptRecorded, attemptKind, attemptRecorded, reportedCodes } from './events.ts'
 import { type Attempt, cardsOf, hasLeft, isUndecided, type Payment } from './records.ts'
 import { compact, invoiceFor, purchasesFor, viewAttempt } from './views.ts'
+import { listHolders } from './whereabouts.ts'
 
 type BeginCharge = CommandOf<'begin_charge'>
 
@@ -82,13 +83,15 @@ const listOpenInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
 export const sumOpenInvoices = (book: Book, payerId: SubjectId): Amount =>
   listOpenInvoices(book, payerId).reduce((sum, { balance }) => addCapped(sum, balance), 0)
 
-function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void' | 'paid' {
+function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void' | 'paid' | 'parked' {
   const invoice = invoiceFor(book, command)
   const purchase = book.purchase(command.purchaseId ?? '')
   const payerId = (purchase ?? invoice?.issued)?.payerId
   if (payerId === undefined || isPractice(book.id)) return 'not_found'
   if (purchase ? !isLive(purchase) : invoice?.status === 'credited') return 'void'
   const amount = purchase ? dueFor(book, purchase) : (invoice as Invoice).balance
+  const isLost = invoicesOf(book).lost.has(purchase?.id ?? '')
+  if (amount <= 0 && (isLost || (invoice?.writtenOff ?? 0) > 0)) return 'parked'
   if (amount > 0 && command.isWholeBill) {
     const purchases = listOpenInvoices(book, payerId).flatMap(({ id }) =>
       purchasesFor(book, { invoiceId: id }),
@@ -133,7 +136,8 @@ function decide(
   const lots = new Set(live.map(lotOf))
   if (payments.some((one) => isBeingRefunded(one) && [...one.lots].some((lot) => lots.has(lot))))
     return { outcome: 'in_progress' }
-  if (kind === 'charge' && payments.some((one) => wasTakenBack(one, debt))) return { outcome: 'taken_back' }
+  if (kind === 'charge' && payments.some((one) => wasTakenBack(book, one, debt)))
+    return { outcome: 'taken_back' }
 
   // A buyer who saves a card for a sale agrees to charges of that card, which only Stripe invoices use.
   const usesSavedCard = provider === 'stripe' && purchaseId === undefined
@@ -181,12 +185,11 @@ const isBeingRefunded = ({ returns }: Payment): boolean =>
  * Whether a refund or dispute took back a payment for this debt. A later sale of the same lot is a new debt,
  * and does not count.
  */
-function wasTakenBack(
-  { invoiceId, lots, recorded, returns }: Payment,
-  { invoice, purchases }: Debt,
-): boolean {
+function wasTakenBack(book: Book, payment: Payment, { invoice, purchases }: Debt): boolean {
+  const { invoiceId, lots, recorded, returns } = payment
   const isForInvoice =
-    recorded.purchaseId === undefined && invoiceId !== undefined && invoiceId === invoice?.id
+    (recorded.purchaseId === undefined && invoiceId !== undefined && invoiceId === invoice?.id) ||
+    (book.isTraced && listHolders(book, payment).some(([holder]) => holder === invoice))
   return returns.some(
     ({ begunAtMs, last }) =>
       last.wasOwed &&

@@ -4,12 +4,16 @@
  * Money follows its payer and its lot, not its purchase. So a payment for a purchase that was voided covers the same buyer's next
  * purchase of that lot. Source: docs/reference/spec.md CARD4, CARD5, CARD8.
  */
+
+import { judgePayment, type PaymentState } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
+import { sumGross } from '../invoices/shares.ts'
 import { nameLot } from './lots.ts'
 import { cardsOf, heldOf, type Payment } from './records.ts'
+import { listHeldPayments, listHolders } from './whereabouts.ts'
 
 export const lotOf = ({ auctionId, bookId }: Pick<Purchase, 'auctionId' | 'bookId'>): string =>
   nameLot(bookId, auctionId)
@@ -94,9 +98,14 @@ export function dueFor(book: Book, { id, payerId, total }: Purchase): Amount {
   return Math.max(0, Math.min(left, invoiceOf(book, id)?.balance ?? left))
 }
 
-/** Whether a purchase is paid: on its invoice, or ahead of it. */
-export function isPaid(book: Book, purchase: Purchase): boolean {
-  return (invoiceOf(book, purchase.id)?.balance ?? 1) <= 0 || isPrepaid(book, purchase)
+/** Whether a purchase is paid, on its invoice or ahead of it, or why nothing is owed for it. */
+export function findPaymentState(book: Book, purchase: Purchase): PaymentState {
+  const { lost, placements } = invoicesOf(book)
+  if (lost.has(purchase.id)) return 'lost'
+  const placed = placements.get(purchase.id)
+  const state =
+    placed && judgePayment(placed.invoice, purchase.total, sumGross(placed.invoice.leftOf(placed.position)))
+  return state !== 'credited' && isPrepaid(book, purchase) ? 'paid' : (state ?? 'unpaid')
 }
 
 /** Whether a provider has paid for this purchase by itself, so that its invoice may be missing or still open. */
@@ -107,13 +116,12 @@ export function isPrepaid(book: Book, purchase: Purchase): boolean {
 
 /** Whether a test payment counts towards a purchase, by itself or on its invoice. */
 export function hasTestPayment(book: Book, purchase: Purchase): boolean {
-  const payments = cardsOf(book).byPayer.get(purchase.payerId)?.payments ?? []
-  return payments.some(
-    ({ invoiceId, lots, net, recorded }) =>
-      recorded.livemode === false &&
-      net > 0 &&
-      (invoiceId === undefined ? lots.has(lotOf(purchase)) : invoiceId === invoiceOf(book, purchase.id)?.id),
-  )
+  if (!book.hasProviderEvents) return false
+  const ahead = cardsOf(book).byPayer.get(purchase.payerId)?.payments ?? []
+  return [
+    ...ahead.filter((one) => heldOf(one) > 0 && one.lots.has(lotOf(purchase))),
+    ...listHeldPayments(book, invoiceOf(book, purchase.id)?.id ?? ''),
+  ].some(({ recorded }) => recorded.livemode === false)
 }
 
 /** The prepayments that will go on the payer's next invoice. */
@@ -132,7 +140,15 @@ export function prepaidBy(book: Book, payerId: SubjectId): Amount {
 export const isPrepayment = (payment: Payment): boolean => !payment.isUnmatched && heldOf(payment) > 0
 
 /** The part of a payment that can go back without leaving anything unpaid. */
-export function spareOf(book: Book, { invoiceId, net, recorded }: Payment): Amount {
+export function spareOf(book: Book, payment: Payment): Amount {
+  const { invoiceId, net, recorded } = payment
+  if (book.isTraced && invoiceId !== undefined) {
+    const spare = listHolders(book, payment).reduce(
+      (sum, [{ id, issued }, held]) => sum + Math.min(held, coverOf(book, issued.payerId).spare.get(id) ?? 0),
+      0,
+    )
+    return Math.max(0, Math.min(net, spare))
+  }
   const invoice = invoiceId === undefined ? undefined : invoicesOf(book).byId.get(invoiceId)
   const { spare } = coverOf(book, invoice?.issued.payerId ?? recorded.payerId)
   return Math.max(0, Math.min(net, spare.get(invoiceId ?? recorded.id) ?? 0))

@@ -5,7 +5,7 @@
  * Source: docs/reference/spec.md CARD6.
  */
 
-import { count, optional, text, word } from '../../../../../lib/wire/codec.ts'
+import { added, count, optional, text, word } from '../../../../../lib/wire/codec.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
@@ -21,6 +21,7 @@ import { type ReturnRecorded, returnCodes, returnRecorded } from './events.ts'
 import { applyPrepayments } from './pay.ts'
 import { cardsOf, hasLeft, type Payment, type Return } from './records.ts'
 import { compact, viewReturn } from './views.ts'
+import { listHolders, measureRefundable } from './whereabouts.ts'
 
 const decided = (outcome: ReturnDecided['outcome'], record?: Return): Reply => ({
   ...{ ok: true, type: 'return_decided', outcome },
@@ -46,8 +47,10 @@ const beginRefundCommand = declareCommand('begin_refund', 307, {
   request: text(512),
   reason,
   by: optional(person),
+  /** The invoice that the cashier has open. Default: the one that the payment was made for. */
+  invoiceId: added(recordId),
 }).as({
-  feature: 'cards',
+  feature: ({ invoiceId }) => (invoiceId === undefined ? 'cards' : 'traced_money'),
   mayRepeat: true,
   run(context, command) {
     const { balance, by, reason, request } = command
@@ -56,15 +59,18 @@ const beginRefundCommand = declareCommand('begin_refund', 307, {
       if (payment === undefined) return decided('not_found')
       const known = payment.returns.find(({ last }) => last.request === request)
       if (known !== undefined) return decided('repeated', known)
-      const invoice = invoiceOfPayment(book, payment)
+      const named = invoicesOf(book).byId.get(command.invoiceId ?? '')
+      const invoice = named ?? invoiceOfPayment(book, payment)
       if (balance !== undefined && balance !== invoice?.balance) return decided('balance_changed')
       const amount = command.amount ?? spareOf(book, payment)
       if (amount === 0) return decided('nothing')
-      // A reissued invoice has passed its money on, and takes it back for the refund.
-      const held = invoice && invoice.held + (invoice.replacedBy?.held ?? 0)
+      // Before `traced_money`, only a reissued invoice takes back the money that it has passed on.
+      const held = book.isTraced
+        ? measureRefundable(book, payment)
+        : invoice && invoice.held + (invoice.replacedBy?.held ?? 0)
       if (amount > Math.min(payment.net, held ?? amount)) return decided('too_much')
       const refund = compact({ amount, status: 'requested', request, reason, by })
-      return decided('recorded', writeReturn(context, book, payment, undefined, refund))
+      return decided('recorded', writeReturn(context, book, payment, undefined, refund, named))
     })
   },
 })
@@ -118,12 +124,14 @@ const recordReturnCommand = declareCommand('record_return', 308, {
 
 type Change = Pick<ReturnRecorded, 'amount' | 'status'> & Partial<ReturnRecorded>
 
+/** The money comes off `preferred` before other invoices that hold it. */
 export function writeReturn(
   context: ApplyContext,
   book: Book,
   payment: Payment,
   known: Return | undefined,
   change: Change,
+  preferred?: Invoice,
 ): Return {
   const { amount, status } = change
   const { currency, id: paymentId, livemode, method, payerId, provider, purchaseId } = payment.recorded
@@ -139,7 +147,9 @@ export function writeReturn(
   const returned = cardsOf(book).returns.get(source) as Return
   const invoice = invoiceOfPayment(book, payment)
   if (invoice === undefined) applyPrepayments(context, book, payerId)
-  else if (moved !== 0 && amount <= amountMax - largestSumRaisedBy(invoice, moved)) {
+  else if (book.isTraced) {
+    if (moved !== 0) putReturnOnInvoices(context, book, returned, invoice, preferred)
+  } else if (moved !== 0 && amount <= amountMax - largestSumRaisedBy(invoice, moved)) {
     if (moved > 0) recallCredit(context, book, invoice, amount - invoice.held)
     const undoes = moved < 0 && returned.isOnInvoice ? true : undefined
     const kind = moved > 0 ? 'refund' : 'payment'
@@ -150,6 +160,70 @@ export function writeReturn(
     cardsOf(book)
   }
   return returned
+}
+
+/** Takes credit first, so that no paid invoice opens needlessly. What no invoice holds any more is owed on `fallback`. */
+function splitReturn(
+  book: Book,
+  { last, payment }: Return,
+  fallback: Invoice,
+  preferred?: Invoice,
+): Map<Invoice, number> {
+  const holders = listHolders(book, payment).sort(
+    ([one], [other]) => Number(other === preferred) - Number(one === preferred),
+  )
+  const split = new Map<Invoice, number>()
+  let rest = last.amount
+  const take = (invoice: Invoice, most: number): void => {
+    const taken = split.get(invoice) ?? 0
+    const amount = Math.min(rest, most - taken)
+    if (amount <= 0) return
+    split.set(invoice, taken + amount)
+    rest -= amount
+  }
+  for (const [invoice, held] of holders) take(invoice, Math.min(held, -invoice.balance))
+  for (const [invoice, held] of holders) take(invoice, held)
+  take(holders[0]?.[0] ?? fallback, last.amount)
+  return split
+}
+
+/** Takes a refund or a lost dispute off the invoices that hold the payment's money, or gives a failed one back to them. */
+function putReturnOnInvoices(
+  context: ApplyContext,
+  book: Book,
+  returned: Return,
+  first: Invoice,
+  preferred?: Invoice,
+): void {
+  const { amount: whole, by, id: source, method, moved } = returned.last
+  const { byId, payments } = invoicesOf(book)
+  const undoes = moved < 0 && returned.isOnInvoice ? true : undefined
+  const listTaken = () =>
+    payments
+      .filter((one) => one.source === source && one.kind === 'refund')
+      .map(({ amount, invoiceId }) => [byId.get(invoiceId) as Invoice, amount] as const)
+  const split =
+    moved > 0
+      ? [...splitReturn(book, returned, first, preferred)]
+      : undoes
+        ? listTaken()
+        : [[first, whole] as const]
+  const kind = moved > 0 ? 'refund' : 'payment'
+  // Buyers see the reason for a refund on their invoice, but not the provider's words.
+  const reason = by !== undefined && moved > 0 ? returned.last.reason : undefined
+  let partOf: string | undefined
+  for (const [invoice, amount] of split) {
+    if (amount > amountMax - largestSumRaisedBy(invoice, moved)) continue
+    const { id } = writePayment(
+      context,
+      book,
+      invoice,
+      compact({ kind, amount, method, source, undoes, by, reason, partOf }),
+    )
+    partOf ??= id
+  }
+  for (const [{ issued }] of split) settleAccount(context, book, issued.payerId)
+  cardsOf(book)
 }
 
 /** A refund raises the refunded sum and the balance, and a failed refund raises the money held. All must stay exact. */

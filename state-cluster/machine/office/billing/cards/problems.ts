@@ -21,7 +21,7 @@ import { holderIn } from '../view.ts'
 import { updateAttempt } from './charge.ts'
 import { reason } from './commands.ts'
 import { livePurchasesOf, mayBeFor, spareOf } from './cover.ts'
-import { problemResolved, resolutionAction } from './events.ts'
+import { type AttemptRecorded, problemResolved, resolutionAction } from './events.ts'
 import { writeReturn } from './give-back.ts'
 import { applyPrepayments, putOnInvoice } from './pay.ts'
 import { cardsOf, heldOf, isUndecided, type Payment, type Return } from './records.ts'
@@ -35,6 +35,7 @@ import {
   latestAttempts,
   viewAbout,
 } from './views.ts'
+import { listHolders, measureRefundable } from './whereabouts.ts'
 
 type ResolveProblem = CommandOf<'resolve_problem'>
 
@@ -42,6 +43,12 @@ type Problem = Omit<PaymentProblemView, 'paddle' | 'disclosure' | 'invoiceNumber
 
 const returning = ({ recorded }: Payment): ResolutionAction[] =>
   recorded.provider === 'stripe' ? ['refund', 'refunded', 'dismiss'] : ['refunded', 'dismiss']
+
+/** A guest who never saved a card simply has an unpaid invoice. A card that Stripe could not find has a reason. */
+const hasNoSavedCard = ({ provider, purchaseId, reason, status }: AttemptRecorded): boolean =>
+  (status === 'no_card' || status === 'no_consent') &&
+  provider === 'stripe' &&
+  (purchaseId ?? reason) === undefined
 
 /** Yields a payer's payment problems, including those that staff have dismissed. */
 function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
@@ -51,6 +58,7 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
     const { last } = attempt
     const isStuck = isUndecided(attempt) && (last.kind === 'charge' || last.status === 'pending')
     if (!isStuck && !(latest.has(attempt) && isStillOwed(book, last))) continue
+    if (book.isTraced && hasNoSavedCard(last)) continue
     const details = compact({
       invoiceId: invoiceFor(book, last)?.id,
       reason: last.reason,
@@ -115,16 +123,19 @@ function findOfReturn(book: Book, returned: Return): Problem[] {
   if (status === 'requested') return [{ ...about, kind: 'refund_pending', actions: ['refunded', 'dismiss'] }]
   if (status !== 'failed') return []
   const invoice = invoicesOf(book).byId.get(payment.invoiceId ?? '')
+  const invoices = book.isTraced ? listHolders(book, payment).map(([one]) => one) : invoice ? [invoice] : []
   const wasRetried =
     payment.returns.findLast((one) => one.last.kind === 'refund') !== returned ||
-    invoice?.acts.some(
-      (act) =>
-        act.type === 'payment_recorded' &&
-        !invoice.undone.has(act.id) &&
-        act.kind === 'refund' &&
-        !act.source &&
-        act.method !== 'credit' &&
-        act.atMs > last.atMs,
+    invoices.some(({ acts, undone }) =>
+      acts.some(
+        (act) =>
+          act.type === 'payment_recorded' &&
+          !undone.has(act.id) &&
+          act.kind === 'refund' &&
+          !act.source &&
+          act.method !== 'credit' &&
+          act.atMs > last.atMs,
+      ),
     )
   return wasRetried ? [] : [{ ...about, kind: 'refund_failed', actions: returning(payment) }]
 }
@@ -217,11 +228,22 @@ export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, 
         const status = action === 'refunded' ? 'succeeded' : 'failed'
         writeReturn(context, book, returned.payment, returned, { amount, status })
       } else if (action !== 'dismiss') {
-        const payment =
-          returned?.payment ?? payments.get(id) ?? byInvoice.get(id)?.findLast(({ net }) => net > 0)
-        if (payment === undefined || payment.net <= 0) return refuse('terms_invalid')
+        const invoice = invoicesOf(book).byId.get(id)
+        const overpaid = book.isTraced
+          ? invoice && findOverpayment(book, invoice)?.payment
+          : byInvoice.get(id)?.findLast(({ net }) => net > 0)
+        const payment = returned?.payment ?? payments.get(id) ?? overpaid
+        const most = payment && book.isTraced ? measureRefundable(book, payment) : (payment?.net ?? 0)
+        if (payment === undefined || most <= 0) return refuse('terms_invalid')
         const status = action === 'refund' ? 'requested' : 'succeeded'
-        writeReturn(context, book, payment, undefined, { amount: Math.min(amount, payment.net), status, by })
+        writeReturn(
+          context,
+          book,
+          payment,
+          undefined,
+          { amount: Math.min(amount, most), status, by },
+          invoice,
+        )
       }
       note()
       return { ok: true, type: 'done' }

@@ -1,13 +1,23 @@
 /** Builds the views of attempts, provider payments and the standing of a purchase, and what they add to an invoice. */
+
 import { type Book, isLive, type Purchase } from '../book.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
 import type { PaymentRecorded } from '../invoices/events.ts'
+import { fundsOf, listFunds, type Origin } from '../invoices/funds.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
-import type { InvoiceView, PaymentView } from '../invoices/view.ts'
-import { coverOf, dueFor, findParking, invoiceOf, lotOf, purchasesOn, spareOf } from './cover.ts'
+import type { FundView, InvoiceView, PaymentView } from '../invoices/view.ts'
+import { coverOf, dueFor, findParking, invoiceOf, isPrepaid, lotOf, purchasesOn, spareOf } from './cover.ts'
 import type { AttemptRecorded } from './events.ts'
 import { packLots } from './lots.ts'
 import { type Attempt, cardsOf, hasLeft, movesNoMoney, type Payment, type Return } from './records.ts'
 import type { AttemptView, ProviderPaymentView, PurchaseStanding, ReturnView } from './view.ts'
+import {
+  findProviderPayment,
+  isFromStripe,
+  listHeldPayments,
+  listHolders,
+  measureRefundable,
+} from './whereabouts.ts'
 
 type Compact<Fields> = {
   [Name in keyof Fields as undefined extends Fields[Name] ? never : Name]: Fields[Name]
@@ -76,7 +86,9 @@ export function viewProviderPayment(book: Book, payment: Payment): ProviderPayme
 export function viewStanding(book: Book, purchase: Purchase): PurchaseStanding {
   const { hasConsent, id, payerId } = purchase
   const { attempts = [], payments = [] } = cardsOf(book).byPayer.get(payerId) ?? {}
-  const invoiceId = invoiceOf(book, id)?.id
+  const { id: invoiceId, writtenOff = 0 } = invoiceOf(book, id) ?? {}
+  // An after-sale order must not deliver a lot that nobody paid for, or that is gone.
+  const isHeldBack = (writtenOff > 0 && !isPrepaid(book, purchase)) || invoicesOf(book).lost.has(id)
   const due = isLive(purchase) ? dueFor(book, purchase) : 0
   const unpaid = findParking(book, [purchase]) === undefined ? 'due' : 'parked'
   const isFor = (target: Target): boolean =>
@@ -85,11 +97,14 @@ export function viewStanding(book: Book, purchase: Purchase): PurchaseStanding {
       : target.purchaseId === id
   const attempt = attempts.findLast(({ last }) => isFor(last))
   return compact({
-    status: !isLive(purchase) ? 'void' : due === 0 ? 'paid' : unpaid,
+    status: !isLive(purchase) ? 'void' : isHeldBack ? 'parked' : due === 0 ? 'paid' : unpaid,
     ...{ due, hasConsent, invoiceId },
     attempt: attempt && viewAttempt(book, attempt),
     payments: payments
-      .filter((one) => one.lots.has(lotOf(purchase)) || isFor({ invoiceId: one.invoiceId ?? '' }))
+      .filter(
+        (one) =>
+          one.lots.has(lotOf(purchase)) || listHolders(book, one).some(([holder]) => holder.id === invoiceId),
+      )
       .map((one) => viewProviderPayment(book, one)),
   })
 }
@@ -120,7 +135,7 @@ export function cardStatusOf({ status }: AttemptRecorded): NonNullable<InvoiceVi
 
 /** The payment that made an invoice's refund due, if a provider took more than the invoice now asks for. */
 export function findOverpayment(book: Book, { balance, id, issued }: Invoice) {
-  const payment = cardsOf(book).byInvoice.get(id)?.at(-1)
+  const payment = (book.isTraced ? listHeldPayments(book, id) : cardsOf(book).byInvoice.get(id))?.at(-1)
   const amount = payment && balance < 0 ? (coverOf(book, issued.payerId).spare.get(id) ?? 0) : 0
   return payment && amount > 0 ? { payment, amount } : undefined
 }
@@ -130,11 +145,12 @@ export function viewCardsOn(
   invoice: Invoice,
 ): Pick<InvoiceView, 'card' | 'disputes' | 'overpaid'> {
   if (!book.hasProviderEvents) return {}
-  const { byInvoice, byPayer } = cardsOf(book)
+  const { byPayer } = cardsOf(book)
   const last = latestAttempts(byPayer.get(invoice.issued.payerId)?.attempts ?? []).findLast(
     ({ last }) => invoiceFor(book, last) === invoice && isStillOwed(book, last),
   )?.last
-  const disputes = (byInvoice.get(invoice.id) ?? [])
+  const disputes = listFunds(book, invoice.id)
+    .flatMap(({ origin }) => findProviderPayment(book, origin) ?? [])
     .flatMap(({ returns }) => returns)
     .flatMap(({ begunAtMs: at, last: { amount, dueAtMs: dueBy, id, reason, reference, status } }) =>
       status === 'open' || status === 'won' || status === 'lost'
@@ -149,7 +165,13 @@ export function viewCardsOn(
 }
 
 /** What a provider adds to a payment or a refund on an invoice. */
-export function viewSource(book: Book, { id, kind, source }: PaymentRecorded): Partial<PaymentView> {
+export function viewSource(book: Book, { id, kind, method, source }: PaymentRecorded): Partial<PaymentView> {
+  if (kind === 'refund' && method === 'card' && source === undefined)
+    return fundsOf(book)
+      .parts.get(id)
+      ?.some(([origin]) => isFromStripe(book, origin))
+      ? { unsent: true }
+      : {}
   const { payments, returns } = cardsOf(book)
   const returned = returns.get(source ?? '')
   const recorded = (returned?.payment ?? payments.get(id))?.recorded
@@ -164,3 +186,27 @@ export function viewSource(book: Book, { id, kind, source }: PaymentRecorded): P
   const chargeback = returned.last.kind === 'dispute' ? true : undefined
   return compact({ provider, simulated, livemode, status, reference, chargeback })
 }
+
+export function viewOrigin(book: Book, origin: Origin): Omit<FundView, 'amount' | 'returned'> {
+  const { atMs, id: paymentId, method, received, reference } = origin.first
+  const payment = findProviderPayment(book, origin)
+  return compact({
+    paymentId,
+    method,
+    at: payment?.recorded.atMs ?? received?.atMs ?? atMs,
+    reference,
+    transferId: findLegOfRecord(book, paymentId)?.transferId,
+    provider: payment?.recorded.provider,
+    simulated: payment && movesNoMoney(payment.recorded) ? true : undefined,
+    livemode: payment?.recorded.livemode,
+    refundable: payment && measureRefundable(book, payment),
+  })
+}
+
+/** A provider's payment stays listed after its money has moved on, because it can still be refunded from here. */
+export const viewFunds = (book: Book, invoiceId: string): FundView[] =>
+  listFunds(book, invoiceId)
+    .filter(
+      ({ held, origin, returned }) => held !== 0 || returned !== 0 || origin.providerPaymentId !== undefined,
+    )
+    .map(({ held, origin, returned }) => ({ ...viewOrigin(book, origin), amount: held, returned }))

@@ -8,6 +8,7 @@ import {
   count,
   id,
   mark,
+  optional,
   type RecordOf,
   text,
   type VariantOf,
@@ -22,7 +23,7 @@ import { type ChargedTax, chargedTax, countShownTax } from '../../../engine/auct
 import type { Book, BookPart, Purchase } from '../book.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
-import { received } from '../invoices/events.ts'
+import { received, signed } from '../invoices/events.ts'
 import { type CommissionTerms, commissionTerms } from './register.ts'
 import { keepSnapshot, type Snapshot } from './revisions.ts'
 
@@ -63,6 +64,13 @@ export const expenseRemoved = bookEvent('expense_removed', 290, {
 export const payoutRecorded = bookEvent('payout_recorded', 291, { ...payoutShape, received: added(received) })
 /** A payout that was keyed wrongly no longer counts. `id` and the amounts are those of the payout. */
 export const payoutUndone = bookEvent('payout_undone', 293, { ...payoutShape, reason: text(512) })
+/** The house no longer expects this much of what the consignor owes. A negative amount takes that back. */
+export const statementWrittenOff = bookEvent('statement_written_off', 294, {
+  consignorId,
+  amount: signed,
+  reason: text(512),
+  by: optional(id<SubjectId>()),
+})
 export const statementSettled = bookEvent('statement_settled', 292, settlementShape)
 export const statementNumbered = bookEvent('statement_numbered', 737, {
   consignorId,
@@ -77,6 +85,7 @@ export const accountEvents = [
   payoutRecorded,
   statementSettled,
   payoutUndone,
+  statementWrittenOff,
 ] as const
 
 declare module '../../../core/domain.ts' {
@@ -105,6 +114,8 @@ export class ConsignorAccount {
   readonly snapshots: Snapshot[] = []
   /** Payouts less repayments. */
   paidOut = 0
+  /** It exceeds the debt only until the end of the log entry in which the debt fell. */
+  writtenOff = 0
 
   constructor(id: SubjectId) {
     this.consignorId = id
@@ -114,8 +125,13 @@ export class ConsignorAccount {
     return this.sold - this.commission - this.expenseTotal - this.tax
   }
 
+  /** What the consignor owes, written off or not. */
+  get debt(): number {
+    return Math.max(0, this.paidOut - this.due)
+  }
+
   get balance(): number {
-    return this.due - this.paidOut
+    return this.due - this.paidOut + Math.min(this.writtenOff, this.debt)
   }
 }
 
@@ -167,6 +183,9 @@ class Accounts {
         account.paidOut -= event.kind === 'payout' ? event.amount : -event.amount
         break
       }
+      case 'statement_written_off':
+        this.open(event.consignorId).writtenOff += event.amount
+        break
       case 'statement_settled':
         this.open(event.consignorId).settlement = event
         this.noteIssued(event.consignorId, event.atMs)

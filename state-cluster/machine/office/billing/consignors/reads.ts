@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/spec.md CONSIGN1 to CONSIGN7.
  */
+
 import {
   added,
   type Codec,
@@ -17,6 +18,7 @@ import {
   record,
   text,
   type ValueOf,
+  word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
@@ -25,9 +27,12 @@ import { placedEvent } from '../../../core/events.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { chargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import { type Book, isLive } from '../book.ts'
-import { hasTestPayment, isPaid } from '../cards/cover.ts'
+import { findPaymentState, hasTestPayment } from '../cards/cover.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { received } from '../invoices/events.ts'
 import { formatNumber } from '../invoices/series.ts'
+import { paymentState } from '../invoices/view.ts'
+import { findRelease } from '../lot-moves.ts'
 import { readResales } from '../resale/offers.ts'
 import {
   type ConsignorAccount,
@@ -87,10 +92,11 @@ const accountCodec = message('account of a consignor', {
       isPaid: flag,
       tax: added(chargedTax),
       isMarginScheme: added(mark),
+      payment: added(paymentState),
     }),
   ),
   expenses: list(message('expense', { ...expenseShape, atMs: count, tax: added(chargedTax) })),
-  payouts: list(message('payout', { ...payoutShape, atMs: count })),
+  payouts: list(message('payout', { ...payoutShape, atMs: count, received: added(received) })),
   settlement: optional(message('settlement', { ...settlementShape, atMs: count })),
   sold: count,
   commission: count,
@@ -101,6 +107,7 @@ const accountCodec = message('account of a consignor', {
   tax: added(count),
   number: added(text()),
   revision: added(revisionView),
+  writtenOff: added(count),
 })
 export type ConsignorAccountView = ValueOf<typeof accountCodec>
 
@@ -108,6 +115,8 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
   const { balance, commission, consignorId, due, expenseTotal, paidOut, settlement, sold, terms } = account
   const lots = listSold(book, account).map((purchase) => {
     const { auctionId, commission, id: purchaseId, lot, price, title } = purchase
+    const state = findPaymentState(book, purchase)
+    const payment = state === 'paid' && hasTestPayment(book, purchase) ? 'unpaid' : state
     return {
       auctionId,
       ...(lot && { lot }),
@@ -117,7 +126,8 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
       commission,
       ...(purchase.commissionTax && !purchase.commissionTax.isIncluded && { tax: purchase.commissionTax }),
       ...(purchase.chargeClass?.marginScheme && { isMarginScheme: true as const }),
-      isPaid: isPaid(book, purchase) && !hasTestPayment(book, purchase),
+      isPaid: payment === 'paid',
+      payment,
     }
   })
   const revision = findRevision(book, [...account.snapshots, takeSnapshot(book, account)])
@@ -130,6 +140,7 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
     ...(account.tax > 0 && { tax: account.tax }),
     ...(account.number && { number: formatNumber(account.number) }),
     ...(revision && { revision }),
+    ...(account.writtenOff > 0 && { writtenOff: account.writtenOff }),
   }
 }
 
@@ -160,6 +171,7 @@ const namingLot = message('lot that names a consignor', {
   text: text(),
   matches: list(consignorId),
   isSold: flag,
+  outcome: added(word({ withdrawn: 1, returned: 2, carried: 3 })),
 })
 export type NamingLot = ValueOf<typeof namingLot>
 
@@ -210,6 +222,14 @@ const unlinkedPurchases = readOfGroup({
   },
 })
 
+/** What became of a lot that was not sold, if it is no longer waiting in this sale. */
+function findOutcome({ auctions }: DomainState, book: Book, auctionId: AuctionId): NamingLot['outcome'] {
+  const auction = auctions.get(auctionId)
+  const release = auction && findRelease(book, auction)
+  if (release !== undefined) return release.to === undefined ? 'returned' : 'carried'
+  return auction?.status === 'cancelled' ? 'withdrawn' : undefined
+}
+
 /** Among a page of a book's lots: those that name a consignor and were neither sold nor relisted, and how many have not ended. */
 const unsoldLots = readOfGroup({
   code: 292,
@@ -231,7 +251,8 @@ const unsoldLots = readOfGroup({
           : describeLot(state, book, auctionId)
       if (lot === undefined || (consignorId !== undefined && !lot.matches.includes(consignorId))) return []
       const title = (sales.draftOf(auctionId) ?? auctions.get(auctionId))?.terms.title ?? ''
-      return [{ ...lot, title, isSold: false }]
+      const outcome = findOutcome(state, book, auctionId)
+      return [{ ...lot, title, isSold: false, ...(outcome && { outcome }) }]
     })
     const open = ids.filter(
       (one) => sales.draftOf(one) !== undefined || auctions.inMemory(one)?.hasEnded === false,

@@ -7,12 +7,13 @@
  * | remove_expense | done | expense_removed, unless it is gone |
  * | record_payout | payout · terms_invalid · reference_used · over_balance · limit_exceeded | payout_recorded, unless it is a repeat |
  * | undo_payout | done · state_changed (it is gone) · terms_invalid (it is part of a transfer) · limit_exceeded | payout_undone |
+ * | write_off_statement | done · balance_changed · state_changed (nothing is owed, or nothing is written off) | statement_written_off |
  * | settle_statement | done · terms_invalid | statement_numbered, once; statement_settled, unless the statement is the recorded one |
  *
  * Source: docs/reference/spec.md CONSIGN4 to CONSIGN6.
  */
 
-import { added, count, id, mark, number, text } from '../../../../../lib/wire/codec.ts'
+import { added, count, flag, id, mark, number, optional, text } from '../../../../../lib/wire/codec.ts'
 import { isTaxRate } from '../../../../../protocol/charges.ts'
 import { isNonce } from '../../../../../protocol/commitments.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
@@ -24,8 +25,10 @@ import { refuse } from '../../../core/refuse.ts'
 import { countShownTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts'
+import { compact } from '../cards/views.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import { bookId, recordId } from '../ids.ts'
+import { received, signed } from '../invoices/events.ts'
 import { numbersStatements, takeNumber } from '../invoices/series.ts'
 import { measureExpenseCapacity, taxExpense } from '../tax/expense-tax.ts'
 import {
@@ -36,11 +39,13 @@ import {
   expenseFields,
   expenseRemoved,
   findAccount,
+  listAccounts,
   payoutFields,
   payoutRecorded,
   payoutUndone,
   statementNumbered,
   statementSettled,
+  statementWrittenOff,
 } from './accounts.ts'
 
 const done = { ok: true, type: 'done' } as const
@@ -114,16 +119,23 @@ const recordPayoutCommand = declareBookCommand(
   'record_payout',
   292,
   { consignorId, ...payoutFields },
-  { again: added(mark) },
+  {
+    again: added(mark),
+    received: added(received),
+    /** A payout counts even if it is more than is due. The rest is then the consignor's debt. */
+    overpays: added(mark),
+  },
 ).as({
-  feature: ({ again }) => (again ? 'corrections' : 'invoices'),
+  feature: ({ again, overpays, received }) =>
+    (overpays ?? received) ? 'traced_money' : again ? 'corrections' : 'invoices',
   run(context, command) {
-    const { amount, consignorId, kind, method, reference, subject: by } = command
+    const { amount, consignorId, kind, method, overpays, received, reference, subject: by } = command
     const { books, limits } = context.state
     return withStaffBook(
       context,
       command,
-      inAccount(context, command, (book, { balance, payouts }) => {
+      inAccount(context, command, (book, account) => {
+        const { balance, debt, payouts } = account
         if (amount === 0) return refuse('terms_invalid')
         const earlier =
           reference === '' || command.again ? undefined : payouts.find((one) => one.reference === reference)
@@ -131,10 +143,15 @@ const recordPayoutCommand = declareBookCommand(
           const isRepeat = earlier.amount === amount && earlier.method === method && earlier.kind === kind
           return isRepeat ? { ok: true, type: 'payout', payoutId: earlier.id } : refuse('reference_used')
         }
-        if (amount > (kind === 'payout' ? balance : -balance)) return refuse('over_balance')
+        const most = kind === 'repayment' ? debt : overpays ? measureExpenseCapacity(account) : balance
+        if (amount > most) return refuse('over_balance')
         if (payouts.length >= limits.statementEntriesMax) return refuse('limit_exceeded')
         const id = books.newId(book, 'y')
-        book.write(context, payoutRecorded, { id, consignorId, by, kind, amount, method, reference })
+        book.write(
+          context,
+          payoutRecorded,
+          compact({ id, consignorId, by, kind, amount, method, reference, received }),
+        )
         return { ok: true, type: 'payout', payoutId: id }
       }),
     )
@@ -171,6 +188,50 @@ const undoPayoutCommand = declareBookCommand('undo_payout', 294, {
     )
   },
 })
+
+const writeOffStatementCommand = declareBookCommand('write_off_statement', 295, {
+  consignorId,
+  /** False makes it a debt again. */
+  isWrittenOff: flag,
+  reason: text(512),
+  /** The balance that the sender saw. */
+  balance: optional(signed),
+}).as({
+  feature: 'traced_money',
+  run(context, command) {
+    const { consignorId, isWrittenOff, reason, subject: by } = command
+    return withStaffBook(
+      context,
+      command,
+      inAccount(context, command, (book, { balance, writtenOff }) => {
+        if ((command.balance ?? balance) !== balance) return refuse('balance_changed')
+        if ((isWrittenOff ? -balance : writtenOff) <= 0) return refuse('state_changed')
+        book.write(context, statementWrittenOff, {
+          consignorId,
+          amount: isWrittenOff ? -balance : -writtenOff,
+          reason,
+          by,
+        })
+        return done
+      }),
+    )
+  },
+})
+
+/** Call this at the end of a log entry. A write-off never exceeds its debt, whatever has lowered that debt. */
+export function trimWriteOffs(context: ApplyContext): void {
+  const { books } = context.state
+  for (const id of new Set(books.written.map(({ bookId }) => bookId))) {
+    const book = books.getAny(id)
+    for (const { consignorId, debt, writtenOff } of book.hasConsignorWriteOffs ? listAccounts(book) : [])
+      if (writtenOff > debt)
+        book.write(context, statementWrittenOff, {
+          consignorId,
+          amount: debt - writtenOff,
+          reason: 'No longer owed',
+        })
+  }
+}
 
 /** The server picks `salt` at random, and has checked that `by` is staff and that the lots have ended. */
 const settleStatementCommand = declareCommand('settle_statement', 293, {
@@ -220,4 +281,5 @@ export const statementCommands = [
   recordPayoutCommand,
   undoPayoutCommand,
   settleStatementCommand,
+  writeOffStatementCommand,
 ] as const

@@ -43,6 +43,7 @@ export const entryView = message('entry of an account', {
     repayment: 10,
     proceeds_changed: 11,
     expense: 12,
+    write_off: 13,
   }),
   /** Positive if it raises what the customer owes. */
   amount: number,
@@ -80,6 +81,8 @@ function* listOfInvoice(
         amount: 0 - act.total,
         reference: act.reason,
       }
+    if (act.type === 'invoice_written_off')
+      yield { ...about, atMs, kind: 'write_off', amount: 0 - act.amount }
     if (!('method' in act) || (isAlone && act.method === 'credit')) continue
     const { kind, method } = act
     const amount = kind === 'payment' ? 0 - act.amount : act.amount
@@ -104,6 +107,8 @@ function* listOfInvoice(
 function* listPayouts(book: Book, personId: SubjectId): Iterable<AccountEntryView> {
   const standing = new Set(findAccount(book, personId).payouts.map((one) => one.id))
   for (const event of book.events) {
+    if (event.type === 'statement_written_off' && event.consignorId === personId)
+      yield { side: 'statement', atMs: event.atMs, kind: 'write_off', amount: 0 - event.amount }
     if (
       (event.type !== 'payout_recorded' && event.type !== 'payout_undone') ||
       event.consignorId !== personId

@@ -4,7 +4,7 @@
  * A transfer is one payment or one set-off that spans several invoices or statements. Each leg changes one side of one
  * customer's position in one book. Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
  */
-import { count, flag, id, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
+import { added, count, flag, id, mark, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { CommandOf } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
@@ -19,6 +19,8 @@ export const legDecided = bookEvent('leg_decided', 720, {
   isPosted: flag,
   /** This many of the next events are the leg's payments, refunds or payout. */
   records: count,
+  /** A later leg sends the receipt, or none is due. */
+  isSilent: added(mark),
 })
 
 export type PostLeg = CommandOf<'post_leg'>
@@ -46,7 +48,11 @@ const part: BookPart<{ byName: Map<string, Leg>; byRecord: Map<string, Leg>; las
     if (event.type === 'leg_decided') {
       legs.last = { decided: event, records: [] }
       legs.byName.set(nameLeg(event), legs.last)
-    } else if (last !== undefined && last.records.length < last.decided.records) {
+    } else if (
+      last !== undefined &&
+      last.records.length < last.decided.records &&
+      event.type !== 'invoice_written_off'
+    ) {
       last.records.push(event as MoneyEvent)
       legs.byRecord.set((event as MoneyEvent).id, last)
     }

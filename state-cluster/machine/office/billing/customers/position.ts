@@ -11,7 +11,7 @@ import { prepaidBy } from '../cards/cover.ts'
 import { findAccount } from '../consignors/accounts.ts'
 import { disclosure } from '../events.ts'
 import { recordId } from '../ids.ts'
-import type { InvoiceIssued } from '../invoices/events.ts'
+import { findDueDate } from '../invoices/inherit.ts'
 import { freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { formatNumber } from '../invoices/series.ts'
 import { sumOf } from '../invoices/settle.ts'
@@ -51,14 +51,6 @@ export function isOpen(book: Book, personId: SubjectId): boolean {
     findAccount(book, personId).balance !== 0 ||
     listPayable(book, personId).some(({ balance }) => balance !== 0)
   )
-}
-
-/** An invoice without a due date was due when it was issued. Reissuing it does not make the debt younger. */
-function findDueDate(book: Book, issued: InvoiceIssued): number {
-  let first = issued
-  while (first.replaces !== undefined)
-    first = invoicesOf(book).byId.get(first.replaces)?.issued as InvoiceIssued
-  return first.dueAtMs ?? first.atMs
 }
 
 /** When each consignor's proceeds last changed. `owners` has the consignor of each purchase. */

@@ -9,7 +9,7 @@
  * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
  */
 
-import { id, integer, optional, text, word } from '../../../../../lib/wire/codec.ts'
+import { added, id, integer, mark, optional, text, word } from '../../../../../lib/wire/codec.ts'
 import {
   invoiceTextLengthMax,
   paymentReferenceLengthMax,
@@ -24,8 +24,9 @@ import { withBook } from '../book-commands.ts'
 import { compact } from '../cards/views.ts'
 import { findAccount, payoutRecorded, payoutUndone } from '../consignors/accounts.ts'
 import { canUndoPayout } from '../consignors/statements.ts'
-import { bookId } from '../ids.ts'
+import { bookId, recordId } from '../ids.ts'
 import { received, signed } from '../invoices/events.ts'
+import { fundsOf } from '../invoices/funds.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { settleAccount } from '../invoices/settle.ts'
 import { listPayable, splitPayment, writeTender } from '../invoices/tenders.ts'
@@ -49,8 +50,11 @@ const postLegCommand = declareCommand('post_leg', 720, {
   received: optional(received),
   /** What the customer owed on this side when the transfer was planned. */
   balance: optional(signed),
+  /** The payment in this book whose money the leg draws, or brings back. */
+  origin: added(recordId),
+  isSilent: added(mark),
 }).as({
-  feature: 'customer_accounts',
+  feature: ({ isSilent, origin }) => ((isSilent ?? origin) ? 'traced_money' : 'customer_accounts'),
   mayRepeat: true,
   run(context, command) {
     return withBook(context, command, (book) => {
@@ -62,8 +66,13 @@ const postLegCommand = declareCommand('post_leg', 720, {
   },
 })
 
-function decide(context: ApplyContext, book: Book, { by, leg, transferId }: PostLeg, records: number): void {
-  book.write(context, legDecided, { transferId, leg, by, isPosted: records > 0, records })
+function decide(
+  context: ApplyContext,
+  book: Book,
+  { by, isSilent, leg, transferId }: PostLeg,
+  records: number,
+): void {
+  book.write(context, legDecided, compact({ transferId, leg, by, isPosted: records > 0, records, isSilent }))
 }
 
 /** Takes credit from the overpaid invoices, oldest first. Empty if they have too little. */
@@ -79,11 +88,25 @@ function splitCredit(invoices: readonly Invoice[], amount: number): ReadonlyMap<
   return rest === 0 ? split : new Map()
 }
 
+/** Money that comes back from another sale goes to the invoice that it left. */
+function splitReturned(book: Book, originId: string, amount: number): ReadonlyMap<Invoice, number> {
+  const origin = fundsOf(book).origins.get(originId)
+  const fund = [...(origin?.funds.values() ?? [])].findLast(({ returned }) => returned > 0)
+  const invoice = invoicesOf(book).byId.get(fund?.invoiceId ?? '')
+  const fits = invoice !== undefined && amount <= Math.min(origin?.away ?? 0, amountMax - invoice.paid)
+  return new Map(fits ? [[invoice, amount]] : [])
+}
+
 function postToInvoices(context: ApplyContext, book: Book, command: PostLeg): void {
-  const { amount, by, direction, method, personId, received, reference, transferId } = command
+  const { amount, by, direction, method, origin, personId, received, reference, transferId } = command
   const invoices = listPayable(book, personId)
   const owed = invoices.reduce((sum, { balance }) => sum + balance, 0)
-  const planned = direction === 'pay' ? splitPayment(invoices, amount, true) : splitCredit(invoices, amount)
+  const planned =
+    direction === 'draw'
+      ? splitCredit(invoices, amount)
+      : origin === undefined
+        ? splitPayment(invoices, amount, true)
+        : splitReturned(book, origin, amount)
   const split = 'ok' in planned || (command.balance ?? owed) !== owed ? new Map<Invoice, number>() : planned
   decide(context, book, command, split.size)
   if (split.size === 0) return
@@ -92,7 +115,7 @@ function postToInvoices(context: ApplyContext, book: Book, command: PostLeg): vo
     context,
     book,
     split,
-    compact({ kind, method, reference, received, by, request: transferId as RequestId }),
+    compact({ kind, method, reference, received, by, origin, request: transferId as RequestId }),
   )
   settleAccount(context, book, personId)
 }

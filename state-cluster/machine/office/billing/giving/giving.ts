@@ -106,6 +106,8 @@ export class Giving {
   private add(line: InvoiceLineAdded): void {
     const pledge: Pledge = { line, status: 'live' }
     const replaced = this.byId.get(line.replaces ?? '')
+    // Its credit note may come later in the same correction.
+    this.cancel(line.replaces)
     if (replaced !== undefined) replaced.status = 'replaced'
     this.pledges.push(pledge)
     this.byId.set(line.id, pledge)

@@ -10,9 +10,9 @@ import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import { disclosureOf } from '../../../engine/auctions/sales/joining.ts'
 import type { Paddle, Sale } from '../../../engine/auctions/sales/sales.ts'
 import type { Book } from '../book.ts'
+import { cancelPosition } from '../invoices/cancel.ts'
 import { type InvoiceLineAdded, invoiceLineAdded, invoiceLineRemoved } from '../invoices/events.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
-import { settleAccount, writeCreditNote } from '../invoices/settle.ts'
 import { givingCleared } from './events.ts'
 import { givingOf } from './giving.ts'
 
@@ -58,10 +58,7 @@ export function cancelLine(
 ): void {
   const placed = invoicesOf(book).placements.get(id)
   if (placed === undefined) book.write(context, invoiceLineRemoved, { id, payerId, by: why.by })
-  else {
-    writeCreditNote(context, book, placed.invoice, { ...why, positions: [placed.position] })
-    settleAccount(context, book, payerId)
-  }
+  else cancelPosition(context, book, placed.invoice, placed.position, why)
 }
 
 function listLivePledges(book: Book, payerId: SubjectId): InvoiceLineAdded[] {
@@ -96,7 +93,7 @@ function replaceLine(
 export function movePledges(context: ApplyContext, book: Book, from: Paddle, into: Paddle, why: Why): void {
   if (!context.state.group.has('sale_day')) return
   for (const line of listLivePledges(book, from.bidderId)) {
-    const taxed = from.isTaxExempt === into.isTaxExempt ? undefined : retax(book, line, into)
+    const taxed = book.isTraced || from.isTaxExempt === into.isTaxExempt ? undefined : retax(book, line, into)
     replaceLine(context, book, { ...line, ...taxed }, into, why)
   }
 }

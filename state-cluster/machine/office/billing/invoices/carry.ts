@@ -8,7 +8,7 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Book, Purchase } from '../book.ts'
 import { isSameClass } from '../tax/classes.ts'
-import { accountsMerged, invoiceLineAdded, invoiceLineRemoved } from './events.ts'
+import { accountsMerged, invoiceLineAdded, invoiceLineRemoved, lotLost } from './events.ts'
 import { type Invoice, invoicesOf } from './invoice.ts'
 import { describeDiscount, measureDiscount } from './reductions.ts'
 import { settleAccount } from './settle.ts'
@@ -75,6 +75,11 @@ export function carryDiscount(context: ApplyContext, book: Book, old: Purchase, 
   )
   // The invoices of a reverse auction have no extra lines.
   if (old.payerId !== old.bidderId) return
+  if (invoicesOf(book).lost.has(old.id)) {
+    book.write(context, lotLost, { purchaseId: purchase.id, payerId: purchase.payerId })
+    grantAgain(context, book, purchase, purchase, [{ ...toShare(purchase), isTaxed: true }])
+    return
+  }
   const assigned = placed ? listGranted(placed.invoice, placed.position) : []
   const waiting = (invoicesOf(book).lostDiscounts.get(old.id) ?? []).map((line) => ({
     ...measureDiscount(line),

@@ -2,7 +2,7 @@
  * record_collection: marks lots of an invoice as handed over, or takes the mark back.
  *
  * Replies: done · sale_not_found · invoice_not_found · terms_invalid (not a lot of this invoice) · state_changed (the
- * purchase is void) · limit_exceeded. Events: collection_recorded. Staff may hand over an unpaid lot.
+ * purchase is void, or the lot is lost) · limit_exceeded. Events: collection_recorded. Staff may hand over an unpaid lot.
  * Source: docs/reference/spec.md INVOICE8.
  */
 
@@ -15,7 +15,7 @@ import { declareBookCommand } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
 import { ids } from './commands.ts'
 import { collectionRecorded } from './events.ts'
-import type { Invoice } from './invoice.ts'
+import { type Invoice, invoicesOf } from './invoice.ts'
 import { findPositions, refuseFull, withInvoice } from './with-invoice.ts'
 
 const positionsPerEvent = 1_000
@@ -34,7 +34,9 @@ export const recordCollectionCommand = declareBookCommand('record_collection', 2
         purchaseIds === undefined ? invoice.listLiveLots() : findPositions(book, invoice, purchaseIds)
       if (positions === undefined || positions.some((at) => at >= issued.purchaseCount))
         return refuse('terms_invalid')
-      if (isCollected && positions.some((at) => cancelled.has(at))) return refuse('state_changed')
+      const isGone = (at: number): boolean =>
+        cancelled.has(at) || (purchaseIds !== undefined && isLost(book, invoice, at))
+      if (isCollected && positions.some(isGone)) return refuse('state_changed')
       const refusal = refuseFull(invoice)
       if (refusal !== undefined) return refusal
       const changed = positions.filter((at) => collected.has(at) !== isCollected)
@@ -44,14 +46,19 @@ export const recordCollectionCommand = declareBookCommand('record_collection', 2
   },
 })
 
+const isLost = (book: Book, { lines }: Invoice, position: number): boolean =>
+  invoicesOf(book).lost.has(lines[position]?.id ?? '')
+
 export function writeCollection(
   context: ApplyContext,
   book: Book,
-  { id: invoiceId }: Invoice,
-  all: readonly number[],
+  invoice: Invoice,
+  wanted: readonly number[],
   isCollected: boolean,
   by: SubjectId | undefined,
 ): void {
+  const invoiceId = invoice.id
+  const all = wanted.filter((position) => !(isCollected && isLost(book, invoice, position)))
   for (let from = 0; from < all.length; from += positionsPerEvent) {
     const positions = all.slice(from, from + positionsPerEvent)
     book.write(context, collectionRecorded, { invoiceId, positions, isCollected, ...(by && { by }) })

@@ -19,7 +19,7 @@ import {
   type VariantOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, RequestId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { ByType } from '../../../core/command.ts'
 import { bookEvent, disclosure } from '../events.ts'
@@ -120,6 +120,8 @@ export const paymentRecorded = bookEvent('payment_recorded', 259, {
   received: added(received),
   /** The first payment of a tender that covers several invoices. */
   partOf: added(recordId),
+  /** The earlier payment whose money this gives back, or brings back from another sale (funds.ts). */
+  origin: added(recordId),
 })
 
 export const creditNoteIssued = bookEvent('credit_note_issued', 260, {
@@ -178,6 +180,29 @@ export const documentSent = bookEvent('document_sent', 266, {
   due: optional(signed),
 })
 
+/** The house no longer expects this much of the balance. A negative amount makes it a debt again. */
+export const invoiceWrittenOff = bookEvent('invoice_written_off', 267, {
+  ...onInvoice,
+  amount: signed,
+  reason: text(),
+  /** It ends because its lines are cancelled, so the invoice that replaces them inherits it. */
+  isPassedOn: optional(mark),
+  /** The invoice from which it is inherited. */
+  from: optional(recordId),
+})
+
+/** The lot cannot be handed over. Its buyer is credited, and its consignor stays owed. */
+export const lotLost = bookEvent('lot_lost', 268, { purchaseId: recordId, payerId, by })
+
+/** A merge or a link gave this purchase to another payer. `isExempt` is the exemption under which it was bought. */
+export const purchaseMoved = bookEvent('purchase_moved', 269, {
+  purchaseId: recordId,
+  auctionId: id<AuctionId>(),
+  bidderId: payerId,
+  isExempt: flag,
+})
+
+export type InvoiceWrittenOff = VariantOf<typeof invoiceWrittenOff>
 export type PaymentUndone = VariantOf<typeof paymentUndone>
 export type LineReduced = VariantOf<typeof lineReduced>
 export type InvoiceIssued = VariantOf<typeof invoiceIssued>
@@ -186,7 +211,12 @@ export type PaymentRecorded = VariantOf<typeof paymentRecorded>
 export type CreditNoteIssued = VariantOf<typeof creditNoteIssued>
 export type CollectionRecorded = VariantOf<typeof collectionRecorded>
 /** Something that happens to an invoice after its issue. */
-export type InvoiceAct = PaymentRecorded | PaymentUndone | CreditNoteIssued | CollectionRecorded
+export type InvoiceAct =
+  | PaymentRecorded
+  | PaymentUndone
+  | CreditNoteIssued
+  | CollectionRecorded
+  | InvoiceWrittenOff
 
 export const invoiceEvents = [
   invoiceIssued,
@@ -200,6 +230,9 @@ export const invoiceEvents = [
   paymentUndone,
   lineReduced,
   documentSent,
+  invoiceWrittenOff,
+  lotLost,
+  purchaseMoved,
 ] as const
 
 declare module '../../../core/domain.ts' {

@@ -8,9 +8,10 @@ import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book, Purchase } from '../book.ts'
+import { cancelPosition } from './cancel.ts'
 import { depositKept, invoiceLineRemoved } from './events.ts'
 import { freeDepositOf, invoicesOf, listByReference } from './invoice.ts'
-import { settleAccount, writeCreditNote } from './settle.ts'
+import { settleAccount } from './settle.ts'
 
 /** Credits a purchase that was voided after it was invoiced, unless a credit note has voided it. Uninvoiced discounts go with their lot. */
 export function creditVoided(context: ApplyContext, book: Book, { id, payerId, voided }: Purchase): void {
@@ -22,8 +23,7 @@ export function creditVoided(context: ApplyContext, book: Book, { id, payerId, v
     })
   const placed = invoicesOf(book).placements.get(id)
   if (placed === undefined || voided === undefined || placed.invoice.cancelled.has(placed.position)) return
-  writeCreditNote(context, book, placed.invoice, { ...voided, positions: [placed.position] })
-  settleAccount(context, book, payerId)
+  cancelPosition(context, book, placed.invoice, placed.position, voided)
 }
 
 export function findInvoicing(

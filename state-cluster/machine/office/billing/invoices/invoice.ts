@@ -2,7 +2,7 @@
  * A book's invoices, and what each payer has that is not invoiced yet. All of it is folded from the book's events.
  *
  * Invariant: a purchase is on at most one invoice that still counts it, and 0 <= credited <= total. Refunds exceed
- * payments only through a provider or an undone payment.
+ * payments only through a provider, an undone payment, or a refund that staff recorded as too large.
  * Source: docs/reference/spec.md INVOICE1 to INVOICE9.
  */
 
@@ -36,6 +36,7 @@ export class Standing {
   credited: Amount = 0
   paid: Amount = 0
   refunded: Amount = 0
+  writtenOff: Amount = 0
   /** The positions of the lines that credit notes have cancelled. */
   readonly cancelled = new Set<number>()
   /** By position. */
@@ -50,7 +51,7 @@ export class Standing {
 
   /** Negative if a refund is due. */
   get balance(): number {
-    return this.total - this.credited - this.held
+    return this.total - this.credited - this.held - this.writtenOff
   }
 
   /** The money that was paid and not given back. */
@@ -62,6 +63,7 @@ export class Standing {
     const { balance, cancelled, credited, held, total } = this
     if (balance < 0) return 'refund_due'
     if (balance > 0) return held > 0 ? 'part_paid' : 'open'
+    if (this.writtenOff > 0) return 'written_off'
     return credited === total && (credited > 0 || cancelled.size > 0) ? 'credited' : 'paid'
   }
 
@@ -75,7 +77,8 @@ export class Standing {
     } else if (act.type === 'credit_note_issued') {
       this.credited += act.total
       for (const position of act.positions) this.cancelled.add(position)
-    } else
+    } else if (act.type === 'invoice_written_off') this.writtenOff += act.amount
+    else
       for (const position of act.positions)
         if (act.isCollected) this.collected.set(position, act)
         else this.collected.delete(position)
@@ -93,6 +96,8 @@ export class Invoice extends Standing {
   tax: number
   readonly reductions: LineReduced[] = []
   replacedBy: Invoice | undefined = undefined
+  /** The write-off of cancelled lines that no later invoice has inherited yet. */
+  passedOn: Amount = 0
   /** By position, for the lots that the payer had collected under an earlier invoice. */
   earlierHandOvers: Map<number, CollectionRecorded> | undefined = undefined
   /** By position, for the lines that have reductions. */
@@ -205,6 +210,8 @@ export class Invoices {
   readonly creditTaken = new Map<string, PaymentRecorded>()
   /** The uninvoiced discounts that a purchase had when it was voided. */
   readonly lostDiscounts = new Map<string, readonly InvoiceLineAdded[]>()
+  /** The purchases whose lots were lost or broken. */
+  readonly lost = new Set<string>()
   /** Every purchase and extra line that the book has ever had. */
   readonly lines = new Map<string, Line>()
   /** Where each invoiced purchase and extra line is. */
@@ -244,6 +251,14 @@ export class Invoices {
         break
       case 'line_reduced':
         this.known(event.invoiceId).reduce(event, this.placements.get(event.sourceId)?.position)
+        break
+      case 'invoice_written_off':
+        this.known(event.invoiceId).apply(event)
+        if (event.isPassedOn) this.known(event.invoiceId).passedOn -= event.amount
+        if (event.from !== undefined) this.known(event.from).passedOn -= event.amount
+        break
+      case 'lot_lost':
+        this.lost.add(event.purchaseId)
         break
       case 'payment_undone':
       case 'credit_note_issued':

@@ -51,6 +51,7 @@ import {
   invoiceLineRemoved,
   issuer,
 } from './events.ts'
+import { inheritDueDate, inheritWriteOffs, listPredecessors } from './inherit.ts'
 import { type Account, type Invoice, invoicesOf, type Line, type LotLine } from './invoice.ts'
 import { recipient } from './recipients.ts'
 import { assignDiscounts, describeDiscount, measureDiscount } from './reductions.ts'
@@ -152,9 +153,11 @@ export function writeInvoice(
   const nextVersion = (): number => ++state.invoiceSeries.recipients
   const supplier = suppliers?.find((one) => one.payeeId === payeeId)
   const { paymentDays } = state.house.settings
+  const predecessors = replaces ? new Map([[replaces, sumOf(lines, 'total')]]) : listPredecessors(book, lines)
   const dueAtMs = replaces
     ? replaces.issued.dueAtMs
-    : paymentDays && atMs + Math.min(paymentDays, 365) * 86_400_000
+    : (inheritDueDate(book, predecessors, lines) ??
+      (paymentDays && atMs + Math.min(paymentDays, 365) * 86_400_000))
   const { invoiceId } = book.write(context, invoiceIssued, {
     ...{ ...number, groupId, payerId, currency: book.header.currency },
     invoiceId: state.books.newId(book, 'i'),
@@ -182,6 +185,7 @@ export function writeInvoice(
   if (replaces === undefined) writeCollection(context, book, invoice, taken, true, by)
   else moveCredit(context, book, replaces, invoice, replaces.held)
   applyPrepayments(context, book, payerId)
+  inheritWriteOffs(context, book, predecessors, invoice)
   return invoice
 }
 

@@ -1,21 +1,22 @@
 /**
- * record_payment and issue_credit_note: the commands that change an invoice's balance.
+ * record_payment, issue_credit_note and write_off_invoice: the commands that change an invoice's balance.
  *
  * | command | replies, in the order of the checks | events |
  * |---|---|---|
  * | record_payment | invoice_record · sale_not_found · invoice_not_found · reference_used · balance_changed · over_balance · limit_exceeded | payment_recorded |
  * | issue_credit_note | invoice_record · sale_not_found · invoice_not_found · terms_invalid · balance_changed · state_changed (a line is credited already) · over_balance · limit_exceeded | credit_note_issued, line_reduced, purchase_voided, sale_undone, payment_recorded |
+ * | write_off_invoice | done · sale_not_found · invoice_not_found · terms_invalid (it is owed to a supplier) · balance_changed · state_changed (nothing is owed, or nothing is written off) · limit_exceeded | invoice_written_off |
  *
- * Source: docs/reference/spec.md INVOICE4 to INVOICE6.
+ * Source: docs/reference/spec.md INVOICE4 to INVOICE6, INVOICE20, INVOICE21.
  */
 
-import { added, count, optional, text } from '../../../../../lib/wire/codec.ts'
+import { added, count, flag, mark, optional, text } from '../../../../../lib/wire/codec.ts'
 import {
   invoiceTextLengthMax,
   paymentReferenceLengthMax,
 } from '../../../../../protocol/billing/invoice-terms.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
-import type { Reply } from '../../../core/domain.ts'
+import type { Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand } from '../book-commands.ts'
@@ -23,14 +24,23 @@ import { cardsOf } from '../cards/records.ts'
 import { isMarketplaceBook } from '../consignors/platform-fee.ts'
 import { recordId } from '../ids.ts'
 import { voidPurchase } from '../purchases.ts'
+import { refuseField } from '../resale/admission.ts'
 import { findFeature, ids, onLine, positive, type RecordPayment, tenderOptions } from './commands.ts'
-import { type InvoiceAct, type PaymentRecorded, paymentKind, paymentMethod, signed } from './events.ts'
+import {
+  type InvoiceAct,
+  lotLost,
+  type PaymentRecorded,
+  paymentKind,
+  paymentMethod,
+  signed,
+} from './events.ts'
 import { type Invoice, invoicesOf, type Line } from './invoice.ts'
 import { measureCancellation, planCredit } from './reductions.ts'
 import { settleAccount, writeCreditNote, writePayment } from './settle.ts'
 import { sumGross } from './shares.ts'
 import { takeTender } from './tenders.ts'
 import { findPositions, refuseFull, withInvoice } from './with-invoice.ts'
+import { writeOff } from './write-off.ts'
 
 const created = ({ id }: { readonly id: string }): Reply => ({ ok: true, type: 'invoice_record', id })
 
@@ -47,9 +57,16 @@ const recordPaymentCommand = declareBookCommand(
     /** The balance that the cashier saw. */
     balance: optional(signed),
   },
-  tenderOptions,
+  {
+    ...tenderOptions,
+    /** For a refund: the payment whose money it gives back. */
+    origin: added(recordId),
+    /** A refund counts even if it is more than was paid. */
+    overpays: added(mark),
+  },
 ).as({
-  feature: ({ again, keepsCredit, received }) => findFeature(again ?? keepsCredit ?? received),
+  feature: ({ again, keepsCredit, origin, overpays, received }) =>
+    (origin ?? overpays) ? 'traced_money' : findFeature(again ?? keepsCredit ?? received),
   run(context, command) {
     const { amount, balance, kind, method, reason, reference, requestId: request, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {
@@ -104,12 +121,17 @@ const issueCreditNoteCommand = declareBookCommand(
     ...onLine,
     /** The sum of the credit notes that the sender saw. */
     credited: added(count),
+    /** The lot `lineId` is lost or broken. All that is left of its line is credited, and its purchase stays. */
+    isLost: added(mark),
   },
 ).as({
-  feature: ({ credited, lineId, part }) => findFeature(lineId ?? part ?? credited),
+  feature: ({ credited, isLost, lineId, part }) =>
+    isLost ? 'traced_money' : findFeature(lineId ?? part ?? credited),
   run(context, command) {
-    const { amount, credited, lineId, lineIds, part, reason, subject: by } = command
+    const { credited, isLost, lineId, lineIds, part, reason, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {
+      const amount = isLost ? measureLoss(book, invoice, lineId) : command.amount
+      if (typeof amount === 'object') return amount
       const positions = findPositions(book, invoice, lineIds ?? [])
       if (positions === undefined || (positions.length === 0) === (amount === undefined))
         return refuse('terms_invalid')
@@ -129,11 +151,13 @@ const issueCreditNoteCommand = declareBookCommand(
       const lowersLot = reductions.some(
         ({ position, price }) => price > 0 && book.purchase(invoice.lines[position]?.id ?? '') !== undefined,
       )
-      if (lowersLot && isMarketplaceBook(context.state, book))
+      if (lowersLot && !isLost && isMarketplaceBook(context.state, book))
         return { ...refuse('terms_invalid'), field: 'sellersPrice' }
       const refusal = refuseFull(invoice)
       if (refusal !== undefined) return refusal
       const note = writeCreditNote(context, book, invoice, { reason, by, positions, amount, reductions })
+      if (isLost)
+        book.write(context, lotLost, { purchaseId: lineId as string, payerId: invoice.issued.payerId, by })
       for (const { id } of lines) {
         const purchase = book.purchase(id)
         if (purchase !== undefined) voidPurchase(context, book, purchase, { by, reason })
@@ -144,4 +168,39 @@ const issueCreditNoteCommand = declareBookCommand(
   },
 })
 
-export const payCommands = [recordPaymentCommand, issueCreditNoteCommand] as const
+/** What the buyer of a lost lot gets back. */
+function measureLoss(book: Book, invoice: Invoice, lineId = ''): number | Rejected {
+  const [position] = findPositions(book, invoice, [lineId]) ?? []
+  if (position === undefined || book.purchase(lineId) === undefined || invoice.issued.payeeId !== undefined)
+    return refuseField('lost')
+  return (
+    Math.min(sumGross(invoice.leftOf(position)), invoice.total - invoice.credited) || refuse('state_changed')
+  )
+}
+
+const writeOffInvoiceCommand = declareBookCommand('write_off_invoice', 266, {
+  invoiceId: recordId,
+  /** False makes it a debt again. */
+  isWrittenOff: flag,
+  reason: text(invoiceTextLengthMax),
+  /** The balance that the sender saw. */
+  balance: optional(signed),
+}).as({
+  feature: 'traced_money',
+  run(context, command) {
+    const { isWrittenOff, reason, subject: by } = command
+    return withInvoice(context, command, (book, invoice) => {
+      const { balance, issued, writtenOff } = invoice
+      if (issued.payeeId !== undefined) return refuse('terms_invalid')
+      if ((command.balance ?? balance) !== balance) return refuse('balance_changed')
+      if ((isWrittenOff ? balance : writtenOff) <= 0) return refuse('state_changed')
+      const refusal = refuseFull(invoice)
+      if (refusal !== undefined) return refusal
+      writeOff(context, book, invoice, { amount: isWrittenOff ? balance : -writtenOff, reason, by })
+      settleAccount(context, book, issued.payerId)
+      return { ok: true, type: 'done' }
+    })
+  },
+})
+
+export const payCommands = [recordPaymentCommand, issueCreditNoteCommand, writeOffInvoiceCommand] as const

@@ -3,17 +3,22 @@
  *
  * A page stops after a limited number of lines, so that no read holds up bids.
  */
+
 import { count, flag, id, integer, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { cardsOf, movesNoMoney } from '../cards/records.ts'
+import { viewOrigin } from '../cards/views.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { listSharers } from '../shared-bills.ts'
 import { payersPerIssue } from './commands.ts'
+import { fundsOf } from './funds.ts'
 import { type Account, invoicesOf } from './invoice.ts'
 import { draftOf } from './issue.ts'
 import {
   accountView,
+  fundView,
   type InvoiceView,
   invoiceStatus,
   invoiceView,
@@ -205,7 +210,36 @@ const bookPayers = readOfGroup({
   },
 })
 
+/**
+ * The payments whose money left this book with a refund or a set-off. `id` is that of the refund or of the transfer.
+ * `amount` is what it took of each, and `returned` is how much of each is in other sales now.
+ */
+const drawnFunds = readOfGroup({
+  code: 264,
+  args: record('drawn funds', { bookId, id: recordId }),
+  answer: list(message('drawn fund', { payerId: person, invoiceId: recordId, fund: fundView })),
+  scope: ofBook,
+  run({ state }, { bookId, id }) {
+    const book = state.books.get(bookId)
+    if (book === undefined) return []
+    const { byId, payments } = invoicesOf(book)
+    return payments
+      .filter(
+        (one) => one.kind === 'refund' && (one.id === id || findLegOfRecord(book, one.id)?.transferId === id),
+      )
+      .filter((one) => !byId.get(one.invoiceId)?.undone.has(one.id))
+      .flatMap(({ id: recordId, invoiceId, payerId }) =>
+        (fundsOf(book).parts.get(recordId) ?? []).map(([origin, amount]) => ({
+          payerId,
+          invoiceId,
+          fund: { ...viewOrigin(book, origin), amount, returned: origin.away },
+        })),
+      )
+  },
+})
+
 export const invoiceReads = {
+  drawnFunds,
   bookPayers,
   invoice,
   invoiceLine,

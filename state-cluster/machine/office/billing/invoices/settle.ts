@@ -14,6 +14,7 @@ import { freeDepositOf, type Invoice, invoicesOf, type Line, listPooledInvoices 
 import { listReleased, measureCancellation, type Reduction, writeReductions } from './reductions.ts'
 import { formatNumber, takeNumber } from './series.ts'
 import { addShares, noShare, sumGross, sumShares } from './shares.ts'
+import { reviveDebt } from './write-off.ts'
 
 export type NewPayment = Pick<
   PaymentRecorded,
@@ -28,15 +29,19 @@ export type NewPayment = Pick<
   | 'undoes'
   | 'received'
   | 'partOf'
+  | 'origin'
 >
 
 /** A payment may exceed the balance, which then shows as a refund that is due. `paid` must stay a safe integer. */
 export function writePayment(
   context: ApplyContext,
   book: Book,
-  { issued: { currency, invoiceId, payerId } }: Invoice,
+  invoice: Invoice,
   payment: NewPayment,
 ): PaymentRecorded {
+  const { currency, invoiceId, payerId } = invoice.issued
+  if (payment.kind === 'payment')
+    reviveDebt(context, book, invoice, payment.amount, { reason: 'Paid after all' })
   const id = context.state.books.newId(book, 'm')
   const written = book.write(context, paymentRecorded, { ...payment, id, invoiceId, payerId, currency })
   invoicesOf(book)
@@ -130,6 +135,7 @@ export function writeCreditNote(
   const tax = total === left ? invoice.tax : ownTax
   for (const one of listReleased(invoice, positions))
     writeReductions(context, book, invoice, one.sourceId, [{ ...one, ...addShares(noShare, one, -1) }])
+  reviveDebt(context, book, invoice, total, { reason, ...(positions.length > 0 && { isPassedOn: true }) })
   const isAdjusted = total !== linesTotal || tax !== linesTax
   const written = book.write(context, creditNoteIssued, {
     ...{ invoiceId, payerId, currency, reason, positions, tax, total },

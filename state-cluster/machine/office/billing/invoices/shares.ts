@@ -14,6 +14,7 @@ type Charged = Partial<Share> &
   Pick<Share, 'price' | 'tax'> & {
     readonly taxBasisPoints?: number | undefined
     readonly chargeClass?: AppliedClass | undefined
+    readonly taxesFee?: true | undefined
   }
 
 export const noShare: Share = { price: 0, premium: 0, fee: 0, tax: 0 }
@@ -49,7 +50,8 @@ const taxBases: readonly (readonly LinePart[])[] = [['price', 'premium'], ['prem
 
 /** The parts of which the line's tax is the stated rate, give or take `tolerance`. A line does not record them. */
 export function findTaxBase(line: Charged, tolerance = 0): readonly LinePart[] | undefined {
-  return taxBases.find((parts) => {
+  const bases = line.taxesFee ? taxBases.map((parts) => [...parts, 'fee' as const]) : taxBases
+  return bases.find((parts) => {
     const base = BigInt(Math.abs(sumNet(toShare(line), parts)))
     return Math.abs(Number(computeTax(base, line.taxBasisPoints ?? 0)) - Math.abs(line.tax)) <= tolerance
   })
@@ -57,7 +59,7 @@ export function findTaxBase(line: Charged, tolerance = 0): readonly LinePart[] |
 
 /** Adds the tax that the line charges on a part of it. `left` is what earlier reductions have left of the line. */
 export function addTax(line: Charged, left: Share, share: Share): Share {
-  if (line.chargeClass !== undefined) return addClassTax(line.chargeClass, left, share)
+  if (line.chargeClass !== undefined) return addClassTax(line.chargeClass, left, share, line.taxesFee)
   const base = findTaxBase(line) ?? lineParts
   const taxed = sumNet(share, base)
   // The last share takes what rounding has left over.
@@ -67,17 +69,21 @@ export function addTax(line: Charged, left: Share, share: Share): Share {
 }
 
 function addClassTax(
-  { hammerTaxBasisPoints, premiumTaxBasisPoints }: AppliedClass,
+  { hammerTaxBasisPoints, levy, premiumTaxBasisPoints }: AppliedClass,
   left: Share,
   share: Share,
+  taxesFee = false,
 ): Share {
-  const taxOn = ({ premium, price }: Share): number =>
+  const taxOn = ({ premium, price }: Share, fee: number): number =>
     Number(
-      computeTax(BigInt(price), hammerTaxBasisPoints) + computeTax(BigInt(premium), premiumTaxBasisPoints),
+      computeTax(BigInt(price), hammerTaxBasisPoints) +
+        computeTax(BigInt(premium + fee), premiumTaxBasisPoints),
     )
-  const tax = taxOn(share)
+  const feeLeft = taxesFee ? Math.max(0, left.fee - (levy?.amount ?? 0)) : 0
+  const feeTaken = Math.min(feeLeft, share.fee)
+  const tax = taxOn(share, feeTaken)
   // The last share takes what rounding has left over.
-  const isLast = tax > 0 && taxOn(addShares(left, share, -1)) === 0
+  const isLast = tax > 0 && taxOn(addShares(left, share, -1), feeLeft - feeTaken) === 0
   return { ...share, tax: isLast ? left.tax : Math.min(left.tax, tax) }
 }
 

@@ -17,9 +17,12 @@ import type { Book } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
+import { isFromStripe } from '../cards/whereabouts.ts'
+import { refuseField } from '../resale/admission.ts'
 import { writeCollection } from './collect.ts'
 import { positive, type RecordPayment, tenderOptions } from './commands.ts'
 import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
+import { fundsOf } from './funds.ts'
 import { type Invoice, invoicesOf } from './invoice.ts'
 import { type NewPayment, settleAccount, writePayment } from './settle.ts'
 import { refuseFull } from './with-invoice.ts'
@@ -36,7 +39,7 @@ export const listPayable = (book: Book, payerId: SubjectId): Invoice[] =>
 export const sumTender = (parts: readonly PaymentRecorded[]): number =>
   parts.reduce((sum, { amount }) => sum + amount, 0)
 
-/** Fills the open invoices in order. With `keepsCredit`, the last one that gets money also takes the excess. */
+/** Fills the open invoices in order, and then those that were written off. With `keepsCredit`, the last one that gets money also takes the excess. */
 export function splitPayment(
   invoices: readonly Invoice[],
   amount: number,
@@ -44,12 +47,13 @@ export function splitPayment(
 ): Split | Rejected {
   const split = new Map<Invoice, number>()
   let rest = amount
-  for (const invoice of invoices) {
-    const part = Math.min(rest, invoice.balance)
-    if (part <= 0) continue
-    split.set(invoice, part)
-    rest -= part
-  }
+  for (const debt of ['balance', 'writtenOff'] as const)
+    for (const invoice of invoices) {
+      const part = Math.min(rest, invoice[debt])
+      if (part <= 0) continue
+      split.set(invoice, (split.get(invoice) ?? 0) + part)
+      rest -= part
+    }
   const last = [...split.keys()].at(-1) ?? invoices.at(-1)
   if (last === undefined) return refuse('invoice_not_found')
   if (rest > 0 && !keepsCredit) return refuse('over_balance')
@@ -105,6 +109,18 @@ function isCounted(book: Book, payerId: SubjectId, { again, reference }: Request
   )
 }
 
+/** A card refund of Stripe's money must go through Stripe, so it cannot merely be recorded. */
+function refuseRefund(book: Book, invoice: Invoice, request: Request): Rejected | undefined {
+  const { amount, method, origin, overpays } = request
+  const funds = fundsOf(book)
+  const named = origin === undefined ? invoice : funds.origins.get(origin)?.funds.get(invoice.id)
+  if (named === undefined) return refuseField('paymentId')
+  if (!overpays && amount > Math.min(invoice.held, named.held)) return refuse('over_balance')
+  if (overpays && amount > amountMax - invoice.total - invoice.refunded) return refuse('limit_exceeded')
+  const parts = book.isTraced && method === 'card' ? funds.pick({ ...request, invoiceId: invoice.id }) : []
+  return parts.some(([one]) => isFromStripe(book, one)) ? refuseField('provider') : undefined
+}
+
 /** The invoices are those of one payer. A refund has exactly one. */
 export function takeTender(
   context: ApplyContext,
@@ -112,7 +128,18 @@ export function takeTender(
   invoices: readonly Invoice[],
   request: Request,
 ): Reply {
-  const { amount, keepsCredit, kind, method, reason, received, reference, requestId, subject: by } = request
+  const {
+    amount,
+    keepsCredit,
+    kind,
+    method,
+    origin,
+    reason,
+    received,
+    reference,
+    requestId,
+    subject: by,
+  } = request
   const [first] = invoices
   if (first === undefined) return refuse('invoice_not_found')
   const { payerId } = first.issued
@@ -121,17 +148,16 @@ export function takeTender(
   if (known !== undefined) return { ok: true, type: 'invoice_record', id: known, isRepeat: true }
   if (isCounted(book, payerId, request)) return refuse('reference_used')
   if ((request.balance ?? balance) !== balance) return refuse('balance_changed')
-  if (kind === 'refund' && amount > first.held) return refuse('over_balance')
   const split =
     kind === 'payment'
       ? splitPayment(invoices, amount, keepsCredit)
-      : (refuseFull(first) ?? new Map([[first, amount]]))
+      : (refuseRefund(book, first, request) ?? refuseFull(first) ?? new Map([[first, amount]]))
   if ('ok' in split) return split
   const id = writeTender(
     context,
     book,
     split,
-    compact({ kind, method, reference, reason, received, by, request: requestId }),
+    compact({ kind, method, reference, reason, received, by, origin, request: requestId }),
   )
   if (keepsCredit) settleAccount(context, book, payerId)
   return { ok: true, type: 'invoice_record', id }
@@ -162,7 +188,7 @@ export const payAccountCommand = declareBookCommand(
         reply.ok &&
         !('isRepeat' in reply) &&
         command.collects &&
-        invoices.every(({ balance }) => balance <= 0)
+        invoices.every(({ balance, writtenOff }) => balance + writtenOff <= 0)
       )
         for (const invoice of invoices) {
           const waiting = invoice.listLiveLots().filter((position) => !invoice.collected.has(position))

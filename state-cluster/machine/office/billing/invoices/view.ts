@@ -22,7 +22,15 @@ import { recipient } from './recipients.ts'
 const person = id<SubjectId>()
 const recorded = { by: optional(person), at: count }
 
-export const invoiceStatus = word({ open: 0, part_paid: 1, paid: 2, refund_due: 3, credited: 4 })
+export const invoiceStatus = word({
+  open: 0,
+  part_paid: 1,
+  paid: 2,
+  refund_due: 3,
+  credited: 4,
+  written_off: 5,
+})
+export const paymentState = word({ unpaid: 0, paid: 1, credited: 2, written_off: 3, lost: 4 })
 
 export const lineView = message('invoice line', {
   id: text(),
@@ -48,6 +56,8 @@ export const lineView = message('invoice line', {
   chargeClass: added(appliedClass),
   premiumBasisPoints: added(count),
   discounted: added(message('discounted parts', { premium: count, fee: count })),
+  taxesFee: added(mark),
+  lost: added(mark),
 })
 export type LineView = ValueOf<typeof lineView>
 
@@ -67,8 +77,24 @@ const paymentView = message('payment', {
   receivedOn: added(text()),
   tenderAmount: added(count),
   undone: added(message('undoing', { cause: undoCause, reason: text(), ...recorded })),
+  unsent: added(mark),
 })
 export type PaymentView = ValueOf<typeof paymentView>
+
+export const fundView = message('fund', {
+  paymentId: text(),
+  method: settlementMethod,
+  at: count,
+  reference: optional(text()),
+  transferId: optional(text()),
+  provider: optional(provider),
+  simulated: optional(mark),
+  livemode: optional(flag),
+  refundable: optional(count),
+  amount: number,
+  returned: number,
+})
+export type FundView = ValueOf<typeof fundView>
 
 const creditNoteView = message('credit note', {
   id: text(),
@@ -129,6 +155,9 @@ export const invoiceView = message('invoice', {
   replacedBy: added(otherInvoice),
   dueAt: added(count),
   sharedWith: added(list(person)),
+  funds: added(list(fundView)),
+  writtenOff: added(count),
+  writeOff: added(message('write-off', { reason: text(), ...recorded })),
 })
 export type InvoiceView = ValueOf<typeof invoiceView>
 

@@ -7,7 +7,7 @@ import { findOwnRow } from '../../../engine/auctions/sales/party.ts'
 import { isKnownToBid } from '../../../engine/auctions/visibility.ts'
 import type { Book } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
-import { compact, viewCardsOn, viewSource } from '../cards/views.ts'
+import { compact, viewCardsOn, viewFunds, viewSource } from '../cards/views.ts'
 import { describeSharing } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { viewCorrections } from './corrected-account.ts'
@@ -24,10 +24,14 @@ import type {
   PayerView,
   PaymentView,
 } from './view.ts'
+import { findWriteOff } from './write-off.ts'
 
 /** A document states a rate only beside an amount of which the tax is that rate. */
 const findRate = (share: Share, taxBasisPoints = 0): number =>
-  share.tax !== 0 && findTaxBase({ ...share, taxBasisPoints }, 1) ? taxBasisPoints : 0
+  share.tax !== 0 &&
+  [undefined, true as const].some((taxesFee) => findTaxBase({ ...share, taxBasisPoints, taxesFee }, 1))
+    ? taxBasisPoints
+    : 0
 
 const viewShare = (share: Share) => ({ ...toShare(share), total: sumGross(share) })
 
@@ -57,7 +61,11 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
     ...{ ...shared, kind: 'lot' as const, description, purchaseId: id, auctionId, premium, fee },
     ...(lot !== undefined && { lot }),
     ...(collectedAt !== undefined && { collectedAt }),
-    ...compact({ chargeClass: line.chargeClass, premiumBasisPoints: line.premiumBasisPoints }),
+    ...compact({
+      chargeClass: line.chargeClass,
+      premiumBasisPoints: line.premiumBasisPoints,
+      taxesFee: line.taxesFee,
+    }),
   }
 }
 
@@ -141,6 +149,11 @@ function viewCreditNote(invoice: Invoice, note: CreditNoteIssued): CreditNoteVie
   return { id, number: formatNumber(note), reason, lines, total, at, ...(by !== undefined && { by }) }
 }
 
+function viewWriteOff({ acts, writtenOff }: Standing): Pick<InvoiceView, 'writeOff' | 'writtenOff'> {
+  const last = writtenOff > 0 ? findWriteOff(acts) : undefined
+  return last ? { writtenOff, writeOff: compact({ reason: last.reason, by: last.by, at: last.atMs }) } : {}
+}
+
 const nameInvoice = (invoice: Invoice | undefined): InvoiceView['replaces'] =>
   invoice && { id: invoice.id, number: formatNumber(invoice.issued) }
 
@@ -174,6 +187,7 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
   const standing = upTo === undefined ? invoice : standingUpTo(invoice, upTo)
   const { acts, balance, cancelled, credited, paid, refunded, status } = standing
   const recipient = state.recipients.get(bidderId, issued.recipient)
+  const funds = viewFunds(book, id)
   const details = payeeId && state.recipients.get(payeeId, issued.supplier)
   return {
     ...{ id, number: formatNumber(issued), series, sequence, bidderId, currency, issuedAt },
@@ -192,9 +206,12 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
       Object.assign(
         viewLine(line, cancelled.has(at), invoice.findHandOver(at, standing)?.atMs),
         viewRemaining(invoice, at),
+        invoicesOf(book).lost.has(line.id) && { lost: true as const },
       ),
     ),
     ...viewPayments(book, standing),
+    ...(funds.length > 0 && { funds }),
+    ...viewWriteOff(standing),
     ...compact({
       replaces: nameInvoice(invoicesOf(book).byId.get(issued.replaces ?? '')),
       dueAt: issued.dueAtMs,

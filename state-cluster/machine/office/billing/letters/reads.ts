@@ -1,5 +1,7 @@
 /** The reads from which servers list a letter's recipients, and write each message. */
+
 import {
+  added,
   count,
   flag,
   id,
@@ -16,8 +18,10 @@ import { addCapped } from '../../../../../protocol/money.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Book, isLive } from '../book.ts'
 import { isPrepaid } from '../cards/cover.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
 import { disclosure } from '../events.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { fundsOf } from '../invoices/funds.ts'
 import { type Account, freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
 import { findLetter, letterKind, wording } from './records.ts'
@@ -105,7 +109,14 @@ const letterCause = readOfGroup({
   answer: optional(
     message('cause of a letter', {
       wording: optional(wording),
-      tender: optional(message('tender', { amount: count, isCorrection: flag, invoiceIds: list(recordId) })),
+      tender: optional(
+        message('tender', {
+          amount: count,
+          isCorrection: flag,
+          invoiceIds: list(recordId),
+          transferId: added(text()),
+        }),
+      ),
       wins: optional(message('wins', { title: text(), purchases: list(purchaseViewCodec) })),
     }),
   ),
@@ -131,10 +142,18 @@ const letterCause = readOfGroup({
     const parts = (tenders.get(event.id) ?? [event]).filter(
       (part) => !byId.get(part.invoiceId)?.undone.has(part.id),
     )
+    // The money may have moved on to other invoices since.
+    const reached = parts.flatMap(({ id, invoiceId }) => {
+      const funds = (fundsOf(book).parts.get(id) ?? []).flatMap(([origin]) => [...origin.funds.values()])
+      const counting = funds.filter(({ held, returned }) => held + returned > 0)
+      return counting.length === 0 ? [invoiceId] : counting.map((fund) => fund.invoiceId)
+    })
+    const transferId = findLegOfRecord(book, event.id)?.transferId
     const tender = {
+      ...(transferId && { transferId }),
       amount: parts.reduce((sum, { amount }) => addCapped(sum, amount), 0),
       isCorrection: event.kind === 'refund' || event.undoes === true,
-      invoiceIds: [...new Set(parts.flatMap(({ invoiceId }) => byId.get(invoiceId)?.findLatest().id ?? []))],
+      invoiceIds: [...new Set(reached)],
     }
     return { tender }
   },

@@ -15,6 +15,7 @@ import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids
 import type { ApplyContext, BookEvent, OutboxKind } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
 import {
   announcementQueued,
   findLetter,
@@ -108,7 +109,9 @@ export function mailReceipts(context: ApplyContext): void {
   for (const event of context.state.books.written) {
     if (event.type !== 'payment_recorded' || event.partOf !== undefined) continue
     const isMoved = event.method === 'credit' || (event.method === 'set_off' && event.kind === 'refund')
-    if (!isMoved) queueLetters(context, 'RECEIPT', event, [event.payerId])
+    const isSilent =
+      event.request && findLegOfRecord(context.state.books.getAny(event.bookId), event.id)?.isSilent
+    if (!isMoved && !isSilent) queueLetters(context, 'RECEIPT', event, [event.payerId])
   }
 }
 

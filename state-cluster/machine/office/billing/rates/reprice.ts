@@ -13,6 +13,7 @@ import type { SaleTask } from '../../../engine/auctions/sales/whole-sale/task.ts
 import { queueMailEntry } from '../../../engine/buyers/mail.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { cancelLine, chargeTax, retaxOrders, writeLine } from '../giving/lines.ts'
+import { asOneCorrection } from '../invoices/cancel.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { issueInvoices } from '../invoices/issue.ts'
 import { chargesFor, factsOfPurchase, setCommission } from '../purchases.ts'
@@ -27,6 +28,9 @@ interface Why {
   readonly reason: string
 }
 
+/** A step does not stop within one buyer's purchases before it has looked at this many, so that an invoice gets one credit note. */
+const purchasesPerNote = 500
+
 /** Takes one step, and returns the task's new progress. */
 export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): SaleTask {
   const { books, limits } = context.state
@@ -36,17 +40,28 @@ export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): 
   if (task.cursor === undefined && retaxExpenses(context, book, why.by, limits.publishedLotsPerStep))
     return task
   let { changed, cursor = { paddle: 0, purchase: 0 } } = task
-  for (let left = limits.publishedLotsPerStep; left > 0; left--) {
+  for (let left = limits.publishedLotsPerStep; left > 0; ) {
     const paddle = sale.paddles[cursor.paddle]
     if (paddle === undefined) break
-    const purchase = book.purchasesOf(paddle.bidderId)[cursor.purchase]
     const eventsBefore = book.events.length
-    if (purchase === undefined) retaxLines(context, book, paddle, why)
-    else if (replacePurchase(context, book, purchase, why)) changed++
+    let next = cursor.purchase
+    const until = next + (book.isTraced ? purchasesPerNote : 1)
+    const isPaddleDone = asOneCorrection(context, book, () => {
+      for (; next < until; next++) {
+        left--
+        const purchase = book.purchasesOf(paddle.bidderId)[next]
+        if (purchase === undefined) {
+          retaxLines(context, book, paddle, why)
+          return true
+        }
+        if (replacePurchase(context, book, purchase, why)) changed++
+      }
+      return false
+    })
     const note = book.events.slice(eventsBefore).findLast((event) => event.type === 'credit_note_issued')
     const invoiceId = note?.invoiceId ?? cursor.invoiceId
-    if (purchase !== undefined) {
-      cursor = { ...cursor, purchase: cursor.purchase + 1, ...(invoiceId !== undefined && { invoiceId }) }
+    if (!isPaddleDone) {
+      cursor = { ...cursor, purchase: next, ...(invoiceId !== undefined && { invoiceId }) }
       continue
     }
     const credited = invoicesOf(book).byId.get(invoiceId ?? '')
@@ -58,7 +73,7 @@ export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): 
 
 /** Returns `false` if the purchase is right as it is, or its charges cannot be computed. */
 export function replacePurchase(context: ApplyContext, book: Book, old: Purchase, why: Why): boolean {
-  if (!isLive(old) || old.hasUnknownCharges) return false
+  if (!isLive(old) || old.hasUnknownCharges || invoicesOf(book).lost.has(old.id)) return false
   const { bidderId, hasConsent, id: replaces, price, quantity } = old
   const auction = context.state.auctions.get(old.auctionId)
   const lot = {

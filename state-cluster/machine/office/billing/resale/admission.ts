@@ -99,7 +99,7 @@ function isPaid(book: Book, purchase: Purchase): boolean {
   if (isPrepaid(book, purchase)) return true
   const { id } = purchase
   const invoice = invoicesOf(book).placements.get(id)?.invoice
-  return invoice !== undefined && invoice.held > 0 && invoice.balance <= 0
+  return invoice !== undefined && invoice.held > 0 && invoice.balance + invoice.writtenOff <= 0
 }
 
 /** Rejects reopening a lot that is paid for, or that another auction offers. */

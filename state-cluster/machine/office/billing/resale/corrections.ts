@@ -23,7 +23,9 @@ import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { moveDeposit, refuseDepositMove } from '../deposits/record-deposit.ts'
 import { movePledges, retaxOrders } from '../giving/lines.ts'
 import { recordId } from '../ids.ts'
+import { asOneCorrection } from '../invoices/cancel.ts'
 import { mergeAccounts } from '../invoices/carry.ts'
+import { hasOtherExemption } from '../invoices/inherit.ts'
 import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
 import { findPayerId } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
@@ -64,7 +66,7 @@ export function applyChanges(
 }
 
 /** The charges at a new price or for a new buyer. They are computed from the sale's terms, or kept, but never guessed. */
-export function findCharges(
+function findCharges(
   book: Book,
   old: Purchase,
   bidderId: SubjectId,
@@ -80,6 +82,14 @@ export function findCharges(
   if (price !== old.price) return refuseField('unknown_charges')
   return { premium, tax, fee, ...(taxBasisPoints !== undefined && { taxBasisPoints }) }
 }
+
+/** The charges of a purchase that a merge or a link gives to another payer. Before `traced_money`, they are computed again. */
+export const findMovedCharges = (
+  book: Book,
+  old: Purchase,
+  bidderId: SubjectId,
+): PurchaseCharges | Rejected =>
+  book.isTraced && !old.hasUnknownCharges ? old : findCharges(book, old, bidderId, old.price)
 
 const hasTerms = ({ header }: Book): boolean => header.kind === 'auction' || header.charges !== undefined
 
@@ -189,16 +199,24 @@ const mergePaddlesCommand = declareBookCommand('merge_paddles', 278, {
     for (const old of all.slice(0, purchasesPerStep)) {
       const charges =
         refuseBuyer(state, book, state.auctions.get(old.auctionId), bidderId) ??
-        findCharges(book, old, bidderId, old.price)
+        findMovedCharges(book, old, bidderId)
       if ('ok' in charges) return charges
       changes.push({ old, bidderId, price: old.price, charges })
     }
     if (from.status !== 'blocked') from.status = 'refused'
     state.changes.touch(from)
     const { reason, subject: by } = command
-    const reply = applyChanges(context, book, changes, { by, reason, isMerge: true })
-    moveDeposit(context, from, into, () => `merge-${state.books.newId(book, 'd').slice(book.id.length + 1)}`)
-    movePledges(context, book, from, into, { by, reason })
+    const reply = asOneCorrection(context, book, () => {
+      const moved = applyChanges(context, book, changes, { by, reason, isMerge: true })
+      moveDeposit(
+        context,
+        from,
+        into,
+        () => `merge-${state.books.newId(book, 'd').slice(book.id.length + 1)}`,
+      )
+      movePledges(context, book, from, into, { by, reason })
+      return moved
+    })
     mergeAccounts(context, book, { payerId: from.bidderId, intoId: bidderId, by })
     publishStaffAct(context, command, `${book.id}/${from.number}`)
     return reply
@@ -217,7 +235,7 @@ const setTaxExemptCommand = declareBookCommand('set_tax_exempt', 279, {
     const bidderId = findPayerId(book, command.bidderId)
     const paddle = book.paddleOf(bidderId)
     if (paddle === undefined) return refuse('not_admitted')
-    const isChanged = isTaxExempt(book, bidderId) !== isExempt
+    const isChanged = isTaxExempt(book, bidderId) !== isExempt || hasOtherExemption(book, bidderId, isExempt)
     if (isChanged) {
       paddle.isTaxExempt = isExempt || undefined
       context.state.changes.touch(paddle)
@@ -243,8 +261,10 @@ const setTaxExemptCommand = declareBookCommand('set_tax_exempt', 279, {
       })
     const reason =
       command.reason ?? (isExempt ? 'The buyer is exempt from tax' : 'The buyer is not exempt from tax')
-    if (isChanged) retaxOrders(context, book, paddle, { by, reason })
-    return applyChanges(context, book, changes.slice(0, purchasesPerStep), { by, reason })
+    return asOneCorrection(context, book, () => {
+      if (isChanged) retaxOrders(context, book, paddle, { by, reason })
+      return applyChanges(context, book, changes.slice(0, purchasesPerStep), { by, reason })
+    })
   },
 })
 

@@ -6,7 +6,9 @@
  *
  * Source: docs/reference/spec.md RESALE7.
  */
+
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import {
@@ -61,6 +63,16 @@ const describe = (holdings: readonly PublicAllocation[]): string =>
 export function withOutcome(state: DomainState, auction: Auction, view: AuctionView): AuctionView {
   const book = findBookOfLot(state, auction)
   if (book === undefined || !book.hasHeader) return view
+  const shown = withBuyers(book, auction, view)
+  const hammerTotal = book
+    .purchasesOfLot(auction.id)
+    .filter(isLive)
+    .reduce((sum, { price }) => addCapped(sum, price), 0)
+  const isMore = book.isTraced && hammerTotal > (shown.hammerPrice ?? 0)
+  return isMore ? { ...shown, hammerTotal } : shown
+}
+
+function withBuyers(book: Book, auction: Auction, view: AuctionView): AuctionView {
   const relistedAs = listRelistings(book, auction).at(-1)?.newId
   const relisted = relistedAs && { relistedAs }
   const { allocations, hammerPrice, onPaper: _, winner, ...rest } = view

@@ -182,7 +182,7 @@ describe('corrections', () => {
     expect(taxes()).toEqual(['ann 0', 'ann 0', 'ann2 50'])
     expect(room.onBook('merge_paddles', { from: 2, into: 2, reason })).toMatchObject({ field: 'into' })
     room.onBook('merge_paddles', { from: 2, into: 1, reason })
-    expect(taxes()).toEqual(['ann 0', 'ann 0', 'ann 0'])
+    expect(taxes()).toEqual(['ann 0', 'ann 0', 'ann 50'])
     expect([room.paddle('ann'), room.paddle('ann2')]).toMatchObject([
       { won: 3_000 },
       { won: 0, status: 'refused' },

@@ -9,6 +9,7 @@ import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { carryDiscount } from '../invoices/carry.ts'
+import { inheritTerms } from '../invoices/inherit.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
 import { refuseOffered } from './admission.ts'
 import { correctWinNotice, isWinHeld, sendWinNotice, setWinHeld } from './notices.ts'
@@ -56,6 +57,7 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   if (replaced !== undefined)
     voidPurchase(context, book, replaced, { by, reason, keepsLot, isMerge: resale.isMerge === true })
   const purchase = recordPurchase(context, book, resale)
+  if (replaced !== undefined && resale.isMerge) inheritTerms(context, book, replaced, purchase, by)
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
   if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
   if (keepsLot && replaced.price !== price) correctWinNotice(context, book, 'WIN_REPRICED', purchase)

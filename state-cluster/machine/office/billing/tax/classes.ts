@@ -15,7 +15,7 @@ import type { PurchaseFacts } from '../events.ts'
 
 export type PurchaseCharges = Pick<
   PurchaseFacts,
-  'premium' | 'tax' | 'fee' | 'taxBasisPoints' | 'chargeClass' | 'premiumBasisPoints'
+  'premium' | 'tax' | 'fee' | 'taxBasisPoints' | 'chargeClass' | 'premiumBasisPoints' | 'taxesFee'
 >
 
 export const exemptRates = { hammerTaxBasisPoints: 0, premiumTaxBasisPoints: 0 } as const
@@ -26,17 +26,21 @@ export function computeCharges(
   price: Amount,
   isExempt: boolean,
 ): PurchaseCharges | undefined {
+  const onFee = charges.taxesFee && charges.feePerLot > 0 && { taxesFee: true as const }
   if (charges.lotClass === undefined) {
     const taxBasisPoints = isExempt ? 0 : charges.taxBasisPoints
     const bill = billOf({ ...charges, taxBasisPoints }, price)
-    return bill && { premium: bill.premium, tax: bill.tax, fee: bill.fee, taxBasisPoints }
+    return bill && { premium: bill.premium, tax: bill.tax, fee: bill.fee, taxBasisPoints, ...onFee }
   }
   const lotClass = { ...charges.lotClass, ...(isExempt && exemptRates) }
   const bill = billOf({ ...charges, lotClass }, price)
   if (bill === undefined) return undefined
   const { commissionTaxBasisPoints: _, levy, ...rates } = lotClass
   return {
-    ...{ premium: bill.premium, tax: bill.tax, fee: bill.fee },
+    premium: bill.premium,
+    tax: bill.tax,
+    fee: bill.fee,
+    ...onFee,
     taxBasisPoints: Math.max(rates.hammerTaxBasisPoints, rates.premiumTaxBasisPoints),
     chargeClass: levy && bill.levy ? { ...rates, levy: { name: levy.name, amount: bill.levy } } : rates,
   }

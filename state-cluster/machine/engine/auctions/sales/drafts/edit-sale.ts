@@ -87,6 +87,7 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   reason,
 }).as({
   feature: ({ patch }) => {
+    if (patch.charges?.taxesFee !== undefined) return 'traced_money'
     if (hasTaxRules(patch.charges)) return 'customer_accounts'
     const forGuests = findGuestFeature(patch)
     if (forGuests !== undefined) return forGuests

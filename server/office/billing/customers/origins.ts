@@ -1,0 +1,41 @@
+/** Follows money across sales: from a set-off to the payments that it used, and from a payment to all that it paid. Source: docs/reference/spec.md CUSTOMER10. */
+import type { FundBody } from '../../../../protocol/billing/invoices.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
+import { readUnlessUnsupported } from '../../../engine/access/features.ts'
+import { readFamily } from '../../directory/aliases.ts'
+import { type Entry, readEntries } from './account.ts'
+
+/** A payment in another sale. `amount` is how much of it the traced money can be. */
+export interface FarFund extends FundBody {
+  readonly book: BillingBookView
+  readonly payerId: SubjectId
+}
+
+/** The parts of a transfer that are on invoices and still count. Rejects with `ClusterError`. */
+export async function readLegs(cluster: Cluster, personId: SubjectId, transferId: string): Promise<Entry[]> {
+  const entries = await readEntries(cluster, await readFamily(cluster, personId))
+  return entries.filter((one) => one.transferId === transferId && one.side === 'invoices' && !one.isUndone)
+}
+
+/** Empty unless the fund is a set-off of credit. Proceeds come from no payment of this customer. Rejects with `ClusterError`. */
+export async function traceSetOff(
+  cluster: Cluster,
+  personId: SubjectId,
+  { amount, method, transferId }: Pick<FundBody, 'amount' | 'method' | 'transferId'>,
+): Promise<FarFund[]> {
+  if (method !== 'set_off' || transferId === undefined || amount <= 0) return []
+  const drawn = (await readLegs(cluster, personId, transferId)).filter((leg) => leg.amount > 0)
+  const found: FarFund[] = []
+  for (const book of new Map(drawn.map(({ book }) => [book.id, book])).values()) {
+    const parts = await readUnlessUnsupported(
+      cluster.read(reads.drawnFunds, { bookId: book.id, id: transferId }),
+    )
+    for (const { fund, payerId } of parts) {
+      const part = { ...fund, amount: Math.min(amount, fund.amount, fund.returned), book, payerId }
+      // Each step leads to an earlier transfer, so this ends.
+      found.push(...(fund.method === 'set_off' ? await traceSetOff(cluster, personId, part) : [part]))
+    }
+  }
+  return found.filter((fund) => fund.amount > 0)
+}
