@@ -43,7 +43,11 @@ export const copyBodies = {
       .default('none')
       .describe('Unsold lots move to the copy, unless either sale is for practice'),
     guests: yesOrNo.default(false).describe('Approved bidders keep their paddle numbers and limits'),
-    practice: yesOrNo.default(false).describe('An unlisted rehearsal, whose money counts nowhere'),
+    practice: yesOrNo
+      .default(false)
+      .describe(
+        'An unlisted rehearsal without reserves, whose guests are copies and whose money counts nowhere',
+      ),
     opensAt: timestampMs
       .exactOptional()
       .describe('When the copy opens. Without `closesAt`, all other times move with it'),

@@ -9,12 +9,16 @@ import { paddleNumberMax, searchLengthMax } from './limits.ts'
 const text = z.string({ error: 'must be text' })
 const flag = z.boolean({ error: 'must be true or false' })
 
-export const doorGuestBody = personAddedBody.extend({ arrivedAt: instantMs.exactOptional() })
+export const doorGuestBody = personAddedBody.extend({
+  arrivedAt: instantMs.exactOptional(),
+  insteadOf: text.exactOptional().describe('The name of the guest whose seat this substitute has taken'),
+  replacedBy: text.exactOptional().describe("The name of the substitute who has taken this guest's seat"),
+})
 export type DoorGuestBody = z.infer<typeof doorGuestBody>
 
 /** 200 of GET /sales/:id/door. */
 export const doorBody = z.strictObject({
-  expected: count.describe('People whose paddle is approved or waiting'),
+  expected: count.describe('People whose paddle is approved or waiting, unless a substitute has their seat'),
   arrived: count,
   guests: list(doorGuestBody).describe(
     'The first 30 matches: an exact paddle, then names, then parties and tables',
@@ -77,6 +81,11 @@ export const doorBodies = {
     email: detail,
     phone: detail,
     table: detail,
+    substitute: flag
+      .exactOptional()
+      .describe(
+        'Checks in a new person with these details, who takes the paddle number, table and party of `bidderId`. Without it, the details correct that guest',
+      ),
     approve: flag.exactOptional().describe('Approves a paddle that is waiting'),
     again: flag
       .exactOptional()

@@ -124,6 +124,10 @@ const bidEntry = z.strictObject({
   highBidder: z.string().describe('Alias of the high bidder after this bid'),
   reserve: reserveStatus,
   retracted: z.literal(true).exactOptional().describe('The auctioneer took this bid back'),
+  repricedBy: z
+    .enum(['removal', 'link'])
+    .exactOptional()
+    .describe('The lot was priced again after this bid: staff removed other bids, or two bidders became one'),
   you: z
     .strictObject({ amount, kind: bidKind, requestId })
     .exactOptional()

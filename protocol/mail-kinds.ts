@@ -26,14 +26,22 @@ export const mailKinds = [
   'BIDS_REMOVED',
   'LOT_CORRECTED',
   'CONDITIONS_CORRECTED',
+  'LOT_WITHDRAWN',
+  'LOT_REOPENED',
+  'STANDING_CHANGED',
+  'SALE_RESCHEDULED',
+  'PADDLE_SHARED',
+  'PADDLE_UNSHARED',
   ...billingMailKinds,
 ] as const
 
 export type MailKind = (typeof mailKinds)[number]
 
-/** Unsubscribing does not stop records of money, or requests to pay. */
+export const isLinkMail = (kind: MailKind): boolean => kind === 'PADDLE_SHARED' || kind === 'PADDLE_UNSHARED'
+
+/** Unsubscribing does not stop records of money, requests to pay, or news of who shares a bill. */
 export const isAlwaysSent = (kind: MailKind): boolean =>
-  kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER'
+  kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER' || isLinkMail(kind)
 
 /** An address gets only invitations and receipts until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
 export function mayReceiveMail(

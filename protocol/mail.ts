@@ -116,7 +116,7 @@ export interface MailNotice {
   readonly invitationKey?: string
   /** For REMINDER: the same, by invoice id. */
   readonly payUrls?: Readonly<Record<string, string | undefined>>
-  /** For a letter: the place of its cause in the book that `about` names. */
+  /** For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time. */
   readonly seq?: number
 }
 

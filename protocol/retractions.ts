@@ -17,3 +17,7 @@ export function dropRetracted<Bid extends { readonly seq: number }>(
   for (const bid of standing.splice(0)) (struck.has(bid.seq) ? dropped : standing).push(bid)
   return dropped
 }
+
+/** Why the price of the last bid that still stands may no longer hold. Only a link or a merge strikes no bid out. */
+export const explainRepricing = ({ seqs }: { readonly seqs?: readonly number[] }): 'removal' | 'link' =>
+  seqs?.length === 0 ? 'link' : 'removal'

@@ -77,6 +77,12 @@ export const isStandIn = (name: string): boolean =>
     foldWords(name),
   )
 
+/** Whether two names have a word in common, as a name and its correction do. */
+export const sharesWord = (one: string, other: string): boolean =>
+  foldWords(one)
+    .split(' ')
+    .some((word) => foldWords(other).split(' ').includes(word))
+
 /** Ignores the order of the words, so it only suggests that two names are the same. */
 export const nameKey = (name: string): string => foldWords(name).split(' ').sort().join(' ') || name
 

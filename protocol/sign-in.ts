@@ -62,7 +62,11 @@ const accountChoice = z.strictObject({
   id: subjectId,
   name: z.string(),
   isListed: z.boolean().describe('Staff entered this record'),
-  hasActivity: z.boolean().describe('The record has bids, purchases, pledges or a saved card'),
+  isFromSeller: z
+    .boolean()
+    .exactOptional()
+    .describe('An independent seller entered this record. Choosing it lets that seller see its details'),
+  hasActivity: z.boolean().describe('The record has bids, purchases, pledges, consignments or a saved card'),
   paddle: count.exactOptional().describe('In the newest sale'),
   saleTitle: z.string().exactOptional(),
 })

@@ -155,11 +155,7 @@ it("only the pages' router imports the office's pages", () => {
 
 /** Practice is decided where an effect leaves the sale. A new feature goes through these files instead of asking again. */
 const practiceExits = {
-  mail: [
-    'server/office/mail/practice-mail.ts',
-    'services/notifier/mail/channel.ts',
-    'services/notifier/mail/news.ts',
-  ],
+  mail: ['services/notifier/mail/channel.ts', 'services/notifier/mail/news.ts'],
   cards: [
     'server/office/billing/cards/cards.ts',
     'server/office/mail/mail-links.ts',
@@ -175,7 +171,6 @@ const practiceExits = {
     `${machine}/office/billing/debts.ts`,
   ],
   'invoice numbers': [`${machine}/office/billing/invoices/series.ts`],
-  "people's records": ['server/office/directory/person-access.ts'],
   'public lists': ['server/engine/auctions/auction-lists.ts', 'server/office/sales/routes.ts'],
   'the practice mark': [
     'server/office/billing/documents/print.ts',

@@ -37,6 +37,7 @@ export {
   sellToBidder,
   voidAsSeller,
 } from './office/billing/resale.ts'
+export { readPartnerNames } from './office/directory/contacts.ts'
 export { fileNamed, matchesName } from './office/pictures/picture.ts'
 export type { PicturePlaces } from './office/pictures/print-copies.ts'
 export type { SearchLogs } from './office/reports/routes.ts'

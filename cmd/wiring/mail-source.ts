@@ -6,6 +6,8 @@ import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts
 
 export function createMailSource(cluster: Cluster, places: PicturePlaces): MailSource {
   const first = (): GroupId => cluster.groups[0] as GroupId
+  const isOn = async (feature: ReturnType<typeof featureNameOf>): Promise<boolean> =>
+    (await cluster.read(reads.house, { groupId: first() })).features.map(featureNameOf).includes(feature)
   return {
     async refresh() {
       await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
@@ -18,6 +20,10 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         cluster.read(reads.paddle, { saleId, bidderId }),
       ])
       return sale && { ...sale.terms, id: saleId, ...(own?.status === 'approved' && { paddle: own.paddle }) }
+    },
+    async readPartnerNames(saleId, bidderId) {
+      const paddle = await cluster.read(reads.paddle, { saleId, bidderId })
+      return paddle ? (await import('../../server/index.ts')).readPartnerNames(cluster, paddle) : []
     },
     async readOwnBid(auctionId, bidderId) {
       const [auction, you] = await Promise.all([
@@ -46,12 +52,12 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
     readLook: async () => (await import('../../server/index.ts')).readLook(cluster, places),
     readHistory: (buyerId) => cluster.read(reads.mailHistory, { buyerId }),
     async noteBounce(buyerId, hasBounced) {
-      const { features } = await cluster.read(reads.house, { groupId: first() })
-      if (features.map(featureNameOf).includes('one_account'))
+      if (await isOn('one_account'))
         await cluster.propose(first(), { type: 'note_bounce', buyerId, hasBounced })
     },
-    async noteHistory(buyerId, history) {
-      await cluster.propose(first(), { type: 'note_mail', buyerId, ...history })
+    async noteHistory(buyerId, { standings, ...history }) {
+      const told = standings && (await isOn('own_records')) && { standings }
+      await cluster.propose(first(), { type: 'note_mail', buyerId, ...history, ...told })
     },
   }
 }

@@ -39,7 +39,7 @@ export const doorOperations = {
     ...atDoor,
     method: 'POST',
     path: '/sales/:id/arrivals',
-    summary: 'Marks a guest as arrived, with their paddle number and corrected details',
+    summary: 'Marks a guest or their substitute as arrived, with their paddle number and corrected details',
     body: 'checkIn',
     refusals: [...changes, 'bidder_blocked', 'paddle_taken'],
     audit: byDispatcher('Checked a guest in', { ...plain, concerns: ['body.bidderId', 'response.id'] }),
@@ -49,7 +49,7 @@ export const doorOperations = {
     method: 'DELETE',
     path: '/sales/:id/arrivals/:subject',
     summary:
-      "Takes back a guest's arrival, with its sign-in code and that code's session. The paddle and bids stay",
+      "Takes back a guest's arrival, with its sign-in code and that code's session. Bids stay, and a substitute gives the seat back",
     refusals: changes,
     audit: byDispatcher('Undid a check-in', { ...plain, concerns: ['path.subject'] }),
   },

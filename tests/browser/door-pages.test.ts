@@ -130,6 +130,13 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
       const [found] = (await http.people({ saleId, q: name })).people
       expect([found?.email, found?.phone]).toEqual([email, phone])
     }
+    await waitForText(office, 'Tina Instead has come instead')
+    await look(office, 'substituted')
+    for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
+    await waitForText(office, 'Sam Absent has the seat again')
+    expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([
+      { paddle: 220, email: 'guest0@example.org' },
+    ])
   })
 
   test('a large gift is approved, and two taps undo a prankster', async () => {

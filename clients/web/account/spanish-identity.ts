@@ -3,6 +3,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Who are you?': '¿Quién eres?',
   'On this device': 'En este dispositivo',
   'On the guest list': 'En la lista de invitados',
+  'Entered by a seller, who will see your contact details if you tick this':
+    'Lo registró un vendedor, que verá tus datos de contacto si lo marcas',
   'Paddle {0} in {1}': 'Paleta {0} en {1}',
   'Has bids, purchases or a saved card': 'Tiene pujas, compras o una tarjeta guardada',
   'Tick your name.': 'Marca tu nombre.',

@@ -25,12 +25,14 @@ export function askWhoYouAre(app: App, question: Question): void {
 }
 
 function describe(
-  { hasActivity, id, isListed, paddle, saleTitle = '' }: AccountChoice,
+  { hasActivity, id, isFromSeller, isListed, paddle, saleTitle = '' }: AccountChoice,
   ownId: string | undefined,
 ): string {
   return [
     id === ownId && t`On this device`,
-    isListed && t`On the guest list`,
+    isFromSeller
+      ? t`Entered by a seller, who will see your contact details if you tick this`
+      : isListed && t`On the guest list`,
     paddle !== undefined && t`Paddle ${paddle} in ${saleTitle}`,
     hasActivity && t`Has bids, purchases or a saved card`,
   ]

@@ -11,7 +11,7 @@ import type { BidKind } from '../../../protocol/fields.ts'
 import type { BidEntry } from '../../../protocol/http-answers.ts'
 import { timelineOf } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { dropRetracted } from '../../../protocol/retractions.ts'
+import { dropRetracted, explainRepricing } from '../../../protocol/retractions.ts'
 import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
 import { type BidOutcome, isEnded } from '../../core/index.ts'
 
@@ -28,6 +28,7 @@ export interface HistoryBid {
   readonly price: Amount
   readonly highBidder: string
   readonly retracted?: true
+  readonly repricedBy?: NonNullable<BidEntry['repricedBy']>
 }
 
 export interface PendingBid {
@@ -172,7 +173,12 @@ function afterEvent(state: LotState, event: PublicEventFrame): LotState {
   const struck = new Set(dropRetracted(standing, event))
   return inferred({
     ...state,
-    history: state.history.map((bid) => (struck.has(bid) ? { ...bid, retracted: true } : bid)),
+    history: state.history.map((bid) => {
+      if (struck.has(bid)) return { ...bid, retracted: true }
+      return bid === standing.at(-1) && bid.price !== event.price
+        ? { ...bid, repricedBy: explainRepricing(event) }
+        : bid
+    }),
   })
 }
 
@@ -253,7 +259,15 @@ function latestRank(known: Rank, heard: Rank): Rank {
 
 function historyBid(bid: BidEntry | BidPlaced): HistoryBid {
   const { bidder, highBidder, price, seq, serverTime } = bid
-  return { seq, atMs: serverTime, bidder, price, highBidder, ...('retracted' in bid && { retracted: true }) }
+  return {
+    seq,
+    atMs: serverTime,
+    bidder,
+    price,
+    highBidder,
+    ...('retracted' in bid && { retracted: true }),
+    ...('repricedBy' in bid && { repricedBy: bid.repricedBy }),
+  }
 }
 
 /** Returns the `seq` of each bid that staff struck out. */

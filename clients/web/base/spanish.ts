@@ -290,8 +290,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'If you win, you pay': 'Si ganas, pagas',
   'Immediate or cancel': 'Ejecutar o anular',
   'immediately outbid': 'superada al instante',
-  'The price has since been lowered, for example because two bidders now share a paddle.':
-    'El precio ha bajado desde entonces, por ejemplo porque dos postores ahora comparten paleta.',
+  'The price has since been lowered, because staff removed bids.':
+    'El precio ha bajado desde entonces, porque la organización anuló pujas.',
+  'Staff recorded the sale at a lower price.': 'La organización registró la venta a un precio menor.',
+  'The price has since been lowered, because two bidders now share a paddle.':
+    'El precio ha bajado desde entonces, porque dos postores ahora comparten paleta.',
   Import: 'Importar',
   'Import a catalogue': 'Importar un catálogo',
   'in progress': 'en curso',

@@ -29,6 +29,12 @@ const notes: Readonly<Record<HistoryLine['kind'], string>> = {
   raised: t`changed their limit`,
 }
 
+const lowerings = {
+  link: t`The price has since been lowered, because two bidders now share a paddle.`,
+  removal: t`The price has since been lowered, because staff removed bids.`,
+  result: t`Staff recorded the sale at a lower price.`,
+}
+
 export function BidHistory({
   feed,
   auction,
@@ -84,7 +90,7 @@ export function BidHistory({
       <h2 id="bids-title">{t`Bids`}</h2>
       {history.length === 0 && <p class="hint">{explainNoBids(state, auction)}</p>}
       {auction.format === 'english' && bidPrice != null && hasPriceFallen(bids, bidPrice) && (
-        <p class="hint">{t`The price has since been lowered, for example because two bidders now share a paddle.`}</p>
+        <p class="hint">{lowerings[bids.findLast(({ retracted }) => !retracted)?.repricedBy ?? 'result']}</p>
       )}
       <ol class="history" aria-label={t`Bids, newest first`}>
         {rows.reverse()}

@@ -38,6 +38,12 @@ const kindWords: Readonly<Record<string, string>> = {
   BIDS_REMOVED: t`Correction notice`,
   LOT_CORRECTED: t`Correction notice`,
   CONDITIONS_CORRECTED: t`Correction notice`,
+  LOT_WITHDRAWN: t`Correction notice`,
+  LOT_REOPENED: t`Correction notice`,
+  STANDING_CHANGED: t`Correction notice`,
+  SALE_RESCHEDULED: t`Correction notice`,
+  PADDLE_SHARED: t`Shared paddle`,
+  PADDLE_UNSHARED: t`Shared paddle`,
   SIGN_IN_CODE: t`Sign-in code`,
   WON_AUCTION: t`Winner’s notice`,
 }

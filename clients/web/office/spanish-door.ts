@@ -8,8 +8,13 @@ export const spanish: Readonly<Record<string, string>> = {
     'Unas letras del nombre o del grupo, o un número de paleta o de mesa.',
   'Details erased': 'Datos borrados',
   'Cannot bid': 'No puede pujar',
-  'Somebody else has come instead: remove the contact details and the invitation of {0}':
-    'Ha venido otra persona en su lugar: quitar los datos de contacto y la invitación de {0}',
+  'Somebody else has come instead, and takes the seat of {0}':
+    'Ha venido otra persona, que ocupa el sitio de {0}',
+  'This paddle is shared, so the substitute gets another number.':
+    'Esta paleta es compartida, así que esta persona recibe otro número.',
+  'The check-in is undone, and {0} has the seat again.': 'Se ha deshecho la llegada y {0} recupera su sitio.',
+  'Instead of {0}': 'En lugar de {0}',
+  '{0} has come instead': '{0} ha venido en su lugar',
   'Hide arrivals': 'Ocultar llegadas',
   Arrived: 'Ha llegado',
   Arrivals: 'Llegadas',

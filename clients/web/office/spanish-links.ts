@@ -25,6 +25,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'Unlink…': 'Desvincular…',
   'You share your paddle, bill and maximum bids with {0}.':
     'Compartes tu paleta, tu cuenta y tus pujas máximas con {0}.',
+  'You cannot link your own record. Ask another member of staff.':
+    'No puedes vincular tu propia ficha. Pídeselo a otra persona del equipo.',
+  'One of these accounts is in use. Ask a manager of the sale.':
+    'Una de estas cuentas está en uso. Consulta a un responsable del remate.',
+  'Shared paddle': 'Paleta compartida',
   'Ask an operator to link these two, because each would see any hidden bids of the other.':
     'Pide a un operador que los vincule, porque cada cual vería las pujas ocultas del otro.',
 }

@@ -5,7 +5,7 @@ import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import { type AuctionId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { correctedEventsMax, dropRetracted } from '../../../protocol/retractions.ts'
+import { correctedEventsMax, dropRetracted, explainRepricing } from '../../../protocol/retractions.ts'
 import type {
   AuctionView,
   BidPlaced,
@@ -182,6 +182,7 @@ async function listBids(
   let from = Math.max(after, view.relistedSeq ?? 0)
   const standing: BidPlaced[] = []
   const retracted = new Set<number>()
+  const repriced = new Map<number, 'removal' | 'link'>()
   let isAtEnd = false
   // A correction may come long after the page's bids, unless every later event is a bid.
   const mayBeCorrected = (): boolean => {
@@ -194,8 +195,11 @@ async function listBids(
       if (event.type === 'bid_placed') {
         bids.push(event)
         standing.push(event)
-      } else if (event.type === 'bid_retracted')
+      } else if (event.type === 'bid_retracted') {
         for (const { seq } of dropRetracted(standing, event)) retracted.add(seq)
+        const last = standing.at(-1)
+        if (last !== undefined && last.price !== event.price) repriced.set(last.seq, explainRepricing(event))
+      }
     }
     from = events.at(-1)?.seq ?? from
     isAtEnd = events.length < pageLimitMax
@@ -203,10 +207,14 @@ async function listBids(
   const shown = bids.slice(0, limit)
   const last = shown.at(-1)
   const answer: BidsBody = {
-    bids: shown.map((event) => ({
-      ...bidEntry(event, identity?.subject),
-      ...(retracted.has(event.seq) && { retracted: true as const }),
-    })),
+    bids: shown.map((event) => {
+      const repricedBy = repriced.get(event.seq)
+      return {
+        ...bidEntry(event, identity?.subject),
+        ...(retracted.has(event.seq) && { retracted: true as const }),
+        ...(repricedBy && { repricedBy }),
+      }
+    }),
     ...(bids.length > limit && last !== undefined ? { next: last.seq } : {}),
   }
   return jsonAnswer(200, answer)

@@ -8,12 +8,13 @@
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
  */
 
+import { uniqBy } from 'es-toolkit'
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { type CancelTimer, sleep } from '../../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../../protocol/auction-view.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../../protocol/ids.ts'
 import { type MailMessage, mailEndpoint } from '../../../protocol/mail.ts'
-import { billingMailKinds, isMailKind, type MailKind } from '../../../protocol/mail-kinds.ts'
+import { type MailKind, mailKinds } from '../../../protocol/mail-kinds.ts'
 import {
   lineOf,
   matchingAuctionsMax,
@@ -57,6 +58,8 @@ type Message = NotificationMessage | MailMessage
 
 /** Turns outbox entries into e-mail notices. The office supplies it. */
 export interface OutboxMail {
+  /** Whether an entry of this kind can lead to e-mail. */
+  covers(kind: OutboxEntry['kind']): boolean
   /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
   prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
   /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
@@ -131,16 +134,7 @@ interface Line {
 }
 
 const keptKinds: ReadonlySet<NotificationKind | MailKind> = new Set([
-  'INVITATION',
-  ...billingMailKinds,
-  'PADDLE_APPROVED',
-  'CLOSING_SOON',
-  'LOT_CORRECTED',
-  'CONDITIONS_CORRECTED',
-  'WON_AUCTION',
-  'WIN_UNDONE',
-  'WIN_REPRICED',
-  'BIDS_REMOVED',
+  ...mailKinds.filter((kind) => kind !== 'OUTBID'),
   'END_OF_AUCTION',
   'CANCELED_AUCTION',
   'REVEAL_BID',
@@ -301,8 +295,7 @@ export class Publisher {
         const publication = entries.publish(position)
         try {
           const { kind } = entry
-          if (isMailKind(kind))
-            await this.#handMail({ entry: { ...entry, kind }, timeline, publication }, facts)
+          if (this.#context.mail?.covers(kind)) await this.#handMail({ entry, timeline, publication }, facts)
           if (isNotificationKind(kind))
             await this.#expand({ entry: { ...entry, kind }, timeline, publication }, facts)
         } catch (error) {
@@ -375,9 +368,12 @@ export class Publisher {
     })
   }
 
-  async #handMail({ entry, publication, timeline }: Published<MailKind>, facts: OutboxFacts): Promise<void> {
+  async #handMail(
+    { entry, publication, timeline }: Published<OutboxEntry['kind']>,
+    facts: OutboxFacts,
+  ): Promise<void> {
     for await (const message of this.#context.mail?.prepare(this.#context, entry, timeline, facts) ?? [])
-      if ((await this.#hasRoomFor(message.line, entry.kind)) && !this.#isStopped)
+      if ((await this.#hasRoomFor(message.line, message.event.data.kind)) && !this.#isStopped)
         this.#enqueue(message.line, message, entry, publication)
   }
 
@@ -604,8 +600,9 @@ export class Publisher {
   async *#buyersOf(ids: readonly SubjectId[], facts: OutboxFacts): AsyncGenerator<Recipient> {
     // The first group has not been told yet about a bidder who made only sealed bids.
     for (const id of ids) this.#noteBidder(id)
-    for (const id of ids) void facts.buyer(id)
-    for (const id of ids) yield (await facts.buyer(id)) ?? { id }
+    const buyers = await Promise.all(ids.map(async (id) => (await facts.buyer(id)) ?? { id }))
+    // The records of a merged person may each have bid.
+    yield* uniqBy(buyers, ({ id }) => id)
   }
 
   async #untilWoken(): Promise<void> {

@@ -106,11 +106,13 @@ const refusalAnswer = (reply: Rejected): HttpAnswer =>
 
 /** A person who already has this name and e-mail address keeps one account, and sees their statements in it. */
 async function findKnownPerson(
-  cluster: Cluster,
+  directory: Directory,
   { email, name }: Guest,
   origin: SubjectId,
 ): Promise<PersonView | undefined> {
-  const [person] = email === undefined ? [] : await cluster.read(reads.peopleByEmail, { email })
+  const { cluster } = directory
+  if (email === undefined) return undefined
+  const [person] = await directory.keepMatchable(await cluster.read(reads.peopleByEmail, { email }))
   if (person === undefined || person.emailStatus === 'unverified' || nameKey(person.name) !== nameKey(name))
     return undefined
   const [entry] = await readConsignors(cluster, [person.id])
@@ -130,10 +132,11 @@ async function addConsignor(
   const checked = checkGuest(given)
   if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)
   const guest = { ...checked.guest, ...(given.language && { language: given.language }) }
-  const enrolment = new Enrolment(context, new Directory(cluster, caller, undefined))
+  const directory = new Directory(cluster, caller, undefined)
+  const enrolment = await Enrolment.open(context, directory)
   const origin = enrolment.deriveId('consignor', [call.requestId, guest, code, terms])
   // Only an operator may see every person, so only an operator's consignor can be somebody who is already known.
-  const known = may(caller, 'people.manage') ? await findKnownPerson(cluster, guest, origin) : undefined
+  const known = may(caller, 'people.manage') ? await findKnownPerson(directory, guest, origin) : undefined
   const id = known?.id ?? origin
   const [earlier] = await readConsignors(cluster, [id])
   if (earlier?.names.length === 0)

@@ -5,6 +5,7 @@
  * see only the consignors whom they entered, and those in the sales for which somebody gave them the statements.
  * Source: docs/reference/spec.md PERMIT8.
  */
+
 import type { SubjectId } from '../../../protocol/ids.ts'
 import {
   type BillingBookView,
@@ -16,6 +17,8 @@ import {
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
+import { readFamily } from '../directory/aliases.ts'
+import { readConsignors } from './consignor-register.ts'
 import { readPages } from './read-pages.ts'
 
 const limit = 500
@@ -60,6 +63,29 @@ export async function findScope(
     mayAdd: (assigned.length === 0 && may(caller, 'sales.create')) || managed.length > 0,
     includes: ({ id, ownerId }) => ownerId === subject || (ownerId === undefined && known.has(id)),
   }
+}
+
+/**
+ * The consignors among `ids` whose name and commission this reader must not see in a book. Its seller can write any code on a lot,
+ * and so sees only those whom they manage. Other staff were given the statements by somebody else.
+ */
+export async function findHiddenConsignors(
+  cluster: Cluster,
+  reader: Identity,
+  book: BillingBookView,
+  ids: readonly SubjectId[],
+): Promise<ReadonlySet<SubjectId | undefined>> {
+  const { isMarketplace, sellerId } = book
+  if (ids.length === 0 || (reader.subject !== sellerId && !isMarketplace)) return new Set()
+  const [scope, ownIds, consignors] = await Promise.all([
+    findScope(cluster, reader, book),
+    readFamily(cluster, reader.subject),
+    readConsignors(cluster, [...new Set(ids)]),
+  ])
+  const hidden = consignors.filter(
+    (one) => !scope.includes(one) && !ownIds.includes(one.id) && ![one.id, one.ownerId].includes(sellerId),
+  )
+  return new Set(hidden.map(({ id }) => id))
 }
 
 export async function readSales(cluster: Cluster): Promise<SaleView[]> {

@@ -65,17 +65,7 @@ export function proposeToBook(call: Call, command: Command & { readonly bookId: 
   return propose(call.cluster, call.cluster.groupOf(command.bookId as AuctionId), command, call.span)
 }
 
-/** The ids of the books that name a person as a bidder, payer or consignor, in all groups. */
-export async function readBookIdsOf(cluster: Cluster, personId: SubjectId): Promise<string[]> {
-  const bookIds: string[] = []
-  for (const groupId of cluster.groups)
-    for (let after: number | undefined = 0; after !== undefined; ) {
-      const page = await cluster.read(reads.booksOfPerson, { groupId, personId, after, limit: pageLimitMax })
-      bookIds.push(...page.bookIds)
-      after = page.next as number | undefined
-    }
-  return bookIds
-}
+export { readBookIdsOf } from '../directory/account-use.ts'
 
 /** All purchases of a book, live and void, in order of recording: or those of one lot, or of one person. */
 export async function readPurchases(

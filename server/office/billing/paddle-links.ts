@@ -1,6 +1,8 @@
 /** Links people in a sale, undoes that, and joins the paddles of one person. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
+
 import type { LinkBody } from '../../../protocol/billing/links.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import { belongsTo } from '../../../protocol/practice.ts'
 import {
   type BillingBookView,
   type Cluster,
@@ -12,9 +14,11 @@ import {
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
+import { newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { explainLinkRefusal, mayLink } from '../directory/link-rules.ts'
+import { readJoinedSales } from '../directory/account-use.ts'
+import { explainLinkRefusal, refuseLinking } from '../directory/link-rules.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import { onBook } from './find-book.ts'
 import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
@@ -75,7 +79,9 @@ export function linkHandlers(context: Context) {
       })
       if (intoPaddle === undefined) return refuse({ ok: false, code: 'not_admitted' })
       // A paddle discloses its holder to the staff of the sale.
-      if (paddle === undefined && !(await maySeePerson(cluster, identityOf(call), bidderId)))
+      const mayAdd = async () =>
+        belongsTo(bidderId, book.id) && (await maySeePerson(cluster, identityOf(call), bidderId))
+      if (paddle === undefined && !(await mayAdd()))
         return refuse({ ok: false, code: 'not_admitted', field: 'bidderId' })
       if (!dryRun) {
         const link = () => linkPaddles(cluster, { ...onBook(call, book), bidderId, intoId })
@@ -102,6 +108,28 @@ export function linkHandlers(context: Context) {
       return jsonAnswer(200, { voided, created })
     },
   } satisfies Partial<Handlers>
+}
+
+/** Takes a person who is being erased off every shared paddle, so that no partner's bill goes to nobody. */
+export async function endLinks(context: Context, call: Call, personId: SubjectId): Promise<void> {
+  const { cluster } = call
+  if (!(await isFeatureOn(cluster, 'one_account'))) return
+  const { subject } = identityOf(call)
+  for (const { id: saleId } of await readJoinedSales(cluster, personId)) {
+    const { linkedTo, linkedWith = [] } =
+      (await cluster.read(reads.paddle, { saleId, bidderId: personId })) ?? {}
+    for (const bidderId of linkedTo === undefined ? linkedWith : [personId])
+      await withNewInvoices(context, call, saleId, [personId, ...linkedWith], () =>
+        proposeInSteps(cluster, {
+          type: 'unlink_paddle',
+          subject,
+          requestId: newRequestId(),
+          operator: true,
+          bookId: saleId,
+          bidderId,
+        }),
+      )
+  }
 }
 
 /**
@@ -131,7 +159,9 @@ export async function joinWithBids(
     isMerge: true,
     reason: request.reason,
   } as const
-  if (!(await mayLink(cluster, identityOf(call), merge))) {
+  const refusal = await refuseLinking(cluster, identityOf(call), merge)
+  if (refusal?.field === 'own') return refusal
+  if (refusal !== undefined) {
     const isLeading = (from.publicExposure ?? 0) > from.won
     return isLeading ? { ok: false, code: 'state_changed', field: 'leading' } : undefined
   }

@@ -1,15 +1,18 @@
 /** The conditions on records of money that go beyond an operation's permission. Source: docs/reference/permissions.md. */
+
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
+import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { SalePermission } from '../../../protocol/permissions.ts'
 import type { BillingBookView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
+import { findReserveEditFault } from '../../engine/access/hidden-reserve.ts'
 import { may, type Principal } from '../../engine/access/policy.ts'
 import { type Rules, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Resources } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { explainLinkRefusal, mayLink } from '../directory/link-rules.ts'
+import { explainLinkRefusal, refuseLinking, refuseUnlinking } from '../directory/link-rules.ts'
 import { findScope } from './consignor-scope.ts'
 import { findBook } from './find-book.ts'
 
@@ -66,8 +69,18 @@ export const billingRules: Rules = {
       : refuseRole('your jobs do not include consignors: ask a manager'),
   async linkPeople(call, { bidderId, withId: intoId }, { id: bookId }) {
     if (!(await isFeatureOn(call.cluster, 'one_account'))) return undefined
-    const isAllowed = await mayLink(call.cluster, identityOf(call), { bookId, bidderId, intoId })
-    return isAllowed ? undefined : refuseStaff(explainLinkRefusal({ ok: false, code: 'not_the_seller' }))
+    const refusal = await refuseLinking(call.cluster, identityOf(call), { bookId, bidderId, intoId })
+    return refusal && refuseStaff(explainLinkRefusal(refusal))
+  },
+  async unlinkPerson(call, _, { id: bookId }) {
+    const bidderId = call.params['subject'] as SubjectId
+    if (!isId(bidderId) || !(await isFeatureOn(call.cluster, 'one_account'))) return undefined
+    const refusal = await refuseUnlinking(call.cluster, identityOf(call), { bookId, bidderId })
+    return refusal && refuseStaff(explainLinkRefusal(refusal))
+  },
+  async relistAuction(call, changes) {
+    const fault = await findReserveEditFault(call, call.params['id'] as AuctionId, changes)
+    return fault === undefined ? undefined : refuseStaff(fault)
   },
 }
 

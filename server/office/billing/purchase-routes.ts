@@ -5,6 +5,7 @@
  * Source: docs/reference/billing.md; docs/reference/spec.md PURCHASE7.
  */
 
+import { omit } from 'es-toolkit'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
@@ -19,6 +20,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readReadiness } from '../billing-readiness.ts'
 import { type Details, readPaddleHolders } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
+import { findHiddenConsignors } from './consignor-scope.ts'
 import { missingBookAnswer, readPurchases, unreadyAnswer } from './find-book.ts'
 import { refuseOtherPaddle } from './policy.ts'
 import { purchaseBody } from './purchase-body.ts'
@@ -135,7 +137,12 @@ export async function describeAll(
   const holders = isForStaff
     ? await readPaddleHolders(sources, identityOf(call), book.id as SaleId, purchases)
     : new Map<SubjectId, Details>()
-  return purchases.map((one) => ({ ...purchaseRecord(one, isForStaff), ...holders.get(one.bidderId) }))
+  const named = isForStaff ? purchases.flatMap(({ consignorId }) => consignorId ?? []) : []
+  const hidden = await findHiddenConsignors(call.cluster, identityOf(call), book, named)
+  return purchases.map((one) => {
+    const record = { ...purchaseRecord(one, isForStaff), ...holders.get(one.bidderId) }
+    return hidden.has(one.consignorId) ? { ...omit(record, ['consignorId']), commission: 0 } : record
+  })
 }
 
 async function listFromLots(sources: DebtSources, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {

@@ -1,17 +1,30 @@
-/** Decides whether a person has made an account their own, after which only an operator can hand it to anybody. */
+/**
+ * The one answer to "is this record in use?", and to who may then link it, readdress it or sign somebody in to it.
+ *
+ * Nothing in a practice sale counts for a real person. Source: docs/reference/spec.md RECORD1, RECORD2.
+ */
 
-import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { belongsTo, findRehearsalOf } from '../../../protocol/practice.ts'
 import {
+  type BillingBookView,
   type Cluster,
+  type Consignor,
+  type PaddleView,
   type PersonView,
   type PlacedEvent,
   reads,
   type SaleView,
 } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
+import { may } from '../../engine/access/policy.ts'
+import type { Identity } from '../../engine/auth/auth.ts'
+import { readFamily } from './aliases.ts'
 
 const paddlesPerRead = 100
+const payersPerRead = 100
 
 /** The sales in which a person has a paddle, the newest first. */
 export async function readJoinedSales(cluster: Cluster, bidderId: SubjectId): Promise<SaleView[]> {
@@ -32,22 +45,120 @@ export async function readJoinedSales(cluster: Cluster, bidderId: SubjectId): Pr
   return sales.sort((one, other) => other.madeMs - one.madeMs)
 }
 
-/** Whether the person has ever verified an address or bid, or has a saved card. */
-export async function isAccountInUse(
-  cluster: Cluster,
-  { hasBid, id, tokensValidAfterMs }: PersonView,
-): Promise<boolean> {
-  if (hasBid || tokensValidAfterMs > 0) return true
-  // A background job sets `hasBid`, so it misses the latest bids.
-  if ((await cluster.read(reads.ownBids, { bidderId: id, limit: 1 })).auctions.length > 0) return true
-  if (!(await isFeatureOn(cluster, 'cards'))) return false
-  for (const sale of await readJoinedSales(cluster, id))
-    if ((await cluster.read(reads.savedCards, { bookId: sale.id, payerIds: [id] })).length > 0) return true
-  return false
+/** The ids of the books that name a person as a bidder, payer or consignor, in all groups. */
+export async function readBookIdsOf(cluster: Cluster, personId: SubjectId): Promise<string[]> {
+  const bookIds: string[] = []
+  for (const groupId of cluster.groups)
+    for (let after: number | undefined = 0; after !== undefined; ) {
+      const page = await cluster.read(reads.booksOfPerson, { groupId, personId, after, limit: pageLimitMax })
+      bookIds.push(...page.bookIds)
+      after = page.next as number | undefined
+    }
+  return bookIds
 }
 
+/** What whoever controls a record would gain. A partner's counts in the sale in which the two share a paddle. */
+interface Stakes {
+  /** A bid or a saved card. The other fields are then not filled in. */
+  readonly hasSecrets: boolean
+  /** The books with a purchase, a pledge, an invoice or a deposit. */
+  readonly books: readonly BillingBookView[]
+  readonly consignors: readonly Consignor[]
+}
+
+const secrets: Stakes = { hasSecrets: true, books: [], consignors: [] }
+
+async function readStakes(cluster: Cluster, { hasBid, id }: PersonView): Promise<Stakes> {
+  if (hasBid) return secrets
+  // A background job sets `hasBid`, so it misses the latest bids.
+  for await (const auctionId of readRunningBids(cluster, id)) if (belongsTo(id, auctionId)) return secrets
+  if (!(await isFeatureOn(cluster, 'invoices'))) return { ...secrets, hasSecrets: false }
+  const family = await readFamily(cluster, id)
+  const bookIds = new Set<string>()
+  for (const one of family) {
+    for (const sale of await readJoinedSales(cluster, one)) bookIds.add(sale.id)
+    for (const bookId of await readBookIdsOf(cluster, one)) bookIds.add(bookId)
+  }
+  const books: BillingBookView[] = []
+  for (const bookId of bookIds) {
+    if (!belongsTo(id, bookId)) continue
+    const paddle = await cluster.read(reads.paddle, { saleId: bookId as SaleId, bidderId: id })
+    const payerIds = [...new Set([...family, ...(paddle?.partnerIds ?? [])])].slice(0, payersPerRead)
+    if (await hasSecretsIn(cluster, bookId, payerIds, paddle)) return secrets
+    const hasMoney = (paddle?.deposit ?? 0) > 0 || (await hasMoneyIn(cluster, bookId, id, payerIds))
+    const book = hasMoney ? (await cluster.read(reads.billingBook, { bookId })).book : undefined
+    if (book !== undefined) books.push(book)
+  }
+  return { hasSecrets: false, books, consignors: await cluster.read(reads.consignors, { ids: family }) }
+}
+
+async function hasSecretsIn(
+  cluster: Cluster,
+  bookId: string,
+  payerIds: readonly SubjectId[],
+  paddle: PaddleView | undefined,
+): Promise<boolean> {
+  if (paddle !== undefined && paddle.openLots.length > 0) return true
+  if (paddle?.partnerIds !== undefined) {
+    const { hasBids } = await cluster.read(reads.linkStakes, { bookId, personIds: [paddle.bidderId] })
+    if (hasBids) return true
+  }
+  if (!(await isFeatureOn(cluster, 'cards'))) return false
+  return (await cluster.read(reads.savedCards, { bookId, payerIds })).length > 0
+}
+
+async function hasMoneyIn(
+  cluster: Cluster,
+  bookId: string,
+  payerId: SubjectId,
+  payerIds: readonly SubjectId[],
+): Promise<boolean> {
+  const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds })
+  if (
+    accounts.some(({ invoices, lines, purchases }) => invoices.length + lines.length + purchases.length > 0)
+  )
+    return true
+  if (!(await isFeatureOn(cluster, 'one_account'))) return false
+  return (await cluster.read(reads.waitingPledges, { bookId, payerId })).length > 0
+}
+
+/** Whether the record, or a partner on its paddle, has bids, a card, money or consignments. */
+export async function hasActivity(cluster: Cluster, person: PersonView): Promise<boolean> {
+  const { books, consignors, hasSecrets } = await readStakes(cluster, person)
+  return hasSecrets || books.length + consignors.length > 0
+}
+
+/** Whether the record has activity, or its owner has ever verified an address. */
+export const isAccountInUse = async (cluster: Cluster, person: PersonView): Promise<boolean> =>
+  person.tokensValidAfterMs > 0 || (await hasActivity(cluster, person))
+
+/**
+ * Whether staff may give somebody control of this record. Once it is in use, they need the right to all of its money. Hidden
+ * bids, a card and a verified address are for the owner and operators alone.
+ */
+export async function mayHandOver(cluster: Cluster, staff: Identity, person: PersonView): Promise<boolean> {
+  if (may(staff, 'people.manage')) return true
+  if (person.tokensValidAfterMs > 0) return false
+  const { books, consignors, hasSecrets } = await readStakes(cluster, person)
+  return (
+    !hasSecrets &&
+    books.every((book) => may(staff, 'payments.record', book)) &&
+    consignors.every(({ ownerId = person.addedBy }) => ownerId === staff.subject)
+  )
+}
+
+/** Stands for a seller who is not the caller, in questions to the policy. */
+export const describeSeller = (subject: SubjectId): Identity => ({
+  subject,
+  roles: ['seller'],
+  expiresAtMs: 0,
+  issuedAtMs: 0,
+  isOwn: true,
+})
+
 /** Registration derives ids of this form. An operator or an identity provider chose any other id, which may have other roles. */
-export const isRegisteredId = (id: SubjectId): boolean => /^[a-z2-7]{20}$/.test(id)
+export const isRegisteredId = (id: SubjectId): boolean =>
+  /^[a-z2-7]{20}$/.test(id) || findRehearsalOf(id) !== undefined
 
 /** The auctions that are not over and on which the person has bid. */
 export async function* readRunningBids(cluster: Cluster, bidderId: SubjectId): AsyncGenerator<AuctionId> {
@@ -86,7 +197,7 @@ export async function needsOperator(
   const person = await cluster.read(reads.person, { buyerId })
   return (
     person === undefined ||
-    (await isAccountInUse(cluster, person)) ||
+    !(await mayHandOver(cluster, describeSeller(sellerId), person)) ||
     isUsedElsewhere(cluster, sellerId, buyerId)
   )
 }

@@ -2,6 +2,7 @@
 
 import type { PersonBody } from '../../../protocol/guests.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { belongsTo } from '../../../protocol/practice.ts'
 import {
   type Cluster,
   type PaddleView,
@@ -12,6 +13,7 @@ import {
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { filterVisiblePeople } from './person-access.ts'
+import { findSellersEntries } from './sellers-entries.ts'
 
 /** Entries of one read from the state. */
 export const entriesPerRead = 1_000
@@ -100,14 +102,23 @@ export class Directory {
     }
   }
 
-  /** Keeps the people who joined one of the caller's sales, and those whom the caller added. */
+  /** Keeps the people who joined one of the caller's sales, and those whom the caller added. A practice sale takes no real person. */
   async keepVisible(people: readonly PersonView[]): Promise<readonly PersonView[]> {
+    const near = people.filter(({ id }) => belongsTo(id, this.sale?.id))
     const joined = await filterVisiblePeople(
       this.cluster,
       this.caller,
-      people.map(({ id }) => id),
+      near.map(({ id }) => id),
     )
-    return people.filter(({ addedBy, id }) => joined.has(id) || addedBy === this.caller.subject)
+    return near.filter(({ addedBy, id }) => joined.has(id) || addedBy === this.caller.subject)
+  }
+
+  /** Keeps the people whom a new entry may be matched with unasked. Another seller's entry is not among them. */
+  async keepMatchable(people: readonly PersonView[]): Promise<readonly PersonView[]> {
+    const visible = await this.keepVisible(people)
+    const entries = await findSellersEntries(this.cluster, visible)
+    const sellerIds = [this.caller.subject, this.sale?.sellerId]
+    return visible.filter(({ addedBy, id }) => !entries.has(id) || sellerIds.includes(addedBy))
   }
 
   /** The ids among these that are blocked from all sales. */

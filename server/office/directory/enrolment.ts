@@ -9,6 +9,7 @@ import { omit } from 'es-toolkit'
 import pLimit from 'p-limit'
 import type { Guest, GuestResult } from '../../../protocol/guests.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import { findPracticeSale, formatPracticeGuestId } from '../../../protocol/practice.ts'
 import { problems } from '../../../protocol/problems.ts'
 import { foldWords, nameKey, orderedNameKey, phoneDigits, seatFields } from '../../../protocol/same-guest.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
@@ -22,7 +23,7 @@ import { buyerIdOf, newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Directory } from './directory.ts'
 import { buildUpdate, planUpdate, type UpdateOptions } from './guest-updates.ts'
 import { importConcurrency, needsApproval, planImport, refuseStep, type Step } from './import-plan.ts'
-import { explainLinkRefusal, mayLink } from './link-rules.ts'
+import { explainLinkRefusal, refuseLinking } from './link-rules.ts'
 
 export interface EnrolmentContext {
   readonly cluster: Cluster
@@ -38,19 +39,41 @@ const idsPerGuest = 4
 
 const explain = ({ code, detail }: Explained): string => detail ?? problems[code].title
 
+interface Origin {
+  /** The practice sale to which the new people belong. */
+  readonly rehearsalId?: string | undefined
+  /** The caller is a seller whom the organisation did not invite as staff. */
+  readonly isIndependent?: boolean
+}
+
 export class Enrolment {
   readonly #context: EnrolmentContext
   readonly #directory: Directory
+  readonly #origin: Origin
 
-  constructor(context: EnrolmentContext, directory: Directory) {
+  private constructor(context: EnrolmentContext, directory: Directory, origin: Origin) {
     this.#context = context
     this.#directory = directory
+    this.#origin = origin
+  }
+
+  static async open(context: EnrolmentContext, directory: Directory): Promise<Enrolment> {
+    const { caller, cluster, isOperator, sale } = directory
+    if (!(await isFeatureOn(cluster, 'own_records'))) return new Enrolment(context, directory, {})
+    const isStaff =
+      isOperator || (await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)
+    return new Enrolment(context, directory, {
+      rehearsalId: findPracticeSale(sale?.id),
+      isIndependent: !isStaff,
+    })
   }
 
   /** Keyed, because ids are public and outlive an erasure: nobody must be able to test a name against one. */
   deriveId(purpose: string, content: unknown): SubjectId {
     const hash = this.#context.tokens.hashWithKey(JSON.stringify(['person', content]))
-    return buyerIdOf(this.#directory.caller.subject, purpose as RequestId, hash)
+    const id = buyerIdOf(this.#directory.caller.subject, purpose as RequestId, hash)
+    const { rehearsalId } = this.#origin
+    return rehearsalId === undefined ? id : formatPracticeGuestId(rehearsalId, id)
   }
 
   /** Registers a guest on behalf of staff. The record never expires, and its e-mail address counts as vouched for. */
@@ -67,6 +90,7 @@ export class Enrolment {
       interests: [],
       byStaff: true,
       ...(isOperator && { mayUseReserve: true as const }),
+      ...(this.#origin.isIndependent && { isSellersEntry: true as const }),
     })
   }
 
@@ -215,9 +239,9 @@ export class Enrolment {
       operator,
       ...link,
     } as const
-    const reply: Reply = (await mayLink(cluster, caller, link))
-      ? await propose(cluster, cluster.groupOf(sale.id as string as AuctionId), command)
-      : { ok: false, code: 'not_the_seller' }
+    const reply: Reply =
+      (await refuseLinking(cluster, caller, link)) ??
+      (await propose(cluster, cluster.groupOf(sale.id as string as AuctionId), command))
     if (!reply.ok) refuseStep(step, explainLinkRefusal(reply))
   }
 

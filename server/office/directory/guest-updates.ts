@@ -3,14 +3,15 @@
  *
  * Source: docs/reference/protocol.md, "People".
  */
+
 import { pick } from 'es-toolkit'
 import type { Guest, GuestResult } from '../../../protocol/guests.ts'
+import { belongsTo } from '../../../protocol/practice.ts'
 import { isSamePhone, orderedNameKey, seatFields } from '../../../protocol/same-guest.ts'
 import { type Cluster, type Command, type PersonView, reads } from '../../../state-cluster/index.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Directory, Person } from './directory.ts'
 import { refuseStep, type Step } from './import-plan.ts'
-import { findDetailsLock } from './person-access.ts'
 
 /** The rule of `PATCH /buyers/:id`. It gives `undefined` if this seller may change the person's details. */
 export type RefuseEdit = (
@@ -62,11 +63,6 @@ async function planContact(
   const { details, guest } = step
   let changes = listChanges(contactFields, person, guest)
   if (changes.length === 0) return []
-  const lock = findDetailsLock(directory.sale?.id)
-  if (lock !== undefined) {
-    details.push(`${lock}: ${listFields(changes)}`)
-    return []
-  }
   if (step.isOneOfSeveral && update) {
     refuseStep(step, 'several guests have this name: add the paddle number to say who this is')
     return []
@@ -94,6 +90,10 @@ async function planContact(
 export async function planUpdate(directory: Directory, step: Step, options: UpdateOptions): Promise<void> {
   const { details, guest, outcome, person, repeats } = step
   if (outcome === 'refused' || repeats !== undefined) return
+  if (person !== undefined && !belongsTo(person.id, directory.sale?.id)) {
+    details.push('has a real account, which a practice sale does not change')
+    return
+  }
   const contact = person === undefined ? [] : await planContact(directory, step, person, options)
   const seat = listChanges(seatFields, directory.findSeat(person?.seats), guest)
   const all = [...contact, ...seat]

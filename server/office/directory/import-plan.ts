@@ -82,7 +82,7 @@ export async function planImport(
       email === undefined ? [] : limit(() => cluster.read(reads.peopleByEmail, { email })),
     ),
   ])
-  const claimants = await directory.keepVisible(byEmail.flat())
+  const claimants = await directory.keepMatchable(byEmail.flat())
   const matcher = new Matcher(roster, claimants)
   const importedById = new Map(imported.map((one) => [one.id, { ...one, id: one.mergedInto ?? one.id }]))
   // The surest matches go first, so that a weaker one cannot take their person.

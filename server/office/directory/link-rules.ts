@@ -1,10 +1,10 @@
-/** Who may link people, and why a link was refused. Source: docs/reference/spec.md COUPLE7. */
-import type { SubjectId } from '../../../protocol/ids.ts'
+/** Who may link and unlink people, and why a link was refused. Source: docs/reference/spec.md COUPLE7, RECORD2. */
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { problems } from '../../../protocol/problems.ts'
 import { type Cluster, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
-import { isAccountInUse } from './account-use.ts'
+import { mayHandOver } from './account-use.ts'
 
 interface Link {
   readonly bookId: string
@@ -13,28 +13,69 @@ interface Link {
   readonly isMerge?: boolean
 }
 
+const notAllowed: Rejected = { ok: false, code: 'not_the_seller' }
+const inUse: Rejected = { ...notAllowed, field: 'in_use' }
+
+/** Whether one of these people is the caller, or has the address under which the caller was invited as staff. */
+async function includesCaller(
+  cluster: Cluster,
+  caller: Identity,
+  ids: readonly SubjectId[],
+): Promise<boolean> {
+  const own = (await cluster.read(reads.invitedStaff, {})).find(({ id }) => id === caller.subject)?.email
+  for (const buyerId of ids) {
+    const family = await cluster.read(reads.family, { buyerId })
+    if (family.ids.includes(caller.subject) || family.addresses.includes(own?.toLowerCase() ?? ''))
+      return true
+  }
+  return false
+}
+
+async function holdsMoney(cluster: Cluster, caller: Identity, bookId: string): Promise<boolean> {
+  const sale = await cluster.read(reads.sale, { saleId: bookId as SaleId })
+  return may(caller, 'payments.record', sale)
+}
+
 /**
  * Linked people see each other's maxima, so staff could read a bidder's through an account of their own. An operator can sign in
  * as anybody, and so learns nothing new.
  */
-export async function mayLink(
+export async function refuseLinking(
   cluster: Cluster,
   caller: Identity,
   { bidderId, bookId, intoId, isMerge }: Link,
-): Promise<boolean> {
-  if (may(caller, 'people.manage')) return true
+): Promise<Rejected | undefined> {
   const stakes = await cluster.read(reads.linkStakes, { bookId, personIds: [bidderId, intoId] })
-  if (stakes.isLinked && !isMerge) return true
-  if (stakes.hasBids) return false
+  if (stakes.isLinked && !isMerge) return undefined
+  if (await includesCaller(cluster, caller, stakes.memberIds)) return { ...notAllowed, field: 'own' }
+  if (may(caller, 'people.manage')) return undefined
+  if (stakes.hasBids) return notAllowed
   const isInvited = (await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)
-  // A guest who sees an unwanted link can have it undone before bidding, but a merge is final.
-  if (isInvited && !isMerge && !stakes.hasUncheckedLots) return true
+  // A link reaches one sale, and a guest who is told of it can have it undone before bidding. A merge is final.
+  const isUndoable = isInvited && !isMerge && !stakes.hasUncheckedLots
+  if (isUndoable && (await holdsMoney(cluster, caller, bookId))) return undefined
   for (const buyerId of stakes.memberIds) {
     const person = await cluster.read(reads.person, { buyerId })
-    if (person === undefined || !(isInvited || person.addedBy === caller.subject)) return false
-    if (await isAccountInUse(cluster, person)) return false
+    if (person === undefined || !(isInvited || person.addedBy === caller.subject)) return notAllowed
+    if (!(await mayHandOver(cluster, caller, person))) return isUndoable ? inUse : notAllowed
   }
-  return true
+  return undefined
+}
+
+/** An unlink moves bids and charges from one bill to another. */
+export async function refuseUnlinking(
+  cluster: Cluster,
+  caller: Identity,
+  { bidderId, bookId }: Pick<Link, 'bidderId' | 'bookId'>,
+): Promise<Rejected | undefined> {
+  if (await holdsMoney(cluster, caller, bookId)) return undefined
+  const { memberIds } = await cluster.read(reads.linkStakes, { bookId, personIds: [bidderId] })
+  if (memberIds.length === 1) return undefined
+  for (const buyerId of memberIds) {
+    const person = await cluster.read(reads.person, { buyerId })
+    if (person === undefined || !(await mayHandOver(cluster, caller, person))) return inUse
+  }
+  return undefined
 }
 
 /** By the code of a rejection and its `field`, or by the code alone. */
@@ -45,6 +86,8 @@ const causes: Readonly<Record<string, string>> = {
   not_admitted: 'the person whose paddle is shared needs an approved paddle in this sale',
   not_the_seller:
     'only an operator can link these people, because each would see any hidden bids of the other',
+  'not_the_seller own': 'you cannot link your own record: ask another member of staff',
+  'not_the_seller in_use': 'one of these accounts is in use: ask a manager of the sale',
   own_auction: 'the staff of a sale cannot share a paddle in it',
   bidder_blocked: 'one of these people is blocked',
   related_account:

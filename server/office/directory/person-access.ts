@@ -6,7 +6,6 @@
  */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
@@ -46,9 +45,4 @@ export async function maySeePerson(
   personId: SubjectId,
 ): Promise<boolean> {
   return (await filterVisiblePeople(cluster, caller, [personId])).has(personId)
-}
-
-/** Says why staff cannot change a guest's contact details through this sale, if they cannot. Its guests are real people. */
-export function findDetailsLock(saleId: string | undefined): string | undefined {
-  return isPractice(saleId) ? "a practice sale cannot change a guest's name or contact details" : undefined
 }

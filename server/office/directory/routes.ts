@@ -7,7 +7,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { PeopleBody, PeopleImportedBody } from '../../../protocol/guests.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import { isId } from '../../../protocol/ids.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { checkGuest } from '../../../protocol/same-guest.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
@@ -24,7 +24,9 @@ import type { RefuseEdit } from './guest-updates.ts'
 import { findDuplicates, searchPeople } from './search.ts'
 
 export interface PeopleContext extends EnrolmentContext {
-  readonly emailSignIn: { tellOldAddress(call: Call, before: { readonly email: string }): void }
+  readonly emailSignIn: {
+    tellOldAddress(call: Call, before: { readonly id: SubjectId; readonly email: string }): void
+  }
   readonly admission: Pick<Admission, 'registration'>
   readonly clock: Clock
   readonly metrics: Pick<ServerMetrics, 'rateLimited'>
@@ -48,15 +50,17 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
       withinRateLimit(context, call, sale, (directory) => addPerson(context, call, directory, body)),
     importPeople: (call, { dryRun = false, people, update = false }, sale) =>
       withinRateLimit(context, call, sale, async (directory) => {
-        const results = await new Enrolment(context, directory).importGuests(people, {
+        const enrolment = await Enrolment.open(context, directory)
+        const results = await enrolment.importGuests(people, {
           dryRun,
           update,
           refuseEdit,
         })
         const saved = update && !dryRun ? results.filter(({ outcome }) => outcome !== 'refused') : []
-        for (const { before, field } of saved.flatMap(({ changes = [] }) => changes))
-          if (field === 'email' && before !== undefined)
-            context.emailSignIn.tellOldAddress(call, { email: before })
+        for (const { changes = [], id } of saved) {
+          const email = changes.find(({ field }) => field === 'email')?.before
+          if (id !== undefined && email !== undefined) context.emailSignIn.tellOldAddress(call, { id, email })
+        }
         return jsonAnswer(200, { dryRun, results } satisfies PeopleImportedBody)
       }),
   } satisfies Partial<Handlers>
@@ -101,7 +105,7 @@ async function addPerson(
   if (guest.paddle !== undefined && saleId === undefined)
     return problemAnswer('terms_invalid', { detail: 'a paddle belongs to a sale: choose the sale (saleId)' })
   const { cluster } = call
-  const enrolment = new Enrolment(context, directory)
+  const enrolment = await Enrolment.open(context, directory)
   const buyerId = enrolment.deriveId('walk-in', [call.requestId, guest, saleId])
   const [earlier, roster] = await Promise.all([
     cluster.read(reads.person, { buyerId }),

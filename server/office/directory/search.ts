@@ -4,8 +4,10 @@
  * A request looks at a limited number of people, and returns a cursor if there are more. A seller's search passes only over
  * people whom that seller may see, so neither the cursor nor the length of a page reveals anybody else.
  */
+
 import type { DuplicateBody, Guest } from '../../../protocol/guests.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { findRehearsalOf } from '../../../protocol/practice.ts'
 import {
   foldWords,
   isSamePhone,
@@ -14,7 +16,7 @@ import {
   phoneDigits,
 } from '../../../protocol/same-guest.ts'
 import { matchPerson } from '../../../protocol/search.ts'
-import { reads } from '../../../state-cluster/index.ts'
+import { type PersonView, reads } from '../../../state-cluster/index.ts'
 import { type Directory, type Entry, entriesPerRead, type Person, type Roster } from './directory.ts'
 
 /** Reads that one request makes before it returns a short page. */
@@ -89,7 +91,7 @@ async function readSale(
 }
 
 interface PeoplePage {
-  readonly people: readonly Person[]
+  readonly people: readonly PersonView[]
   readonly next?: SubjectId | undefined
 }
 
@@ -142,7 +144,9 @@ async function readJoined(
   )
   const ids = [...new Set(pages.flatMap((page) => page.ids))].sort().slice(0, entriesPerRead)
   return {
-    people: (await cluster.read(reads.people, { ids })).filter(({ mergedInto }) => mergedInto === undefined),
+    people: (await cluster.read(reads.people, { ids })).filter(
+      ({ id, mergedInto }) => mergedInto === undefined && findRehearsalOf(id) === undefined,
+    ),
     next: ids.length === entriesPerRead ? ids.at(-1) : undefined,
   }
 }
@@ -158,20 +162,18 @@ export async function findDuplicates(
     foldWords(name) || name,
     ...(phone === undefined ? [] : [phoneDigits(phone).slice(-localPhoneDigits)]),
   ]
-  const candidates: Person[] = [...roster.people]
-  if (email !== undefined)
-    candidates.push(
-      ...(await directory.keepVisible(await directory.cluster.read(reads.peopleByEmail, { email }))),
-    )
+  const others: PersonView[] = []
+  if (email !== undefined) others.push(...(await directory.cluster.read(reads.peopleByEmail, { email })))
   for (const text of texts) {
     let after: SubjectId | undefined
     for (let read = 0; read < readsPerSearch; read += 1) {
       const page = await readByText(directory, text.slice(0, 200), after, entriesPerRead)
-      candidates.push(...page.people)
+      others.push(...page.people)
       after = page.next
       if (after === undefined) break
     }
   }
+  const candidates: Person[] = [...roster.people, ...(await directory.keepVisible(others))]
   const key = nameKey(name)
   const found = [...new Map(candidates.map((person) => [person.id, person])).values()]
     .map((person) => {

@@ -521,3 +521,131 @@ it('keeps a failed invoice in the list until its corrected address is confirmed'
   await until(() => smtp.messages.some(({ subject, to }) => to === email && /invoice/i.test(subject)))
   expect(await listOwn()).toEqual([])
 })
+
+/** A sale with two lots, and an approved paddle for each of these people. */
+async function openSale(people: readonly { readonly token: string }[], terms = {}) {
+  const { id } = await operate('/sales', { title: 'Gala', closesAt: Date.now() + 7_200_000, ...terms })
+  for (const lot of ['1', '2'])
+    await operate(`/sales/${id}/lots`, { lot, title: `Vase ${lot}`, openingBid: 100 })
+  const paddles: unknown[] = []
+  for (const { token } of people)
+    paddles.push((await house.ask(`/sales/${id}/paddle`, { token, body: {} })).body['paddle'])
+  return { id: String(id), sale: `/sales/${id}`, lot: `${id}:1`, paddles }
+}
+
+it.each(['remove-bids', 'retract-bid', 'link', 'merge'])(
+  'NOTICE1: after a %s, a bidder who was mailed "outbid" is told that they lead again',
+  async (act) => {
+    const [ana, rival] = [await addPerson(), await addPerson({ email: '' })]
+    const { lot, sale } = await openSale([ana, rival])
+    await ana.bid(lot, 1_000)
+    await rival.bid(lot, 2_000)
+    await ana.next(/outbid/)
+    if (act === 'link') await operate(`${sale}/links`, { bidderId: rival.id, withId: ana.id })
+    else if (act === 'merge') await operate(`${sale}/paddles/merge`, { from: 2, into: 1, reason: 'Twice' })
+    else
+      await operate(`/auctions/${lot}/${act}`, {
+        ...(act !== 'retract-bid' && { bidderId: rival.id }),
+        reason: 'A slip',
+      })
+    await ana.next(/^You are in the lead again: Vase 1/)
+    await operate(`/auctions/${lot}/cancel`, {})
+    await ana.next(/^Withdrawn from sale: Vase 1/)
+    expect(ana.subjects().filter((subject) => subject.includes('Vase'))).toHaveLength(3)
+  },
+)
+
+it('NOTICE1: a restored leader hears of the next bid, and of a close below the reserve', async () => {
+  const [ana, rival] = [await addPerson(), await addPerson({ email: '' })]
+  const lot = await createLot('Rug', false, { reserve: 900_000 })
+  await ana.bid(lot, 1_000)
+  for (const round of [1, 2]) {
+    await rival.bid(lot, 2_000)
+    if (round === 2) await passMinute()
+    await ana.next(/outbid/)
+    await operate(`/auctions/${lot}/remove-bids`, { bidderId: rival.id, reason: 'A slip' })
+    await ana.next(/in the lead again/)
+  }
+  await operate(`/auctions/${lot}/close`, {})
+  await ana.next(/^You did not win Rug$/)
+})
+
+it('NOTICE2: each bidder hears once of an undone close', async () => {
+  const [ana, bob] = [await addPerson(), await addPerson()]
+  const { lot } = await openSale([ana, bob])
+  await ana.bid(lot, 1_000)
+  await bob.bid(lot, 2_000)
+  await ana.next(/outbid/)
+  await operate(`/auctions/${lot}/close`, {})
+  await bob.next(/^You won/)
+  await operate(`/auctions/${lot}/reopen`, { reason: 'Too early' })
+  expect((await ana.next(/open again/)).text).toContain('You are not in the lead')
+  expect((await bob.next(/open again/)).text).toContain('You are in the lead')
+  await untilOutboxEmpty()
+  expect([ana.subjects().length, bob.subjects().length]).toEqual([2, 2])
+})
+
+it('NOTICE2: a new lot fee voids a written bid and keeps a telephone bid, and both hear of it and of a withdrawal', async () => {
+  const [ana, bob] = [await addPerson(), await addPerson({ language: 'es' })]
+  const { lot, paddles, sale } = await openSale([ana, bob], { mode: 'live', closesAt: undefined })
+  for (const [at, kind] of ['written', 'telephone'].entries())
+    await operate(`/auctions/${lot}/written-bid`, { paddle: paddles[at], kind, amount: 4_000 })
+  await operate(`/auctions/${lot}`, { lotFee: 200, reason: 'The fee was left out' }, 'PATCH')
+  expect((await ana.next(/corrected/)).text).toMatch(/The fee was left out.*no longer counts/s)
+  expect((await bob.next(/corregido/)).text).not.toContain('ya no cuenta')
+  expect(JSON.stringify(await operate(`${sale}/written-bids`)).match(/"kind":"\w+"/g)).toEqual([
+    '"kind":"telephone"',
+  ])
+  await operate(`/auctions/${lot}/cancel`, {})
+  await bob.next(/^Se ha retirado de la venta/)
+  await untilOutboxEmpty()
+  expect(ana.subjects()).toHaveLength(1)
+})
+
+it('NOTICE3: a merged guest gets each message once, and a held win waits through the merge', async () => {
+  const records = []
+  for (const buyerId of ['m'.repeat(20), 'n'.repeat(20)]) {
+    await addPerson({ buyerId, email: 'twice@example.org' })
+    records.push({ id: buyerId, token: await house.tokenFor(buyerId, 'bidder') })
+  }
+  const { id, lot, sale } = await openSale(records, { conditions: 'Cash only' })
+  await operate(`${sale}/lots`, { lot: '3', title: 'Vase 3', openingBid: 100 })
+  for (const [at, { token }] of records.entries())
+    await house.ask('/bids', { token, body: { auctionId: `${id}:${at + 1}`, amount: 1_000 } })
+  const result = {
+    type: 'enter_paper_result',
+    subject: 'operator',
+    operator: true,
+    auctionId: `${id}:3`,
+    amount: 500,
+  }
+  const enter = (fields: object) =>
+    house.cluster.propose(house.cluster.groupOf(lot as never), { ...result, ...fields } as Command)
+  expect(await enter({ requestId: 'held', paddle: 2, holdsWin: true })).toMatchObject({ ok: true })
+  await operate(`/buyers/${records[0]?.id}/merge`, { duplicateId: records[1]?.id })
+  await operate(`${sale}/announce`, { text: 'Dinner is served', email: true })
+  await operate(sale, { conditions: 'Cards too', reason: 'A new terminal' }, 'PATCH')
+  const listSubjects = () =>
+    smtp.messages.filter(({ to }) => to === 'twice@example.org').map(({ subject }) => subject)
+  await smtp.next('twice@example.org', /conditions/)
+  await untilOutboxEmpty()
+  expect(listSubjects()).toHaveLength(2)
+  expect(await enter({ requestId: 'confirmed', paddle: 1 })).toMatchObject({ ok: true })
+  await smtp.next('twice@example.org', /^You won Vase 3/)
+})
+
+it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and of links', async () => {
+  const [ana, listed] = [await addPerson(), await addPerson({ name: 'Lou Listed' })]
+  const { id, sale } = await openSale([ana, listed])
+  await operate(`/buyers/${ana.id}/invitation`, { saleId: id })
+  await ana.next(/invited/)
+  await operate(`${sale}/extend`, { byMs: 600_000 })
+  await operate(sale, { closesAt: Date.UTC(2040, 0, 15, 11), reason: 'Snow' }, 'PATCH')
+  expect((await ana.next(/^New times for Gala$/)).text).toMatch(/Bidding closes: .*Jan 15/)
+  await operate(`${sale}/links`, { bidderId: listed.id, withId: ana.id })
+  expect((await ana.next(/^You share a paddle/)).text).toContain('with Lou Listed')
+  await operate(`${sale}/links/${listed.id}`, undefined, 'DELETE')
+  await ana.next(/^You no longer share/)
+  await untilOutboxEmpty()
+  expect([ana.subjects().length, listed.subjects()]).toEqual([4, []])
+})

@@ -1,19 +1,35 @@
 /** Turns an outbox entry into e-mail notices for the queue. A notice has no address: the notifier looks that up at delivery. */
 
-import type { SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { buildMailMessage, type MailMessage } from '../../../protocol/mail.ts'
-import { isLetterMail, isMailKind, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
-import { type OutboxEntry, reads } from '../../../state-cluster/index.ts'
+import { isLinkMail, isMailKind, type MailKind, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
+import { type OutboxEntry, type PaddleView, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { listEarlierBidders } from '../../engine/jobs/corrections.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { OutboxMail } from '../../engine/jobs/publisher.ts'
+import { isAccountInUse } from '../directory/account-use.ts'
 import type { MailLinks } from './mail-links.ts'
 import { mayLeaveSale } from './practice-mail.ts'
+
+const biddersPerRead = 256
+
+/** Every change of a lot that can make an earlier message untrue has one of these entries, whichever command caused it. */
+const standingMail: Partial<Record<OutboxEntry['kind'], MailKind>> = {
+  CANCELED_AUCTION: 'LOT_WITHDRAWN',
+  REOPENED_AUCTION: 'LOT_REOPENED',
+  END_OF_AUCTION: 'STANDING_CHANGED',
+  STANDING_CHANGED: 'STANDING_CHANGED',
+}
+
+const findMailKind = (kind: OutboxEntry['kind']): MailKind | undefined =>
+  standingMail[kind] ?? (isMailKind(kind) ? kind : undefined)
 
 /** `findLinks` returns nothing while no mail server is configured. No e-mail is published then. */
 export function createOutboxMail(findLinks: () => MailLinks | undefined): OutboxMail {
   return {
+    covers: (kind) => findMailKind(kind) !== undefined,
     prefetch(entries, facts) {
       if (findLinks() === undefined) return
       for (const { kind, recipient } of entries)
@@ -31,14 +47,22 @@ async function* prepareMail(
   facts: OutboxFacts,
 ): AsyncGenerator<MailMessage> {
   const { groupId } = context
-  const { kind, auctionId: about, atMs, position, price } = entry
-  if (mailLinks === undefined || !isMailKind(kind)) return
+  const { auctionId: about, atMs, position, price, seq } = entry
+  const kind = findMailKind(entry.kind)
+  if (mailLinks === undefined || kind === undefined) return
   const payUrl = kind === 'INVOICE' && about !== undefined ? mailLinks.buildPayUrl(about) : undefined
+  const reached = new Set<SubjectId>()
   for await (const recipient of listRecipients(context, entry)) {
-    if (kind !== 'DONOR_THANKS' && !mayReceiveMail(await facts.person(recipient), kind)) continue
-    if (!(await mayLeaveSale(context.cluster, about, await facts.person(recipient)))) continue
+    const person = await facts.person(recipient)
+    // The records of a merged person may each have bid.
+    if (reached.has(person?.mergedInto ?? recipient)) continue
+    reached.add(person?.mergedInto ?? recipient)
+    if (kind !== 'DONOR_THANKS' && !mayReceiveMail(person, kind)) continue
+    if (!(await mayLeaveSale(context.cluster, about, person))) continue
+    const isUpdate = isLinkMail(kind) || kind === 'SALE_RESCHEDULED'
+    if (isUpdate && !(person && (await hasHeard(context, person)))) continue
     // The list of invitations exists only with the feature `one_account`, and ends when the address changes.
-    const invited = kind === 'INVITATION' ? await facts.person(recipient) : undefined
+    const invited = kind === 'INVITATION' ? person : undefined
     const email = invited?.invitations && invited.email
     yield buildMailMessage(
       { timeline, groupId, position },
@@ -47,7 +71,7 @@ async function* prepareMail(
         ...(about !== undefined && { about }),
         ...(payUrl !== undefined && { payUrl }),
         ...(email && { invitationKey: mailLinks.signInvitation({ buyerId: recipient, email, atMs }) }),
-        ...(isLetterMail(kind) && { seq: entry.seq ?? 0 }),
+        ...(seq !== undefined && { seq }),
         ...(kind === 'REMINDER' && {
           payUrls: await buildPayUrls(context, mailLinks, about ?? '', recipient),
         }),
@@ -69,14 +93,51 @@ async function buildPayUrls(
   return Object.fromEntries(open.map(({ id }) => [id, mailLinks.buildPayUrl(id)]))
 }
 
-/** A correction names no recipient. It goes to everyone who bid before it. */
-async function* listRecipients(
-  { cluster }: OutboxContext,
-  { auctionId, kind, recipient }: OutboxEntry,
-): AsyncGenerator<SubjectId> {
+/** A guest who is only on a list has heard nothing that could need an update. An alias's person is told under their own id. */
+async function hasHeard({ cluster }: OutboxContext, person: PersonView): Promise<boolean> {
+  if (person.mergedInto !== undefined) return false
+  return person.invitations !== undefined || (await isAccountInUse(cluster, person))
+}
+
+/** An entry about a whole lot or sale names no recipient. */
+async function* listRecipients(context: OutboxContext, entry: OutboxEntry): AsyncGenerator<SubjectId> {
+  const { auctionId, kind, recipient } = entry
   const isSale = kind === 'CONDITIONS_CORRECTED'
-  if (!isSale && kind !== 'LOT_CORRECTED') {
-    if (recipient !== undefined) yield recipient
-  } else if (auctionId !== undefined)
-    for await (const { bidderId } of listEarlierBidders(cluster, { id: auctionId, isSale })) yield bidderId
+  if (recipient !== undefined) yield recipient
+  else if (auctionId === undefined) return
+  else if (kind in standingMail) yield* listConcerned(context, auctionId, kind)
+  else if (kind === 'SALE_RESCHEDULED') yield* listGuests(context, auctionId as string as SaleId)
+  else if (isSale || kind === 'LOT_CORRECTED')
+    for await (const { bidderId } of listEarlierBidders(context.cluster, { id: auctionId, isSale }))
+      yield bidderId
+}
+
+/** The notifier decides what each of them has to be told, if anything. */
+async function* listConcerned(
+  { cluster }: OutboxContext,
+  id: AuctionId,
+  kind: OutboxEntry['kind'],
+): AsyncGenerator<SubjectId> {
+  if (!(await isFeatureOn(cluster, 'own_records'))) return
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page = await cluster.read(reads.concernedBidders, {
+      id,
+      isSale: false,
+      after,
+      limit: biddersPerRead,
+    })
+    // Only a correction leads to a message that an ordinary close can contradict.
+    if (kind === 'END_OF_AUCTION' && !page.wasCorrected) return
+    for (const person of page.people) if (person.hasStake || kind === 'STANDING_CHANGED') yield person.id
+    after = page.next as number | undefined
+  }
+}
+
+async function* listGuests({ cluster }: OutboxContext, saleId: SaleId): AsyncGenerator<SubjectId> {
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page: readonly PaddleView[] =
+      (await cluster.read(reads.paddles, { saleId, after, limit: biddersPerRead })) ?? []
+    for (const { bidderId, status } of page) if (status === 'approved' || status === 'waiting') yield bidderId
+    after = page.length < biddersPerRead ? undefined : page.at(-1)?.paddle
+  }
 }

@@ -1,17 +1,17 @@
 /** Decides who may get the e-mail of a practice sale. Source: docs/reference/spec.md COPY3. */
 import type { SaleId } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+import { findPracticeSale, findRehearsalOf } from '../../../protocol/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 
-/** Mail about a practice sale goes only to its staff. Volunteers bid as guests, so a guest with the address of an invited member of staff counts too. Rejects with `ClusterError`. */
+/** Mail about a practice sale, or to one of its guests, goes only to its staff. Volunteers bid as guests, so a guest with the address of an invited member of staff counts too. Rejects with `ClusterError`. */
 export async function mayLeaveSale(
   cluster: Pick<Cluster, 'read'>,
   about: string | undefined,
   person: PersonView | undefined,
 ): Promise<boolean> {
-  if (!isPractice(about)) return true
+  const saleId = (findPracticeSale(about) ?? (person && findRehearsalOf(person.id))) as SaleId | undefined
+  if (saleId === undefined) return true
   if (person?.email === undefined) return false
-  const saleId = about?.split(':')[0] as SaleId
   const [sale, invited] = await Promise.all([
     cluster.read(reads.sale, { saleId }),
     cluster.read(reads.invitedStaff, {}),

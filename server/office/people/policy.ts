@@ -4,8 +4,11 @@
  * The address in a record is a key to the account. So a seller changes only a person whom that seller added, who has never
  * signed in with a code, and who takes part in no other seller's sale. Source: docs/reference/spec.md PERMIT7, GUEST1.
  */
+
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import { belongsTo, findRehearsalOf } from '../../../protocol/practice.ts'
+import { isStandIn, sharesWord } from '../../../protocol/same-guest.ts'
 import { subscriptionOf } from '../../../protocol/web-push.ts'
 import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
@@ -19,7 +22,13 @@ import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { isAccountInUse, isUsedElsewhere, needsOperator, readJoinedSales } from '../directory/account-use.ts'
+import {
+  isAccountInUse,
+  isUsedElsewhere,
+  mayHandOver,
+  needsOperator,
+  readJoinedSales,
+} from '../directory/account-use.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import { readPerson } from './buyers/buyer-contact.ts'
 
@@ -73,7 +82,7 @@ async function refuseLastingAccess(
   const person = await cluster.read(reads.person, { buyerId: identity.subject })
   const isChange = person !== undefined && email !== (person.email ?? '')
   return isChange && (person.emailStatus === 'vouched' || (await isAccountInUse(cluster, person)))
-    ? refuseLink('cannot change a confirmed address, or any address after a bid or a saved card')
+    ? refuseLink('cannot change a confirmed address, or any address of an account that is in use')
     : undefined
 }
 
@@ -100,15 +109,19 @@ export function refuseStaffFields(relation: Relation, changes: Changes, person: 
   return undefined
 }
 
+/** A new address gives the record to that address's owner, and so does a name that is no correction. */
+const isHandover = (person: PersonView, { email, name }: Pick<Changes, 'email' | 'name'>): boolean =>
+  email !== undefined || (name !== undefined && !isStandIn(person.name) && !sharesWord(name, person.name))
+
 export async function refuseEditBySeller(
   cluster: Cluster,
   seller: Identity,
   person: PersonView,
-  { email }: Changes,
+  changes: Changes,
 ): Promise<Verdict> {
-  if (email !== undefined && (await isAccountInUse(cluster, person)))
+  if (isHandover(person, changes) && !(await mayHandOver(cluster, seller, person)))
     return refuseRole(
-      'only the person or an operator can change the address of somebody who has signed in by e-mail, bid or saved a card',
+      'only the person or an operator can change the address of somebody who has signed in by e-mail, bid, saved a card or has money elsewhere, or give them a different name',
     )
   const isManaged = person.addedBy === seller.subject && person.tokensValidAfterMs === 0
   if (isManaged && !(await isUsedElsewhere(cluster, seller.subject, person.id))) return undefined
@@ -117,20 +130,20 @@ export async function refuseEditBySeller(
   )
 }
 
-/** For a correction at the door. A new address would hand over the account, so a bid or a saved card locks it too. */
+/** For a correction at the door. */
 export async function refuseCorrection(
   call: Call,
   person: PersonView,
-  { email }: Pick<Changes, 'email'>,
+  changes: Pick<Changes, 'email' | 'name'>,
 ): Promise<Verdict> {
   const isClaimed =
     person.addedBy === undefined ||
     person.tokensValidAfterMs > 0 ||
-    (email !== undefined && (await isAccountInUse(call.cluster, person))) ||
+    (isHandover(person, changes) && !(await mayHandOver(call.cluster, identityOf(call), person))) ||
     (await isUsedElsewhere(call.cluster, identityOf(call).subject, person.id))
   return isClaimed
     ? refuseRole(
-        'this account or its shared paddle is in use, so only the guest or an operator can change these details',
+        'this account or its shared paddle is in use, so only the guest, an operator or staff who handle its money can change these details',
       )
     : undefined
 }
@@ -147,7 +160,7 @@ async function refuseBuyerLink(call: Call): Promise<Verdict> {
   if (!(await maySeePerson(cluster, caller, buyerId))) return unknown
   if (!may(caller, 'people.manage') && (await needsOperator(cluster, caller.subject, buyerId)))
     return refuseRole(
-      'this person has verified an address, bid, saved a card or taken part outside your sales: ask them to sign in by e-mail, or ask an operator',
+      'this person uses their account, has money that you do not handle, or takes part outside your sales: ask them to sign in by e-mail, or ask an operator',
     )
   return isOutside(buyerId) ? outsideAnswer() : undefined
 }
@@ -159,10 +172,14 @@ export async function chooseLinkSale(
   saleId: SaleId | undefined,
 ): Promise<{ readonly saleId?: SaleId } | HttpAnswer> {
   if (!(await isFeatureOn(cluster, 'staff_jobs'))) return {}
-  if (may(identity, 'people.manage'))
-    return saleId && (await hasArrived(cluster, saleId, holder)) ? { saleId } : {}
+  if (saleId !== undefined && !belongsTo(holder, saleId))
+    return refuseRole('a practice sale signs in only its own guests, and they work in no other sale')
+  if (may(identity, 'people.manage')) {
+    const limit = findRehearsalOf(holder) ?? (saleId && (await hasArrived(cluster, saleId, holder)) && saleId)
+    return limit ? { saleId: limit } : {}
+  }
   const sales = saleId ? [await cluster.read(reads.sale, { saleId })] : await readJoinedSales(cluster, holder)
-  const sale = sales.find((one) => may(identity, 'paddles.admit', one))
+  const sale = sales.find((one) => belongsTo(holder, one?.id) && may(identity, 'paddles.admit', one))
   if (sale !== undefined) return { saleId: sale.id }
   return refuseRole(
     'your link works in one sale: add this person to a sale in which you admit guests, or ask an operator',

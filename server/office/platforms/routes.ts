@@ -45,7 +45,7 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
       const limited = dryRun ? undefined : limitRegistration(context, call)
       if (limited !== undefined) return limited
 
-      const enrolment = new Enrolment(context, new Directory(cluster, identityOf(call), sale))
+      const enrolment = await Enrolment.open(context, new Directory(cluster, identityOf(call), sale))
       const limit = pLimit(importConcurrency)
       const recordedBuyers = new Map(
         await limit.map(rows, async (row) => [row, await findRecordedBuyer(cluster, sale.id, row)] as const),

@@ -193,7 +193,7 @@ export class MailChannel {
 
   /** A notice may list lots of several sales. */
   async #readTimeZones(source: MailSource, news: News, { recipient }: MailNotice) {
-    const lots = 'lots' in news ? news.lots : news.kind === 'REOPENED' ? [news.lot] : []
+    const lots = 'lots' in news ? news.lots : 'lot' in news ? [news.lot] : []
     const saleIds = new Set(lots.flatMap(({ id }) => lotOfId(id)?.saleId ?? []))
     const sales = await Promise.all([...saleIds].map((id) => source.readSale(id, recipient)))
     return new Map(sales.flatMap((sale) => (sale?.timeZone ? [[sale.id, sale.timeZone] as const] : [])))

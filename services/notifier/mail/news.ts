@@ -2,12 +2,15 @@
  * Decides what a queued notice has to say now. A notice only prompts a look at the current state, so one that is no longer
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
+
 import { billOf } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
+import { isLinkMail } from '../../../protocol/mail-kinds.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
+import { addTold, findStandingNews, isStandingNotice, type StandingNews, takesBids } from './standing.ts'
 
 export const outbidPaceMs = 60_000
 /** Allowance for the difference between the clocks of two Raft groups. */
@@ -23,10 +26,10 @@ export type News =
       readonly price: number
       readonly hasCharges: boolean
     }
-  | { readonly kind: 'WIN_UNDONE' | 'BIDS_REMOVED'; readonly lot: Lot; readonly takesBids: boolean }
-  | { readonly kind: 'REOPENED'; readonly lot: Lot; readonly isLeading: boolean }
+  | StandingNews
+  | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
-  | { readonly kind: 'CONDITIONS_CORRECTED'; readonly sale: Sale }
+  | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED'; readonly sale: Sale }
 
 /**
  * The result of looking for news, or `undefined` if there is nothing to send. `remember` gives the history to
@@ -41,15 +44,9 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
   if (kind === 'CLOSING_SOON') return await findClosing(source, notice, nowMs)
-  if (kind === 'WIN_UNDONE' || kind === 'BIDS_REMOVED') {
-    const own = await source.readOwnBid(about as AuctionId, recipient)
-    // The reader may have won the lot, or taken its lead, since.
-    const status = own?.you.status
-    if (own === undefined || status === 'won' || (kind === 'BIDS_REMOVED' && status === 'winning'))
-      return undefined
-    if (kind === 'WIN_UNDONE' && takesBids(own.auction))
-      return { news: { kind: 'REOPENED', lot: own.auction, isLeading: status === 'winning' } }
-    return { news: { kind, lot: own.auction, takesBids: takesBids(own.auction) } }
+  if (isStandingNotice(notice)) {
+    const found = await findStandingNews(source, notice)
+    return found === 'outbid' ? await findOutbid(source, notice, nowMs) : found
   }
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
@@ -69,7 +66,13 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   }
   const sale = about === undefined ? undefined : await source.readSale(about as SaleId, recipient)
   if (kind === 'INVITATION') return about !== undefined && !sale ? undefined : { news: { kind, sale } }
-  if (kind === 'CONDITIONS_CORRECTED') return sale && { news: { kind, sale } }
+  if (sale !== undefined && isLinkMail(kind)) {
+    const partners = await source.readPartnerNames(sale.id, recipient)
+    // A merge of one person's records joins paddles too.
+    if (kind === 'PADDLE_SHARED' && partners.length === 0) return undefined
+    return { news: { kind: 'PADDLE_SHARED', sale, partners } }
+  }
+  if (kind === 'CONDITIONS_CORRECTED' || kind === 'SALE_RESCHEDULED') return sale && { news: { kind, sale } }
   if (kind !== 'PADDLE_APPROVED' || sale?.paddle === undefined) return undefined
   return { news: { kind, sale, paddle: sale.paddle } }
 }
@@ -84,9 +87,6 @@ async function addsCharges(
   const charges = saleId && (await source.readSale(saleId, recipient))?.charges
   return Boolean(lot.lotFee) || (charges !== undefined && billOf(charges, price)?.total !== price)
 }
-
-const takesBids = (lot: Lot): boolean =>
-  (lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined
 
 /** A message lists either real lots or those of one practice sale. */
 const belongsIn = ({ about }: MailNotice, lotId: AuctionId): boolean =>
@@ -118,7 +118,13 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
   const coversUntilMs = isReal ? groupTimeMs : (last?.coversUntilMs ?? 0)
   return {
     news: { kind: 'OUTBID', lots: sortByClose(fresh.map(({ auction }) => auction)) },
-    remember: (sentAtMs) => ({ outbid: { sentAtMs, coversUntilMs, lots } }),
+    remember: (sentAtMs) => ({
+      outbid: { sentAtMs, coversUntilMs, lots },
+      standings: addTold(
+        history,
+        fresh.map(({ auction }) => ({ auctionId: auction.id, told: 'outbid', seq: 0 })),
+      ),
+    }),
   }
 }
 

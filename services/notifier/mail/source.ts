@@ -34,6 +34,9 @@ export interface Lot {
   readonly status: string
   readonly price?: number
   readonly closesAt: number
+  readonly seq: number
+  /** Events before this one belong to a withdrawn lot that had the same number. */
+  readonly relistedSeq?: number
   readonly revealing?: true
   /** The auctioneer closes the lot, so `closesAt` means nothing. */
   readonly live?: true
@@ -77,6 +80,14 @@ export interface MailHistory {
     readonly lots: readonly { readonly auctionId: AuctionId; readonly bid: number }[]
   }
   readonly closing?: readonly AuctionId[]
+  readonly standings?: readonly ToldStanding[]
+}
+
+/** What the latest message about a lot said. It covered the lot's events up to `seq`. */
+export interface ToldStanding {
+  readonly auctionId: AuctionId
+  readonly told: 'leading' | 'outbid' | 'none' | 'lost' | 'withdrawn'
+  readonly seq: number
 }
 
 interface LetterParts {
@@ -97,6 +108,8 @@ export interface MailSource {
   readOrganisation(): Promise<Organisation>
   readLook(): Promise<MailLook>
   readSale(saleId: SaleId, buyerId: SubjectId): Promise<Sale | undefined>
+  /** The names of the other accounts on the buyer's paddle. */
+  readPartnerNames(saleId: SaleId, buyerId: SubjectId): Promise<readonly string[]>
   readOwnBid(auctionId: AuctionId, buyerId: SubjectId): Promise<OwnBid | undefined>
   /** The lots that are not over and on which the buyer has bid. */
   listOwnBids(buyerId: SubjectId): AsyncIterable<OwnBid>

@@ -70,6 +70,26 @@ const english = {
   readRemoved:
     'The organisers removed bids of yours from this lot. Please contact them if you did not expect this.',
   stillOpen: 'Bidding on this lot has not ended. Its page shows where you stand.',
+  leading: (lot: string) => `You are in the lead again: ${lot}`,
+  readLeading:
+    'The organisers have corrected the bids on this lot, and your bid leads again. If nobody beats it, you may win the lot. Please disregard any earlier message that said you had been outbid.',
+  lost: (lot: string) => `You did not win ${lot}`,
+  readLost: 'Bidding on this lot has ended, and it was not sold to you. You owe nothing for it.',
+  withdrawn: (lot: string) => `Withdrawn from sale: ${lot}`,
+  readWithdrawn:
+    'The organisers have withdrawn this lot. Your bid no longer counts, and you owe nothing for it.',
+  replaced: (lot: string) => `Your earlier bid does not count for ${lot}`,
+  readReplaced:
+    'The organisers withdrew the lot that you bid on, and this lot has taken its number. You owe nothing for either.',
+  rescheduled: (sale: string) => `New times for ${sale}`,
+  readRescheduled:
+    'The organisers have changed the times of this sale. Any bids that you have placed still count.',
+  shared: (sale: string) => `You share a paddle in ${sale}`,
+  readShared: (names: string) =>
+    `You share your paddle and your bill with ${names}. Each of you sees the other’s bids, and can add to the bill.`,
+  unshared: (sale: string) => `You no longer share a paddle in ${sale}`,
+  readUnshared: 'You now have a paddle and a bill of your own.',
+  notAsked: 'If you did not expect this, contact the organisers now.',
   corrected: (lot: string) => `A lot that you bid on was corrected: ${lot}`,
   readCorrection: 'This lot was corrected after you placed your bid. Its page shows what changed.',
   reason: (reason: string) => `Reason: ${reason}`,
@@ -128,6 +148,25 @@ const spanish: typeof english = {
   readRemoved:
     'La organización ha anulado pujas tuyas en este lote. Ponte en contacto con ella si no lo esperabas.',
   stillOpen: 'Las pujas por este lote no han terminado. Su página muestra tu situación.',
+  leading: (lot) => `Vuelves a ir ganando: ${lot}`,
+  readLeading:
+    'La organización ha corregido las pujas de este lote y la tuya vuelve a ser la mejor. Si nadie la supera, puedes ganar el lote. Ignora cualquier mensaje anterior que dijera que la habían superado.',
+  lost: (lot) => `No has ganado ${lot}`,
+  readLost: 'Las pujas por este lote han terminado y no se te ha adjudicado. No debes nada por él.',
+  withdrawn: (lot) => `Se ha retirado de la venta: ${lot}`,
+  readWithdrawn: 'La organización ha retirado este lote. Tu puja ya no cuenta y no debes nada por él.',
+  replaced: (lot) => `Tu puja anterior no cuenta para ${lot}`,
+  readReplaced:
+    'La organización retiró el lote por el que pujaste, y este ha tomado su número. No debes nada por ninguno de los dos.',
+  rescheduled: (sale) => `Nuevo horario de ${sale}`,
+  readRescheduled:
+    'La organización ha cambiado el horario de esta venta. Las pujas que hayas hecho siguen contando.',
+  shared: (sale) => `Compartes paleta en ${sale}`,
+  readShared: (names) =>
+    `Compartes tu paleta y tu cuenta con ${names}. Cada persona ve las pujas de las demás y puede añadir cargos a la cuenta.`,
+  unshared: (sale) => `Ya no compartes paleta en ${sale}`,
+  readUnshared: 'Ahora tienes tu propia paleta y tu propia cuenta.',
+  notAsked: 'Si no lo esperabas, ponte en contacto con la organización cuanto antes.',
   corrected: (lot) => `Se ha corregido un lote por el que pujaste: ${lot}`,
   readCorrection: 'Este lote se corrigió después de tu puja. Su página muestra qué ha cambiado.',
   reason: (reason) => `Motivo: ${reason}`,
@@ -185,12 +224,13 @@ export function writeMail(
 }
 
 function writeAboutSale(
-  { kind, sale }: SaleNews,
+  news: SaleNews,
   language: Language,
   { atMs, baseUrl, invitationKey }: Notice,
   timeZone: string,
 ): Letter {
   const words = language === 'es' ? spanish : english
+  const { kind, sale } = news
   const query = invitationKey === undefined ? '' : `?invitation=${invitationKey}`
   const howToSignIn = query === '' ? words.howToSignIn : words.linkSignsIn
   const site = { button: words.openSite, url: `${baseUrl}/${query && `#/${query}`}` }
@@ -198,12 +238,26 @@ function writeAboutSale(
   const button = { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}${query}` }
   if (kind === 'CONDITIONS_CORRECTED')
     return { subject: words.conditionsChanged(isolate(sale.title)), blocks: [words.readConditions, button] }
+  const paddle = sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]
+  if (news.kind === 'PADDLE_SHARED') {
+    const names = new Intl.ListFormat(language).format(news.partners.map(isolate))
+    const [subject, lead] = names
+      ? [words.shared, words.readShared(names)]
+      : [words.unshared, words.readUnshared]
+    return { subject: subject(isolate(sale.title)), blocks: [lead, ...paddle, words.notAsked, button] }
+  }
+  const schedule = describeSchedule(sale, sale.timeZone ?? timeZone, language, atMs)
+  if (kind === 'SALE_RESCHEDULED')
+    return {
+      subject: words.rescheduled(isolate(sale.title)),
+      blocks: [words.readRescheduled, ...schedule, button],
+    }
   const isInvitation = kind === 'INVITATION'
   return {
     subject: (isInvitation ? words.invited : words.approved)(isolate(sale.title)),
     blocks: [
-      ...(sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]),
-      ...describeSchedule(sale, sale.timeZone ?? timeZone, language, atMs),
+      ...paddle,
+      ...schedule,
       ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
       isInvitation ? howToSignIn : words.mayBid,
       button,
@@ -261,6 +315,13 @@ function writeAboutLots(
     const { hasCharges, lot, price } = news
     const entry = listLot(lot, [words.winningBid(formatMoney(price, lot.currency, language))])
     return about(lot, subject, [lead, entry, ...(hasCharges ? [words.charges] : [])])
+  }
+  if ('lot' in news) {
+    const { kind, lot } = news
+    if (kind === 'LEADING') return about(lot, words.leading, [words.readLeading, listLot(lot)])
+    if (kind === 'LOST') return about(lot, words.lost, [words.readLost, listLot(lot, [])])
+    if (kind === 'REPLACED') return about(lot, words.replaced, [words.readReplaced, listLot(lot)])
+    return about(lot, words.withdrawn, [words.readWithdrawn, listLot(lot, [])])
   }
   const { lots } = news
   const entries = lots.slice(0, lotsListed).map((lot) => listLot(lot))

@@ -687,11 +687,11 @@ class Api:
         return cast(models.ShowDoorResponse, await self._house.request("GET", path_of("sales", id, "door"), result="json", query={"q": q, "show": show}))
 
     async def check_in(self, id: str, body: models.CheckInRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckInResponse:
-        """Marks a guest as arrived, with their paddle number and corrected details."""
+        """Marks a guest or their substitute as arrived, with their paddle number and corrected details."""
         return cast(models.CheckInResponse, await self._house.request("POST", path_of("sales", id, "arrivals"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def undo_check_in(self, id: str, subject: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckInResponse:
-        """Takes back a guest's arrival, with its sign-in code and that code's session. The paddle and bids stay."""
+        """Takes back a guest's arrival, with its sign-in code and that code's session. Bids stay, and a substitute gives the seat back."""
         return cast(models.CheckInResponse, await self._house.request("DELETE", path_of("sales", id, "arrivals", subject), result="json", key=idempotency_key, headers=headers))
 
     async def approve_pledge(self, id: str, pledge_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PledgeMadeBody:

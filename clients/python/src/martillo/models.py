@@ -186,6 +186,7 @@ _BidsBody_bids = TypedDict("_BidsBody_bids", {
     "highBidder": "str",
     "reserve": "Literal['none', 'not_met', 'met']",
     "retracted": "NotRequired[Literal[True]]",
+    "repricedBy": "NotRequired[Literal['removal', 'link']]",
     "you": "NotRequired[_BidsBody_bids_you]",
 })
 
@@ -2636,6 +2637,8 @@ CheckInResponse = TypedDict("CheckInResponse", {
     "bouncedAt": "NotRequired[int]",
     "blocked": "bool",
     "arrivedAt": "NotRequired[int]",
+    "insteadOf": "NotRequired[str]",
+    "replacedBy": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -2655,6 +2658,7 @@ CheckInRequest = TypedDict("CheckInRequest", {
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
     "table": "NotRequired[str]",
+    "substitute": "NotRequired[bool]",
     "approve": "NotRequired[bool]",
     "again": "NotRequired[bool]",
 })
@@ -3021,6 +3025,7 @@ _EmailSignedIn_choices = TypedDict("_EmailSignedIn_choices", {
     "id": "str",
     "name": "str",
     "isListed": "bool",
+    "isFromSeller": "NotRequired[bool]",
     "hasActivity": "bool",
     "paddle": "NotRequired[int]",
     "saleTitle": "NotRequired[str]",

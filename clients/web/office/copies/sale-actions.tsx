@@ -117,7 +117,7 @@ function CopyForm({
     <Form submit={practice ? t`Create the practice sale` : t`Create the copy`} onSubmit={copy}>
       <p>
         {practice
-          ? t`A practice sale has the same lots, and only people with its link find it. It mails only staff, takes no cards, and counts in no accounts. Publish it to begin.`
+          ? t`A practice sale has the same lots without their reserves, and copies of the guests. Only people with its link find it. It mails only staff, takes no cards, and counts in no accounts. Publish it to begin.`
           : t`The copy is a draft with the same settings, staff and appeals.`}
       </p>
       <TextField label={t`Title`} name="title" value={title} maxLength={titleLengthMax} />

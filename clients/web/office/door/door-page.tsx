@@ -17,7 +17,7 @@ import { Permitted } from '../../staff/permissions.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
 import { AddPersonDialog } from '../people/add-person.tsx'
 import { describeSeat, useSettled } from '../people/people-list.tsx'
-import { GuestDialog } from './guest-dialog.tsx'
+import { GuestDialog, Substitution } from './guest-dialog.tsx'
 import { GuestSettings } from './settings.tsx'
 import { describeArrivals, WaitingList } from './summary.tsx'
 
@@ -127,6 +127,7 @@ function GuestRow({
         <span>
           <Name name={name} />
           <span class="hint">{describeSeat(seat)}</span>
+          <Substitution guest={guest} />
         </span>
         <span>
           {t`Paddle ${paddle}`}

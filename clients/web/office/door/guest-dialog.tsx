@@ -4,9 +4,10 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { DoorGuestBody } from '../../../../protocol/door.ts'
+import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { foldWords, isStandIn } from '../../../../protocol/same-guest.ts'
+import { foldWords, isStandIn, sharesWord } from '../../../../protocol/same-guest.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
@@ -47,7 +48,9 @@ export function GuestDialog({
     await apiOf(app.http).undoCheckIn({ id: sale.id, subject: guest.id })
     onClose()
     app.say(
-      t`The check-in is undone. Its sign-in code no longer works, and a phone that used it is signed out. Any bids stay until staff remove them.`,
+      guest.insteadOf !== undefined
+        ? t`The check-in is undone, and ${guest.insteadOf} has the seat again.`
+        : t`The check-in is undone. Its sign-in code no longer works, and a phone that used it is signed out. Any bids stay until staff remove them.`,
       'good',
     )
   }
@@ -59,6 +62,7 @@ export function GuestDialog({
     <Dialog title={guest.name} onClose={onClose}>
       {step.value !== 'details' && <strong class="door-paddle">{t`Paddle ${guest.paddle ?? ''}`}</strong>}
       <p>{describeSeat(guest)}</p>
+      <Substitution guest={guest} />
       {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
       {step.value === 'bid' && <StaffBidForm sale={sale} paddle={guest.paddle ?? 0} />}
       {step.value === 'code' && (
@@ -86,6 +90,13 @@ export function GuestDialog({
   )
 }
 
+export function Substitution({
+  guest: { insteadOf, replacedBy },
+}: Pick<GuestProps, 'guest'>): JSX.Element | null {
+  if (insteadOf !== undefined) return <span class="hint">{t`Instead of ${insteadOf}`}</span>
+  return replacedBy === undefined ? null : <span class="hint">{t`${replacedBy} has come instead`}</span>
+}
+
 const refusals: Readonly<Record<string, string>> = {
   state_changed: t`Another volunteer has just checked this guest in. Nothing was changed.`,
   role_missing: t`This account or its shared paddle is in use, so only the guest or an operator can change these details.`,
@@ -97,6 +108,30 @@ function explain(error: unknown): never {
   const refusal = refusals[findCode(error) ?? '']
   if (refusal !== undefined) throw new InputError(refusal)
   blameField(error)
+}
+
+/** The box is ticked for a name that has nothing in common with the listed one. */
+function useSubstitution(guest: DoorGuestBody, details: ReturnType<typeof useDetails>) {
+  const isRenamed = foldWords(guest.name) !== foldWords(details.name.value)
+  const maySubstitute =
+    isRenamed && !isStandIn(guest.name) && guest.paddleStatus !== undefined && !guest.insteadOf
+  const isOtherName = !sharesWord(guest.name, details.name.value)
+  const substitutes = useSignal(false)
+  useEffect(() => {
+    substitutes.value = isOtherName
+  }, [isOtherName])
+  const isSubstitute = maySubstitute && substitutes.value
+  // A substitute starts without the absent guest's contact details, which come back if the box is cleared.
+  useEffect(() => {
+    const kept = (['email', 'phone'] as const).filter(
+      (field) => isSubstitute && details[field].value === guest[field],
+    )
+    for (const field of kept) details[field].value = ''
+    return () => {
+      for (const field of kept) details[field].value ||= guest[field] ?? ''
+    }
+  }, [isSubstitute])
+  return { isSubstitute, maySubstitute, substitutes }
 }
 
 function DetailsForm({
@@ -114,21 +149,28 @@ function DetailsForm({
   const typed = useSignal(String(guest.paddle ?? ''))
   const table = useSignal(guest.table ?? '')
   const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
-  const [listed, named] = [foldWords(guest.name), foldWords(details.name.value)]
-  const keptContact = (['email', 'phone'] as const).filter(
-    (field) => guest[field] !== undefined && details[field].value.trim() === guest[field],
-  )
-  const maySubstitute = named !== listed && keptContact.length > 0
-  const isOtherName = !named.split(' ').some((word) => listed.split(' ').includes(word))
-  const substitutes = useSignal(false)
-  useEffect(() => {
-    substitutes.value = isOtherName
-  }, [isOtherName])
+  const { isSubstitute, maySubstitute, substitutes } = useSubstitution(guest, details)
   // In a field, the focus would bring up a phone's keyboard over the button.
   useEffect(() => {
     if (!isUnnamed && !again) document.querySelector<HTMLElement>('dialog[open] [type="submit"]')?.focus()
   }, [])
+  async function seatSubstitute(): Promise<void> {
+    const paddle = readPaddle(typed)
+    const request = {
+      ...readDetails(details, { postalAddress: details.postalAddress.value.trim() }),
+      bidderId: guest.id,
+      substitute: true,
+      approve: approves.value,
+      table: table.value,
+      ...(paddle && paddle !== guest.paddle && { paddle }),
+    }
+    if (again) await apiOf(http).undoCheckIn({ id: sale.id, subject: guest.id })
+    onSaved(await checkIn(request))
+  }
+  const checkIn = (body: HttpBodyOf<'checkIn'>): Promise<DoorGuestBody> =>
+    sendOnce(body, (key) => apiOf(http).checkIn({ id: sale.id, body, idempotencyKey: key }).catch(explain))
   async function save(): Promise<void> {
+    if (isSubstitute) return seatSubstitute()
     const { id: bidderId } = guest
     const keepsPlaceholder =
       isUnnamed && [details.name, details.email, details.phone].every(({ value }) => value.trim() === '')
@@ -141,15 +183,12 @@ function DetailsForm({
       ...(paddle && { paddle }),
       ...(table.value !== (guest.table ?? '') && { table: table.value }),
       ...(!keepsPlaceholder && readDetails(details, guest)),
-      ...(maySubstitute && substitutes.value && Object.fromEntries(keptContact.map((field) => [field, '']))),
     }
     if (guest.paddleStatus === undefined)
       await http
         .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
         .catch(explain)
-    const saved = await sendOnce(request, (key) =>
-      apiOf(http).checkIn({ id: sale.id, body: request, idempotencyKey: key }).catch(explain),
-    )
+    const saved = await checkIn(request)
     await offerSignOut(app, guest, saved.email ?? '')
     onSaved(saved)
   }
@@ -168,9 +207,12 @@ function DetailsForm({
       />
       {maySubstitute && (
         <Checkbox
-          label={t`Somebody else has come instead: remove the contact details and the invitation of ${guest.name}`}
+          label={t`Somebody else has come instead, and takes the seat of ${guest.name}`}
           checked={substitutes}
         />
+      )}
+      {isSubstitute && guest.sharedPaddle && (
+        <p class="hint">{t`This paddle is shared, so the substitute gets another number.`}</p>
       )}
       <TextField label={t`E-mail`} name="email" value={details.email} inputMode="email" optional />
       <TextField label={t`Phone`} name="phone" value={details.phone} type="tel" optional />

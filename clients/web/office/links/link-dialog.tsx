@@ -1,10 +1,12 @@
 /** Links two people, so that they share a paddle and a bill, and undoes that. Source: docs/reference/spec.md COUPLE1, COUPLE5. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { LinkBody } from '../../../../protocol/billing/links.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { PaddlesBody } from '../../../../protocol/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import type { ProblemError } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -26,6 +28,11 @@ interface Props {
 
 function explainRefusal(error: unknown): never {
   if (findCode(error) !== 'not_the_seller') throw error
+  const { detail = '' } = (error as ProblemError).problem
+  if (detail.includes('own record'))
+    throw new FieldError('withId', t`You cannot link your own record. Ask another member of staff.`)
+  if (detail.includes('in use'))
+    throw new FieldError('withId', t`One of these accounts is in use. Ask a manager of the sale.`)
   throw new FieldError(
     'withId',
     t`Ask an operator to link these two, because each would see any hidden bids of the other.`,

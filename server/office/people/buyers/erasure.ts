@@ -8,19 +8,25 @@
 
 import type { CancelTimer, Clock } from '../../../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import {
   type Cluster,
   ClusterError,
   featureNumberOf,
+  type PersonView,
   type Reply,
   reads,
 } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import type { Call } from '../../../engine/http/route.ts'
 import { forgetConsignor } from '../../billing/consignor-register.ts'
+import { endLinks } from '../../billing/paddle-links.ts'
 import { readCardsOf, saveCard } from '../../billing/provider-payments.ts'
+import { readJoinedSales } from '../../directory/account-use.ts'
 import { readFamily } from '../../directory/aliases.ts'
 import { type DebtSources, findDebts, hasUnpaid } from '../../directory/debts.ts'
+import { eraseMentions } from './mentions.ts'
 
 const sweepEveryMs = 60_000
 const buyersPerRead = 100
@@ -34,14 +40,38 @@ export async function noteErased(cluster: Cluster, personId: SubjectId, isErased
         await cluster.propose(groupId, { type: 'note_erased', buyerId, isErased })
 }
 
+type ErasureContext = Pick<DebtSources, 'orderDesk'> & Parameters<typeof endLinks>[0]
+
+/** Ends the person's links, and removes them from other guests' records and from practice sales. */
+async function eraseTraces(context: ErasureContext, call: Call, person: PersonView): Promise<void> {
+  const { cluster } = call
+  const hasCopies = await isFeatureOn(cluster, 'own_records')
+  const copyIds = hasCopies ? await cluster.read(reads.practiceCopies, { personId: person.id }) : []
+  for (const id of [person.id, ...copyIds]) {
+    await endLinks(context, call, id)
+    // Anybody can register under any name, and must not be able to edit a guest list that way.
+    if (person.addedBy !== undefined || person.seats !== undefined || person.emailStatus === 'verified')
+      for (const sale of await readJoinedSales(cluster, id))
+        await eraseMentions(cluster, { ...person, id }, sale.id)
+    const saleId = findRehearsalOf(id)
+    if (saleId === undefined || !hasCopies) continue
+    await noteErased(cluster, id, true)
+    for (const groupId of cluster.groups.toReversed())
+      await cluster.propose(groupId, { type: 'discard_guests', saleId, guestId: id })
+  }
+}
+
 /** Covers the records that were merged with this one. Rejects with `ClusterError`. */
-export async function erasePerson(sources: DebtSources, buyerId: SubjectId): Promise<Reply> {
-  const { cluster } = sources
+export async function erasePerson(context: ErasureContext, call: Call, buyerId: SubjectId): Promise<Reply> {
+  const { cluster } = call
+  const sources = { cluster, orderDesk: context.orderDesk }
   const groupId = firstGroup(cluster)
   const { features } = await cluster.read(reads.house, { groupId })
   const canRetain = features.includes(featureNumberOf('people') ?? 0)
   // This comes first, so that no bid can arrive after the debts were counted.
   if ((await cluster.read(reads.buyer, { buyerId })) !== undefined) await noteErased(cluster, buyerId, true)
+  const person = canRetain ? await cluster.read(reads.person, { buyerId }) : undefined
+  if (person !== undefined) await eraseTraces(context, call, person)
   const debts = canRetain ? await findDebts(sources, buyerId) : undefined
   const retains = debts?.mayOwe === true
   // Staff can read a consignor's name, so it must not depend on `mayOwe`.

@@ -147,10 +147,10 @@ async function registerBuyer(
 
 /** Erases a buyer's personal data. Bids and tokens stay, but new bids are refused. The response is the same if there is no such buyer. */
 async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswer> {
-  const { notifications, orderDesk } = context
+  const { notifications } = context
   const id = call.params['id'] as SubjectId
   if (isId(id)) {
-    const reply = await erasePerson({ cluster: call.cluster, orderDesk }, id)
+    const reply = await erasePerson(context, call, id)
     if (!reply.ok) return problemAnswer(reply.code)
     await notifications?.eraseRemoved?.()
   }

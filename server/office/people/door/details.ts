@@ -2,13 +2,13 @@
 
 import { pick, pickBy } from 'es-toolkit'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { checkGuest } from '../../../../protocol/same-guest.ts'
+import { belongsTo } from '../../../../protocol/practice.ts'
+import { checkGuest, isStandIn } from '../../../../protocol/same-guest.ts'
 import type { Command, PersonView } from '../../../../state-cluster/index.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { findDetailsLock } from '../../directory/person-access.ts'
 import { refuseCorrection } from '../policy.ts'
 
 const fields = ['name', 'email', 'phone'] as const
@@ -27,15 +27,19 @@ export async function planCorrection(
   const changed = fields.filter((field) => field in given && wanted[field] !== (person[field] ?? ''))
   // The table belongs to the sale, so the door can change it for any guest.
   const seating = 'table' in given ? { seat: { saleId, table: wanted.table ?? '' } } : undefined
+  if (!belongsTo(person.id, saleId) && (changed.length > 0 || seating !== undefined))
+    return invalid(
+      'this guest has a real account, which a practice sale does not change: check them in as listed',
+    )
   if (changed.length === 0) return seating && { type: 'change_buyer', buyerId: person.id, ...seating }
-  const lock = findDetailsLock(saleId)
-  if (lock !== undefined) return invalid(`${lock}: check the guest in as listed`)
   const changes: Details = pick(wanted, changed)
   const command = {
     type: 'change_buyer',
     buyerId: person.id,
     ...changes,
     ...seating,
+    // A placeholder's postal address is its host's.
+    ...(isStandIn(person.name) && !isStandIn(wanted.name) && person.postalAddress && { postalAddress: '' }),
     ...(changes.email && { vouchFor: changes.email }),
   } as const
   if (may(call.identity, 'people.manage')) return command

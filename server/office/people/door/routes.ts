@@ -1,4 +1,6 @@
 /** HTTP handlers of check-in. Source: docs/reference/spec.md GUEST1. */
+
+import { omit } from 'es-toolkit'
 import type { DoorBody, DoorGuestBody } from '../../../../protocol/door.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
@@ -15,12 +17,23 @@ import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { sendToBook } from '../../billing/find-book.ts'
 import { toPledgeBody } from '../../billing/giving/pledges.ts'
+import { readPeople } from '../../directory/contacts.ts'
 import { Directory, type Entry } from '../../directory/directory.ts'
 import type { PeopleContext } from '../../directory/routes.ts'
 import { parseQuery } from '../../directory/search.ts'
 import { planCorrection } from './details.ts'
+import { checkInSubstitute, removeUnusedSubstitute } from './substitutes.ts'
 
-type Context = Pick<PeopleContext, 'emailSignIn'> & { readonly revoked: () => Promise<unknown> }
+type Context = PeopleContext & { readonly revoked: () => Promise<unknown> }
+
+/** By guest. */
+interface Arrivals {
+  readonly times: ReadonlyMap<SubjectId, number>
+  /** The absent guest of each substitute. */
+  readonly absent: ReadonlyMap<SubjectId, SubjectId>
+  /** The substitute of each absent guest. */
+  readonly substitutes: ReadonlyMap<SubjectId, SubjectId>
+}
 
 const guestsShown = 30
 /** A table as the pages name it, in each of their languages. */
@@ -44,25 +57,45 @@ const noSuchGuest = (): HttpAnswer =>
 const explain = (reply: Rejected): HttpAnswer =>
   rejectionAnswer(reply, {
     details: {
-      state_changed: 'this guest is checked in already: to correct their details or paddle, send `again`',
+      state_changed:
+        reply.field === 'substituted'
+          ? 'somebody else has already taken the seat of this guest'
+          : 'this guest is checked in already: to correct their details or paddle, send `again`',
       not_admitted: "this guest's paddle was refused: approve it first",
       paddle_taken: 'somebody else has that paddle: choose a free number',
     },
   })
 
-async function readArrivals({ cluster }: Call, sale: SaleView): Promise<Map<SubjectId, number>> {
+async function readArrivals({ cluster }: Call, sale: SaleView): Promise<Arrivals> {
   const arrivals = await cluster.read(reads.arrivals, { bookId: sale.id })
-  return new Map(arrivals.map(({ atMs, guestId }) => [guestId, atMs]))
+  const swaps = arrivals.flatMap(({ guestId, insteadOf }) =>
+    insteadOf ? [[guestId, insteadOf] as const] : [],
+  )
+  return {
+    times: new Map(arrivals.map(({ atMs, guestId }) => [guestId, atMs])),
+    absent: new Map(swaps),
+    substitutes: new Map(swaps.map(([guestId, insteadOf]) => [insteadOf, guestId])),
+  }
 }
 
 async function describe(
   directory: Directory,
   entries: readonly Entry[],
-  arrivals: ReadonlyMap<SubjectId, number>,
+  { absent, substitutes, times }: Arrivals,
 ): Promise<DoorGuestBody[]> {
-  return (await directory.describe(entries.slice(0, guestsShown))).map((guest) => {
-    const arrivedAt = arrivals.get(guest.id)
-    return { ...guest, ...(arrivedAt !== undefined && { arrivedAt }) }
+  const guests = await directory.describe(entries.slice(0, guestsShown))
+  const otherIds = guests.flatMap(({ id }) => [absent.get(id) ?? [], substitutes.get(id) ?? []].flat())
+  const others = await readPeople(directory.cluster, otherIds)
+  const findName = (id: SubjectId | undefined): string | undefined =>
+    others.find((one) => one.id === id)?.name
+  return guests.map((guest) => {
+    const arrivedAt = times.get(guest.id)
+    const [insteadOf, replacedBy] = [absent, substitutes].map((ids) => findName(ids.get(guest.id)))
+    return {
+      ...(replacedBy === undefined ? guest : { ...omit(guest, ['table']), replacedBy }),
+      ...(arrivedAt !== undefined && { arrivedAt }),
+      ...(insteadOf !== undefined && { insteadOf }),
+    }
   })
 }
 
@@ -98,12 +131,14 @@ async function showDoor(call: Call<HttpQueryOf<'door'>>, sale: SaleView): Promis
     may(identity, 'pledges.enter', sale) ? cluster.read(reads.waitingPledges, { bookId: sale.id }) : [],
   ])
   const entries = people.map((person) => ({ person, paddle: paddles.get(person.id) }))
-  const waiting = entries.filter(({ paddle }) => paddle?.status === 'waiting')
-  const expected = [...entries.filter(({ paddle }) => paddle?.status === 'approved'), ...waiting]
+  const { substitutes, times } = arrivals
+  const coming = entries.filter(({ person: { id } }) => times.has(id) || !substitutes.has(id))
+  const waiting = coming.filter(({ paddle }) => paddle?.status === 'waiting')
+  const expected = [...coming.filter(({ paddle }) => paddle?.status === 'approved'), ...waiting]
   const listed = {
     all: entries,
-    arrived: expected.filter(({ person }) => arrivals.has(person.id)),
-    awaited: expected.filter(({ person }) => !arrivals.has(person.id)),
+    arrived: expected.filter(({ person }) => times.has(person.id)),
+    awaited: expected.filter(({ person }) => !times.has(person.id)),
   }
   const found = search(directory, listed[query.show ?? 'all'], query.q ?? '')
   return jsonAnswer(200, {
@@ -138,16 +173,28 @@ async function showGuest(call: Call, sale: SaleView, guestId: SubjectId): Promis
 
 /** The arrival is recorded before the details, so only one of two volunteers can name a placeholder. */
 async function checkIn(
-  { emailSignIn }: Context,
+  context: Context,
   call: Call,
   sale: SaleView,
   body: HttpBodyOf<'checkIn'>,
 ): Promise<HttpAnswer> {
-  const { again = false, approve: approves = false, bidderId: guestId, paddle: number, ...details } = body
+  const {
+    again = false,
+    approve: approves = false,
+    bidderId: guestId,
+    paddle: number,
+    substitute,
+    ...details
+  } = body
   const { cluster } = call
   const person =
     (await findGuest(call, sale, guestId)) && (await cluster.read(reads.person, { buyerId: guestId }))
   if (person === undefined) return noSuchGuest()
+  if (substitute) {
+    const seated = await checkInSubstitute(context, call, sale, person, body)
+    if (typeof seated === 'string') return showGuest(call, sale, seated)
+    return 'headers' in seated ? seated : explain(seated)
+  }
   const correction = await planCorrection(call, sale.id, person, details)
   if (correction !== undefined && 'headers' in correction) return correction
   const reply = await sendToBook(call, sale, 'check_in', {
@@ -159,7 +206,7 @@ async function checkIn(
   if (corrected?.ok === false) return rejectionAnswer(corrected)
   // A placeholder often has the address of its host, whose own account has not changed.
   if (correction?.email !== undefined && person.email !== undefined && !isStandIn(person.name))
-    emailSignIn.tellOldAddress(call, { email: person.email })
+    context.emailSignIn.tellOldAddress(call, { id: person.id, email: person.email })
   return await showGuest(call, sale, guestId)
 }
 
@@ -179,7 +226,11 @@ async function undoCheckIn({ revoked }: Context, call: Call, sale: SaleView): Pr
     if (!ended.ok) return rejectionAnswer(ended)
     await revoked()
   }
+  const absentId = (await readArrivals(call, sale)).absent.get(guest.id)
   const undo = { guestId, hasArrived: false, approves: false, again: false }
   const reply = await sendToBook(call, sale, 'check_in', { ...undo })
-  return reply.ok ? await showGuest(call, sale, guestId) : explain(reply)
+  if (!reply.ok) return explain(reply)
+  const answer = await showGuest(call, sale, guestId)
+  if (absentId !== undefined) await removeUnusedSubstitute(call, sale, guestId)
+  return answer
 }

@@ -3,9 +3,11 @@
  *
  * Source: docs/reference/spec.md PERSON1, PERSON2.
  */
+
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { EmailCodeCheckedBody } from '../../../../protocol/identity.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { belongsTo } from '../../../../protocol/practice.ts'
 import { isStandIn } from '../../../../protocol/same-guest.ts'
 import type { AccountChoice } from '../../../../protocol/sign-in.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
@@ -14,9 +16,9 @@ import { seal, unseal } from '../../../engine/auth/sealed-text.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { readBookIdsOf } from '../../billing/find-book.ts'
-import { isAccountInUse, readJoinedSales } from '../../directory/account-use.ts'
+import { hasActivity, readJoinedSales } from '../../directory/account-use.ts'
 import { readPeople } from '../../directory/contacts.ts'
+import { findSellersEntries } from '../../directory/sellers-entries.ts'
 import {
   type ClaimContext,
   claimAccount,
@@ -38,14 +40,6 @@ export interface ChoiceContext extends ClaimContext {
 type CodeProof = Proof & { readonly ids: readonly SubjectId[] }
 type Candidate = PersonView & { readonly isUsed: boolean }
 
-/** Whether the record has bids, purchases, pledges or a card. */
-export async function hasActivity(cluster: Cluster, person: PersonView): Promise<boolean> {
-  return (
-    (await isAccountInUse(cluster, { ...person, tokensValidAfterMs: 0 })) ||
-    (await readBookIdsOf(cluster, person.id)).length > 0
-  )
-}
-
 /** Each person once, under the id that is no alias. */
 async function readDistinct(cluster: Cluster, ids: readonly SubjectId[]): Promise<PersonView[]> {
   const people = (await readPeople(cluster, ids)).map((one) => ({ ...one, id: one.mergedInto ?? one.id }))
@@ -65,7 +59,11 @@ async function findOwnRecords(
 ): Promise<PersonView[]> {
   const own = people.find(({ id }) => id === identity?.subject)
   if (own === undefined) return []
-  const [twin, ...more] = people.filter((one) => one !== own && isConfirmed(one) && isSameName(one, own))
+  const entries = await findSellersEntries(cluster, people)
+  if (entries.has(own.id)) return [own]
+  const [twin, ...more] = people.filter(
+    (one) => one !== own && isConfirmed(one) && isSameName(one, own) && !entries.has(one.id),
+  )
   // Staff who entered both records meant two people, such as a father and a son.
   if (twin === undefined || more.length > 0 || (twin.addedBy && own.addedBy)) return [own]
   if ((await planMerge(cluster, twin.id, own.id)) === undefined) return [own]
@@ -87,14 +85,19 @@ function guess(people: readonly Candidate[]): Candidate | undefined {
 
 async function describeChoices(cluster: Cluster, ids: readonly SubjectId[]): Promise<AccountChoice[]> {
   const choices: AccountChoice[] = []
-  for (const { addedBy, id, isUsed, name } of await addActivity(cluster, await readDistinct(cluster, ids))) {
-    const sale = (await readJoinedSales(cluster, id)).find(({ stage }) => stage !== 'draft')
+  const people = await readDistinct(cluster, ids)
+  const entries = await findSellersEntries(cluster, people)
+  for (const { addedBy, id, isUsed, name } of await addActivity(cluster, people)) {
+    const sale = (await readJoinedSales(cluster, id)).find(
+      (one) => one.stage !== 'draft' && belongsTo(id, one.id),
+    )
     const own = sale && (await cluster.read(reads.paddle, { saleId: sale.id, bidderId: id }))
     choices.push({
       id,
       name,
       isListed: addedBy !== undefined,
       hasActivity: isUsed,
+      ...(entries.has(id) && { isFromSeller: true }),
       ...(sale && own && { paddle: own.paddle, saleTitle: sale.terms.title }),
     })
   }
@@ -142,10 +145,12 @@ async function chooseWithoutToken(
   people: readonly PersonView[],
   mustSignIn: boolean,
 ): Promise<PersonView | undefined> {
-  const [only, second] = people
-  if (only === undefined || second !== undefined)
-    return mustSignIn ? guess(await addActivity(cluster, people)) : undefined
-  return mustSignIn || isConfirmed(only) || !(await hasActivity(cluster, only)) ? only : undefined
+  const entries = await findSellersEntries(cluster, people)
+  const others = people.filter(({ id }) => !entries.has(id))
+  if (mustSignIn) return guess(await addActivity(cluster, others.length > 0 ? others : people))
+  const [only] = others
+  if (only === undefined || people.length > 1) return undefined
+  return isConfirmed(only) || !(await hasActivity(cluster, only)) ? only : undefined
 }
 
 export async function chooseAccount(

@@ -4,8 +4,10 @@
  * People forward invitations, so a link never opens an account with a saved card or running bids.
  * Source: docs/reference/spec.md PERSON3.
  */
+
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { InvitationBody } from '../../../../protocol/identity.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import { type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
 import { type Invitation, readInvitationKey } from '../../../engine/auth/invitation-key.ts'
@@ -14,8 +16,9 @@ import { jsonAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readCardsOf } from '../../billing/provider-payments.ts'
-import { readRunningBids } from '../../directory/account-use.ts'
-import { type ChoiceContext, hasActivity } from './account-choice.ts'
+import { hasActivity, readRunningBids } from '../../directory/account-use.ts'
+import { findSellersEntries } from '../../directory/sellers-entries.ts'
+import type { ChoiceContext } from './account-choice.ts'
 import { claimAccount, isConfirmed, isSameName, staleProofAnswer } from './claims.ts'
 
 const invitationLifeMs = 60 * 24 * 3_600_000
@@ -78,7 +81,12 @@ export async function acceptInvitation(context: ChoiceContext, call: Call, body:
   const { atMs, attemptId, email, person } = opened
   const own = identity && (await cluster.read(reads.person, { buyerId: identity.subject }))
   const isTwin =
-    own?.email === email && own.id !== person.id && own.addedBy === undefined && isSameName(own, person)
+    own?.email === email &&
+    own.id !== person.id &&
+    own.addedBy === undefined &&
+    isSameName(own, person) &&
+    findRehearsalOf(person.id) === undefined &&
+    (await findSellersEntries(cluster, [person])).size === 0
   const account = await claimAccount(
     context,
     call,

@@ -4,20 +4,25 @@
  * Only the contents of sales can move to another id. So a record that is used outside sales keeps its id, whichever record's
  * details and paddle numbers are kept.
  */
+
 import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import { readConsignors } from '../../billing/consignor-register.ts'
-import { readBookIdsOf } from '../../billing/find-book.ts'
 import {
+  describeSeller,
   isRegisteredId,
   readAccountEvents,
+  readBookIdsOf,
   readJoinedSales,
   readRunningBids,
 } from '../../directory/account-use.ts'
+import { maySeePerson } from '../../directory/person-access.ts'
+import { findSellersEntries } from '../../directory/sellers-entries.ts'
 
 export interface MergePlan {
   readonly fromId: SubjectId
@@ -48,6 +53,24 @@ async function isUsedOutsideSales(cluster: Cluster, id: SubjectId): Promise<bool
   for await (const event of readAccountEvents(cluster, id))
     if ('marketId' in event || 'orderId' in event) return true
   return false
+}
+
+/** Says why staff may not merge two records, if they may not. */
+export async function findMergeFault(
+  cluster: Cluster,
+  one: PersonView,
+  other: PersonView,
+): Promise<string | undefined> {
+  if (findRehearsalOf(one.id) !== findRehearsalOf(other.id))
+    return 'a guest of a practice sale can be merged only with another guest of that sale'
+  const entries = await findSellersEntries(cluster, [one, other])
+  for (const [{ addedBy, id }, joined] of [
+    [one, other],
+    [other, one],
+  ] as const)
+    if (addedBy && entries.has(id) && !(await maySeePerson(cluster, describeSeller(addedBy), joined.id)))
+      return 'an independent seller entered one of these records, and would see the other: the person can join them when they sign in by e-mail'
+  return undefined
 }
 
 /** Returns `undefined` if neither id can become an alias. */

@@ -13,7 +13,7 @@ import { Directory } from '../../directory/directory.ts'
 import { type ChoiceContext, checkCode, chooseAccount } from './account-choice.ts'
 import { listDuplicates } from './duplicates.ts'
 import { acceptInvitation, previewInvitation } from './invitations.ts'
-import { bothInUse, planMerge, previewMerge } from './merge-plan.ts'
+import { bothInUse, findMergeFault, planMerge, previewMerge } from './merge-plan.ts'
 import { Merger, type MergerContext } from './merger.ts'
 
 const isOn = ({ cluster }: Call): Promise<boolean> => isFeatureOn(cluster, 'one_account')
@@ -68,6 +68,8 @@ async function mergePeople(
   const isRepeat = kept.id === duplicate.id
   if (isRepeat && (await readFamily(cluster, kept.id)).length === 1)
     return problemAnswer('terms_invalid', { detail: 'choose two different records' })
+  const fault = isRepeat ? undefined : await findMergeFault(cluster, kept, duplicate)
+  if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const plan = isRepeat
     ? { fromId: kept.id, intoId: kept.id, prefersFrom: false }
     : await planMerge(cluster, kept.id, duplicate.id)

@@ -13,6 +13,7 @@ import { KeyedBuckets } from '../../../../lib/runtime/token-bucket.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { EmailCodeCheckedBody } from '../../../../protocol/identity.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import type { EmailSignInStartedBody, SignedInAccount } from '../../../../protocol/sign-in.ts'
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../../../state-cluster/index.ts'
 import { endSessions } from '../../../engine/access/end-sessions.ts'
@@ -104,7 +105,7 @@ export class EmailSignIn {
   /** Mails a code to an address that was just given. It returns immediately, and a limit or failure only loses the mail. */
   confirmNewAddress(call: Call, before: PersonView | undefined, after: PersonView | undefined): void {
     const { logger } = this.#context
-    const email = after?.emailStatus === 'unverified' ? after.email : undefined
+    const email = after?.emailStatus === 'unverified' && !findRehearsalOf(after.id) ? after.email : undefined
     if (this.#mail === undefined || email === undefined || email === before?.email) return
     const isLimited = this.#take(this.#confirmations, this.#identifyClient(call)) > 0
     if (isLimited) this.#context.metrics.rateLimited.add(1, { what: 'sign_in' })
@@ -117,8 +118,9 @@ export class EmailSignIn {
   /** Tells an address that it was replaced. It returns immediately. Anybody can enter an unverified address, so those are rate-limited. */
   tellOldAddress(call: Call, before: Partial<PersonView> | undefined, after?: PersonView): void {
     const { clock, cluster, logger, mailer } = this.#context
-    const { email, emailStatus, language = 'en' } = before ?? {}
-    if (mailer === undefined || email === undefined || email === after?.email) return
+    const { email, emailStatus, id = '', language = 'en' } = before ?? {}
+    // A practice guest's address is that of a real person, whose account has not changed.
+    if (mailer === undefined || email === undefined || email === after?.email || findRehearsalOf(id)) return
     const client = this.#identifyClient(call)
     const isLimited = (): boolean =>
       this.#repeats.take(`${client} old ${email}`, clock.monotonicMs()) > 0 ||
@@ -241,7 +243,10 @@ export class EmailSignIn {
       return respond(bearerToken(request.header('authorization')) ?? '')
     if (isOutside(id))
       return problemAnswer('token_invalid', { detail: 'this account signs in at its identity provider' })
-    return respond((await tokens.issue(id, ['bidder'], config.tokenTtlSeconds, issuedAtMs)).token)
+    // A practice guest comes here through an invitation.
+    const saleId = findRehearsalOf(id)
+    const link = saleId && { saleId, issuer: id, sinceMs: issuedAtMs }
+    return respond((await tokens.issue(id, ['bidder'], config.tokenTtlSeconds, issuedAtMs, { link })).token)
   }
 
   async #issueCode(email: string): Promise<Reply> {

@@ -28,12 +28,14 @@ import {
 } from '../../engine/auctions/sales/live/named-buyer.ts'
 import { declareStaffCommand } from '../../engine/auctions/sales/staff-command.ts'
 import { reason } from '../../engine/house/acts.ts'
+import type { Book } from '../billing/book.ts'
 import { bookOf } from '../billing/follow-auctions.ts'
 import { chargesFor, factsOfLot } from '../billing/purchases.ts'
 import { hasPayerConsent, refuseOverLimit, refuseUnits } from '../billing/resale/admission.ts'
 import { isWinHeld, sendWinNotice, setWinHeld } from '../billing/resale/notices.ts'
 import { findWinningPurchase } from '../billing/resale/offers.ts'
 import { resell, withdrawOvertaken } from '../billing/resale/resell.ts'
+import { findPayerId } from '../billing/shared-bills.ts'
 
 type EnterPaperResult = CommandOf<'enter_paper_result'>
 
@@ -96,19 +98,30 @@ function endOnPaper(
     context.state.group.has('outside_checks') && context.state.books.isReady
       ? bookOf(context, auction)
       : undefined
-  if (book !== undefined) setWinHeld(context, book, { auctionId: auction.id, bidderId: buyerId }, holdsWin)
+  if (book !== undefined)
+    setWinHeld(
+      context,
+      book,
+      { auctionId: auction.id, bidderId: findBilledId(context, book, buyerId) },
+      holdsWin,
+    )
   return undefined
 }
+
+/** A paddle may have bid under the id of a partner or of a merged record, but its purchases are its holder's. */
+const findBilledId = ({ state }: ApplyContext, book: Book, bidderId: SubjectId): SubjectId =>
+  state.group.has('own_records') ? findPayerId(book, bidderId) : bidderId
 
 function replaceResult(
   context: ApplyContext,
   auction: Auction,
-  bidderId: SubjectId,
+  buyerId: SubjectId,
   command: EnterPaperResult,
 ): Rejected | undefined {
   if (!context.state.books.isReady) return refuseState('not_ready')
   const { amount: price, reason = 'Entered from paper', subject: by } = command
   const book = bookOf(context, auction)
+  const bidderId = findBilledId(context, book, buyerId)
   const old = findWinningPurchase(book, auction.id)
   // This buyer and price are already recorded, so only a held notice is left to send.
   if (old?.bidderId === bidderId && old.price === price) {

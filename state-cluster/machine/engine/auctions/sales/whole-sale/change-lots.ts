@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/spec.md WHOLE2 to WHOLE5.
  */
+
 import { lotOfId } from '../../../../../../protocol/lots.ts'
 import type { ApplyContext, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
@@ -19,6 +20,7 @@ import { followsSchedule, makeRoom } from '../schedule.ts'
 import { postponeSections } from '../sections/edit-sections.ts'
 import { findSection, noSection } from '../sections/terms.ts'
 import type { ControlSale } from './commands.ts'
+import { tellOfNewTimes } from './new-times.ts'
 import type { SaleTask } from './task.ts'
 
 /** A task counts all skipped lots, but names only this many. */
@@ -116,6 +118,7 @@ function updateSale(context: ApplyContext, sale: Sale, task: SaleTask): void {
       const wantedMs = Math.max(closesAtMs, (action === 'reopen' ? startedMs : closesAtMs) + spanMs)
       return Math.min(wantedMs, state.limits.opensAtMsMax)
     })
+    tellOfNewTimes(context, sale, terms)
   }
   context.publish({
     type: 'sale_edited',

@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/spec.md SCHEDULE4, RATES1 to RATES3.
  */
+
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'
 import { isPastClose } from '../../lifecycle.ts'
@@ -11,6 +12,7 @@ import type { Sale } from '../sales.ts'
 import { followsSchedule } from '../schedule.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { postponeLot } from './change-lots.ts'
+import { tellOfNewTimes } from './new-times.ts'
 import { startTask } from './run-task.ts'
 import type { SaleTask } from './task.ts'
 
@@ -33,6 +35,7 @@ interface Edit {
 export function followEdit(context: ApplyContext, sale: Sale, { before, fields, lots, sender }: Edit): void {
   const { atMs, state } = context
   if (!state.group.has('corrections')) return
+  tellOfNewTimes(context, sale, before)
   if (fields.includes('closesAt') || fields.includes('sections'))
     for (const lot of lots) {
       const [fromMs, toMs] = [before, sale.terms].map(

@@ -21,4 +21,5 @@ export const wholeSales: Domain = {
   firstCode: 432,
   commands,
   replies: [saleProgress],
+  outboxKinds: { SALE_RESCHEDULED: { code: 432, isReplaceable: false, isDroppable: false } },
 }
