@@ -35,7 +35,8 @@ import {
 import { type BackupSource, type Cluster, openSingleNode } from '../state-cluster/index.ts'
 import { BackupSwitch } from './backup/backup-switch.ts'
 import { backupDownloads, openLocalState } from './backup/downloads.ts'
-import { decideDrill, startUnlessDrill } from './backup/drill-mode.ts'
+import { startUnlessDrill, stopWhenReplaced } from './backup/drill-mode.ts'
+import { FolderDrill } from './backup/folder-drill.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { UpgradeBackup } from './backup/upgrade-backup.ts'
 import { certificateService } from './domain/certificate-keeper.ts'
@@ -175,6 +176,7 @@ async function startHouse(
   await warnOfFeaturesOff(cluster, logger)
   // Orders may share their databases and brokers with the original, so in drill mode they do not run at all.
   await startUnlessDrill(start, drill, options, async (start) => {
+    if (config.afterSale.afterSale) stopWhenReplaced(drill, options.onFatal)
     if (config.afterSale.afterSale)
       orders = await startOrders(start, {
         config: { ...config.afterSale, stripeKey: office.cards.stripeKey },
@@ -270,13 +272,18 @@ async function startBackups(
     metrics,
     logger: logger.child({ role: 'backup' }),
   }
-  const { drill } = await decideDrill({
+  const folder = await FolderDrill.open({
     ...shared,
+    get config() {
+      return office.backup
+    },
     dataDir: deployment.dataDir,
     clusterId: source.clusterId,
     isOnlyNode: true,
   })
-  const backup = new BackupSwitch({ ...shared, source: () => source }, config.afterSale.afterSale)
+  const { drill } = folder
+  await start({ ...deadlines, name: 'drill', start: async () => undefined, stop: async () => folder.stop() })
+  const backup = new BackupSwitch({ ...shared, folder, source: () => source }, config.afterSale.afterSale)
   const followOffice = (): Promise<void> => backup.switchTo(office.backup)
   await start({ ...deadlines, name: 'backup', start: followOffice, stop: () => backup.stop() })
   const archives = {

@@ -13,6 +13,7 @@ import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
 import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
 import { connectCluster } from '../state-cluster/index.ts'
 import { followClusterDrill } from './backup/cluster-drill.ts'
+import { stopWhenReplaced } from './backup/drill-mode.ts'
 import { drillSection } from './backup/settings.ts'
 import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
 import { afterSaleSection, servicesSection, settingOfDatabase } from './wiring/after-sale-settings.ts'
@@ -89,10 +90,13 @@ async function run(name: ConsumerName, options: Options, connect?: (start: Start
   const { started: facts, stop } = await startServices({ clock, logger }, async (start) => {
     const link = await connect?.(start)
     const healthToken = () => healthTokensOf(config.process, link?.tcp.secrets)[0]
-    if (
-      (await followClusterDrill(start, { ...options, config: config.backup, healthToken }, name !== 'orders'))
-        .isOn
+    const drill = await followClusterDrill(
+      start,
+      { ...options, config: config.backup, healthToken },
+      name !== 'orders',
     )
+    stopWhenReplaced(drill, options.onFatal)
+    if (drill.isOn)
       throw new ConfigError([`${name} does not run in drill mode: start it again after drill mode has ended`])
     const peers = await openPeers(start, config.services, logger)
     const lookUpDeliveries = remoteDesk(peers).deliveries

@@ -172,7 +172,7 @@ async function startParts(
   const nodeOptions = { ...backups, healthToken }
   const drill = await followClusterDrill(start, nodeOptions)
   // A server ships only pictures. The state nodes ship the rest.
-  const pictures = await start(backupService({ ...backups, source: () => undefined }))
+  const pictures = await start(backupService({ ...backups, folder: { drill }, source: () => undefined }))
   await startUnlessDrill(start, drill, options, async () => await pictures?.start())
   const { backupNodes: urls } = config.backup
   const openState = () => withNodeState({ urls, token: healthToken() }, async (state) => state)

@@ -26,7 +26,7 @@ import {
   openStateNode,
   type StateNode,
 } from '../state-cluster/index.ts'
-import { decideDrill } from './backup/drill-mode.ts'
+import { FolderDrill } from './backup/folder-drill.ts'
 import { backupService } from './backup/service.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { type Followed, followClusterKeys } from './wiring/cluster-keys.ts'
@@ -192,7 +192,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
   const tcp = keys.inUse
   refuseUnprotected(config.state, tcp)
   warnIfOpen(logger, tcp)
-  const { drill, readState: readDrill } = await decideDrill({
+  const folder = await FolderDrill.open({
     ...options,
     config: config.backup,
     dataDir,
@@ -227,6 +227,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
     ...options,
     config: config.backup,
     deployment: describeDeployment(config),
+    folder,
     source: () => resuming.node?.backupSource,
   })
     .start()
@@ -237,16 +238,21 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
     isReady: () => resuming.node?.isReady() ?? false,
     tokens: () => healthTokensOf(config.process, tcp.secrets),
     backup: () => resuming.node?.backupSource.openSnapshot(),
-    endDrill: () => drill.end(),
-    status: () => ({ ...statusOf(nodeId, resuming.node), backup: backup?.readHealth(), drill: readDrill() }),
+    endDrill: () => folder.drill.end(),
+    status: () => ({
+      ...statusOf(nodeId, resuming.node),
+      backup: backup?.readHealth(),
+      drill: folder.readState(),
+    }),
   }).catch(closeAndThrow)
-  drill.whenOff(() => void backup?.start())
+  folder.drill.whenOff(() => void backup?.start())
   const { host, port, clusterId } = resuming
   logger.info('state_listening', { nodeId, clusterId, host, port, dataDir })
   const url = `tcp://${host}:${port}`
   return {
     facts: { url, nodeId, clusterId, host, port, dataDir, ...(health && { healthUrl: health.url }) },
     async stop() {
+      folder.stop()
       await backup?.stop()
       // The health port stays open during the leadership transfer, because a stopping node is still alive.
       await resuming.close()

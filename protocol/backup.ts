@@ -18,8 +18,10 @@ export type BackupHealth = z.infer<typeof backupHealth>
 export const backupStatus = z.strictObject({
   continuous: backupHealth,
   drill: z
-    .enum(['setting', 'requested', 'source_running', 'source_unknown'])
+    .enum(['setting', 'requested', 'source_running', 'source_unknown', 'checking', 'replaced'])
     .exactOptional()
-    .describe('Why the deployment is in drill mode, if it is'),
+    .describe(
+      'Why the deployment is in drill mode, if it is. `checking` ends by itself unless the original responds. With `replaced`, it also refuses bids and other changes',
+    ),
 })
 export type BackupStatusBody = z.infer<typeof backupStatus>

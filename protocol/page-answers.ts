@@ -47,6 +47,10 @@ export const signInMethods = z.strictObject({
   }),
   publicUrl: z.string().exactOptional().describe('The address to give to guests, if one is configured'),
   drill: z.boolean().exactOptional().describe('True while this deployment is a copy in drill mode'),
+  replaced: z
+    .literal(true)
+    .exactOptional()
+    .describe('A restored copy has taken the place of this deployment'),
   upgradeWaits: z.literal(true).exactOptional().describe('Some features of this version are still off'),
   featuresOff: list(z.enum(pageFeatures))
     .exactOptional()

@@ -1,5 +1,6 @@
 /** Starts a server: the engine, with the office plugged in. */
 import type { OperationId } from '../protocol/operations/index.ts'
+import { refuseWhileReplaced } from './engine/deployment/replaced.ts'
 import type { HandledBy } from './engine/feature.ts'
 import type { engineFeatures } from './engine/features.ts'
 import { startEngine } from './engine/server.ts'
@@ -14,7 +15,9 @@ type Unhandled = Exclude<OperationId, HandledBy<typeof engineFeatures> | Handled
 ;({}) satisfies Record<Unhandled, 'has no handler'>
 
 /** Rejects as `startEngine` does, and then leaves nothing running. */
-export async function startServer(options: ServerOptions): Promise<RunningServer> {
+export async function startServer(given: ServerOptions): Promise<RunningServer> {
+  const { cluster, drill } = given
+  const options = drill === undefined ? given : { ...given, cluster: refuseWhileReplaced(cluster, drill) }
   const { engine, office } = await startEngine(options, (parts) => openOffice(parts, options))
   return { ...engine, changeMail: office.changeMail, changeCards: office.changeCards }
 }

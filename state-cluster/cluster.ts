@@ -21,6 +21,8 @@ export type ClusterErrorCode =
   | 'overloaded'
   /** The state nodes are too old to support this, and nothing was done. Retry after they are upgraded. */
   | 'unsupported'
+  /** A restored copy has taken this deployment's place: nothing was proposed. */
+  | 'replaced'
   /** This process is stopping. */
   | 'stopped'
 
@@ -30,6 +32,7 @@ const errorTexts: Readonly<Record<ClusterErrorCode, string>> = {
   overloaded: 'too many commands are waiting: nothing was proposed',
   unsupported:
     'the state nodes run an older version that does not support this: nothing was done; upgrade them',
+  replaced: 'a restored copy has replaced this deployment: nothing was proposed',
   stopped: 'this process is stopping',
 }
 

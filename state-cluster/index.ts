@@ -58,6 +58,7 @@ export {
   settingsFault,
   settingsVersion,
   streamKindOf,
+  sumClearing,
   sumNet,
   sumShares,
   termsFault,
@@ -71,7 +72,7 @@ export { type CheckedLedger, checkFolder } from './node/check-ledger.ts'
 export { type DroppedEntry, dropEntry } from './node/drop-entry.ts'
 export { readFolderIdentity } from './node/folder-identity.ts'
 export type { HostLoad, NodeRareEvent, StartProgress } from './node/host.ts'
-export { decodeLogBatches, encodeLogBatches, type LogBatch, listStamps } from './node/log-replay.ts'
+export { decodeLogBatches, encodeLogBatches, endInCut, type LogBatch, listStamps } from './node/log-batch.ts'
 export { type MembersByGroup, MembershipClient, type NewMember } from './node/membership-client.ts'
 export {
   clusterIdOf,

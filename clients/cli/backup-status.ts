@@ -23,6 +23,9 @@ export function describeDrill(reason: NonNullable<BackupStatusBody['drill']>): s
     requested: `this copy was restored with --drill. ${toEnd}`,
     source_running: `the original was running when this copy started. ${toEnd}`,
     source_unknown: `this copy could not find out whether the original is running. ${toEnd}`,
+    checking: `this copy is still waiting for a sign of life from the original, for about a minute. ${toEnd}`,
+    replaced:
+      'a restored copy has replaced this deployment. It takes no bid and closes no lot. To overrule that, stop the copy and run martillo house end-drill',
   }[reason]
   return `nothing is sent, charged, shipped or backed up, because ${why}`
 }
@@ -52,7 +55,8 @@ export function registerBackupStatus(house: Command, io: Io): void {
     .addHelpText(
       'after',
       `
-Stop the original first. This is final: everything that waited in drill mode is then sent, charged and shipped.
+Stop the original first; on a replaced server, stop the copy, whose changes are not carried over.
+This is final: everything that waited in drill mode is then sent, charged and shipped.
 
 Example:
   $ martillo house end-drill`,

@@ -23,7 +23,7 @@ import {
 } from '../../state-cluster/index.ts'
 import { gzipMagic } from '../backup/archive.ts'
 import { BackupError } from '../backup/backup-error.ts'
-import { writeDrillRecord } from '../backup/drill-mode.ts'
+import { describeRestored, writeDrillRecord } from '../backup/drill-record.ts'
 import { ageMagic, loadEncryption } from '../backup/encryption.ts'
 import { formatTime } from '../backup/layout.ts'
 import type { NodeIdentity } from '../backup/restore.ts'
@@ -102,7 +102,7 @@ export async function restore(
     dataDir,
     nowMs: systemClock.nowMs(),
   })
-  await writeDrillRecord(dataDir, { state: 'restored' })
+  await writeDrillRecord(dataDir, describeRestored(restored.sourceId))
   return restored
 }
 

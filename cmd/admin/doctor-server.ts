@@ -3,6 +3,7 @@
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
 import type { BackupStatusBody } from '../../protocol/backup.ts'
 import type { UnsentRefundsBody } from '../../protocol/billing/payment-problems.ts'
+import { type ClearingBody, describeClearing } from '../../protocol/billing/clearing.ts'
 import { describeCluster } from '../../protocol/cluster-picture.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
 import type { IncidentBody, IncidentsBody } from '../../protocol/incidents.ts'
@@ -34,11 +35,12 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     isRefused ||= response.status === 401 || response.status === 403
     return response.ok ? ((await response.json()) as Body) : undefined
   }
-  const [checks, backup, open, servers] = await Promise.all([
+  const [checks, backup, open, servers, clearing] = await Promise.all([
     read<Readiness>('/house/readiness').then(compareClocks, () => []),
     read<BackupStatusBody>('/house/backup').catch(() => undefined),
     read<IncidentsBody>('/incidents').catch(() => undefined),
     read<ServersBody>('/house/servers').catch(() => undefined),
+    read<ClearingBody>('/clearing-account').catch(() => undefined),
   ])
   const unsent =
     open && (await read<UnsentRefundsBody>('/unsent-refunds', searchWaitMs).catch(() => undefined))
@@ -46,6 +48,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
     ...judgeDrill(backup?.drill),
+    ...judgeClearing(clearing),
     ...judgeCluster(servers?.cluster),
     ...(open?.incidents ?? []).map(judgeIncident),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
@@ -58,7 +61,13 @@ function compareClocks(readiness: Readiness | undefined): readonly Finding[] {
 }
 
 function judgeDrill(drill: BackupStatusBody['drill']): readonly Finding[] {
-  return drill === undefined ? [] : [{ name: 'drill mode', state: 'warning', text: describeDrill(drill) }]
+  const state = drill === 'replaced' ? 'fault' : 'warning'
+  return drill === undefined ? [] : [{ name: 'drill mode', state, text: describeDrill(drill) }]
+}
+
+function judgeClearing(clearing: ClearingBody | undefined): readonly Finding[] {
+  if (clearing?.isSettled !== true || clearing.balances.length === 0) return []
+  return [{ name: 'clearing', state: 'fault', text: describeClearing(clearing.balances) }]
 }
 
 function judgeCluster(view: ClusterView | undefined): readonly Finding[] {

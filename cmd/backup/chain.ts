@@ -3,7 +3,7 @@
  * so a server can check the chain without being able to decrypt it.
  */
 import { createHash } from 'node:crypto'
-import type { Destination } from './destination.ts'
+import { type Destination, freePace } from './destination.ts'
 import { type Chain, listComplete, overlapMs, type TimedObject } from './layout.ts'
 import type { Bytes } from './streams.ts'
 
@@ -91,4 +91,5 @@ export async function findBreak(
 }
 
 /** The pause after a check that took `tookMs`. A small backup is checked often, and no check takes a noticeable share of the time. */
-export const pauseAfterCheck = (tookMs: number): number => Math.min(Math.max(10_000, 200 * tookMs), 3_600_000)
+export const pauseAfterCheck = ({ pace = freePace }: Destination, tookMs: number): number =>
+  Math.min(Math.max(pace.checkMs, 200 * tookMs), 3_600_000)

@@ -2,10 +2,11 @@
  * What the other processes of a cluster learn from the state nodes' health ports: drill mode, and the health of the backup.
  *
  * Each node records drill mode in its own folder. It has ended once any node says so, and a node that missed the end is told.
+ * A replacement is the exception: one node finds the mark, and that counts until an operator overrules it.
  */
 import { z } from 'zod'
 import { sleep } from '../../lib/runtime/clock.ts'
-import { Drill, drillReasons } from '../../lib/runtime/drill.ts'
+import { Drill, type DrillReason, drillReasons } from '../../lib/runtime/drill.ts'
 import { Loop } from '../../lib/runtime/loop.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import { type BackupHealth, backupHealth } from '../../protocol/backup.ts'
@@ -50,7 +51,9 @@ async function readNodes(options: ClusterOptions): Promise<readonly z.infer<type
   )
   if (all.some((node) => node?.drill === 'ended'))
     await Promise.all(
-      urls.filter((_, at) => (all[at]?.drill ?? 'ended') !== 'ended').map((url) => endOnNode(options, url)),
+      urls
+        .filter((_, at) => !['ended', 'replaced'].includes(all[at]?.drill ?? 'ended'))
+        .map((url) => endOnNode(options, url)),
     )
   return all.filter((node) => node !== undefined)
 }
@@ -60,6 +63,11 @@ export async function readClusterBackup(options: ClusterOptions): Promise<Backup
   if (found.length === 0) return { state: 'unknown' }
   const others = found.find((health) => health !== undefined)
   return found.find((health) => health?.lagMs !== undefined) ?? others ?? { state: 'off' }
+}
+
+function findReason(nodes: readonly z.infer<typeof nodeStatus>[]): DrillReason | undefined {
+  const isGiven = (state: string): boolean => nodes.some((node) => node.drill === state)
+  return isGiven('ended') && !isGiven('replaced') ? undefined : drillReasons.find(isGiven)
 }
 
 /** `mayBeCutOff`: a network policy may keep this role from the health ports, so it asks only once. */
@@ -80,18 +88,23 @@ export async function followClusterDrill(
     await sleep(clock, 500)
     nodes = await readNodes(options)
   }
-  const hasEnded = (): boolean => nodes.some((node) => node.drill === 'ended')
-  const reason = hasEnded() ? undefined : drillReasons.find((one) => nodes.some((node) => node.drill === one))
-  const drill = new Drill(config.drill ? 'setting' : reason, async () => {
+  const drill = new Drill(config.drill ? 'setting' : findReason(nodes), async () => {
     const results = await Promise.all(config.backupNodes.map((url) => endOnNode(options, url)))
     if (results.every((result) => result === undefined))
       throw new BackupError('none of MARTILLO_BACKUP_NODES could record the end of drill mode')
   })
   announceDrill(drill, options)
-  if (!drill.isOn || drill.reason === 'setting') return drill
+  const isCutOff = config.backupNodes.length === 0 || (mayBeCutOff && nodes.length === 0)
+  if (isCutOff || drill.reason === 'setting') return drill
   async function turn(): Promise<boolean> {
-    if (drill.isOn) nodes = await readNodes(options)
-    if (hasEnded()) await drill.end()
+    const before = drill.reason
+    const current = await readNodes(options)
+    const reason = findReason(current)
+    // The node that gave the reason may be down, and a response may be older than an operator's decision.
+    const isKnown =
+      reason !== undefined || (before !== 'replaced' && current.some((node) => node.drill === 'ended'))
+    if (drill.reason === before && (isKnown || current.length === config.backupNodes.length))
+      drill.follow(reason)
     return false
   }
   const onFault = (error: unknown): void => logger.warn('drill_unknown', { error })

@@ -12,10 +12,10 @@ import type { BackupHealth } from '../../protocol/backup.ts'
 import type { BackupSource } from '../../state-cluster/index.ts'
 import { describeError } from './backup-error.ts'
 import { pauseAfterCheck } from './chain.ts'
-import type { Destination } from './destination.ts'
+import { chooseMeteredPace, type Destination, freePace } from './destination.ts'
 import { identifyKey, loadEncryption } from './encryption.ts'
+import type { FolderDrill } from './folder-drill.ts'
 import { openObjectStore } from './open-store.ts'
-import { watchMs } from './ownership.ts'
 import { PictureShipper } from './picture-shipper.ts'
 import type { BackupConfig } from './settings.ts'
 import type { Deployment } from './snapshot.ts'
@@ -28,12 +28,19 @@ const snapshotRetries = { baseMs: 1_000, maxMs: 5 * 60_000 }
 const lastWalMs = 2_000
 /** A backup that is this much further behind than its interval counts as failing. */
 const lateMs = 60_000
+const tickMs = 1_000
+/** A process that missed this much time was asleep, and may have been replaced meanwhile. */
+const sleptMs = 5_000
+/** While changes are shipped, a mark is looked for this often. */
+const busyLookMs = 5_000
 const hourMs = 60 * 60_000
 
 export interface ContinuousBackupOptions extends Pick<Destination, 'clock' | 'logger'> {
   readonly config: BackupConfig
   readonly deployment: Deployment
   readonly metrics: Metrics
+  /** `lookForMark` is absent in a process without a node. */
+  readonly folder: Pick<FolderDrill, 'drill'> & Partial<Pick<FolderDrill, 'lookForMark'>>
   /** Default: `measureBackup`. */
   readonly measure?: typeof measureBackup
   /** The node of this process, if it has one and it is open. */
@@ -49,6 +56,8 @@ export class ContinuousBackup {
   readonly #snapshotBackoff = new Backoff(snapshotRetries, Math.random)
   #snapshotRetryAtMs = 0
   #checkDueMs = 0
+  #tickAtMs = 0
+  #lastLook: { readonly atMs: number; readonly head: string | undefined } | undefined
   #checkedAtMs: number | undefined
   /** The last error of each loop that is failing. */
   readonly #failures = new Map<string, string>()
@@ -66,9 +75,10 @@ export class ContinuousBackup {
     const store = await openObjectStore(location, config.backupS3Endpoint, config.s3Access)
     const encrypt = await loadEncryption({ recipient: config.backupRecipient })
     const keyId = identifyKey(config.backupRecipient)
+    const pace = store.isMetered && { pace: chooseMeteredPace(config.backupIntervalMs) }
     return new ContinuousBackup(
       options,
-      { store, encrypt, keyId, signal: abort.signal, clock, logger },
+      { store, encrypt, keyId, signal: abort.signal, clock, logger, ...pace },
       abort,
     )
   }
@@ -118,9 +128,9 @@ export class ContinuousBackup {
     this.#loops = [
       this.#repeat('log', () => this.#shipSegment()),
       this.#repeat('pictures', async () => (await this.#pictures?.ship()) ?? false),
-      this.#repeat('watch', () => this.#watch(), watchMs),
+      this.#repeat('watch', () => this.#watch(), tickMs),
     ]
-    this.#checkLoop = this.#repeat('check', () => this.#check(), watchMs)
+    this.#checkLoop = this.#repeat('check', () => this.#check(), 2 * tickMs)
   }
 
   /** Call it before PostgreSQL stops. It waits a moment for the last WAL to be shipped. */
@@ -143,7 +153,7 @@ export class ContinuousBackup {
     const snapshots = this.#snapshotLoop?.stop()
     void this.#checkLoop?.stop()
     try {
-      if (snapshots !== undefined)
+      if (snapshots !== undefined && !this.#options.folder.drill.isOn)
         await withDeadline({
           work: this.#flush(snapshots),
           deadlineMs: flushMs,
@@ -156,6 +166,7 @@ export class ContinuousBackup {
         effect: 'the last changes are shipped after the next start',
       })
     }
+    for (const loop of this.#loops) void loop.stop()
     this.#abort.abort()
     this.#state?.close()
     // A snapshot reads the store, which is closed next.
@@ -186,6 +197,7 @@ export class ContinuousBackup {
       random: Math.random,
       idleMs,
       turn: async () => {
+        if (this.#options.folder.drill.isOn) return false
         try {
           const hasMore = await work()
           if (part !== 'snapshot' || clock.monotonicMs() >= this.#snapshotRetryAtMs)
@@ -202,8 +214,22 @@ export class ContinuousBackup {
   }
 
   async #watch(): Promise<boolean> {
-    await this.#state?.watch()
-    if (this.#state?.problem !== undefined) this.#loops[0]?.wake()
+    const { clock, pace = freePace, store } = this.#destination
+    const state = this.#state
+    // The monotonic clock stands still while a machine sleeps.
+    if (Math.abs(clock.nowMs() - this.#tickAtMs) > sleptMs) this.#lastLook = undefined
+    this.#tickAtMs = clock.nowMs()
+    const last = this.#lastLook
+    const pauseMs = last?.head === state?.head ? pace.lookMs : Math.min(pace.lookMs, busyLookMs)
+    if (state === undefined || (last !== undefined && clock.monotonicMs() - last.atMs < pauseMs - tickMs))
+      return false
+    // The first look covers all prefixes, because this node may have started a fork.
+    if (last === undefined || (await state.watch())) await this.#options.folder.lookForMark?.(store)
+    this.#lastLook = {
+      atMs: last === undefined ? Number.NEGATIVE_INFINITY : clock.monotonicMs(),
+      head: state.head,
+    }
+    if (state.problem !== undefined) this.#loops[0]?.wake()
     return false
   }
 
@@ -213,7 +239,8 @@ export class ContinuousBackup {
     if (startedAtMs < this.#checkDueMs || this.#state?.isRestorable !== true) return false
     if (await this.#state.check()) this.#checkedAtMs = Math.floor(clock.nowMs())
     else this.#snapshotLoop?.wake()
-    this.#checkDueMs = clock.monotonicMs() + pauseAfterCheck(clock.monotonicMs() - startedAtMs)
+    this.#checkDueMs =
+      clock.monotonicMs() + pauseAfterCheck(this.#destination, clock.monotonicMs() - startedAtMs)
     return false
   }
 

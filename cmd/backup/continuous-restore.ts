@@ -13,6 +13,7 @@ import { fileNamed, matchesName } from '../../server/index.ts'
 import type { WalWriter } from '../../services/after-sale/index.ts'
 import {
   decodeLogBatches,
+  endInCut,
   type LogBatch,
   type Restored,
   StateHashError,
@@ -84,6 +85,7 @@ export async function restoreContinuous(
         ...replay.warnings(),
         ...(source.prefix === undefined ? describePassedOver(prefixes, prefix) : []),
         ...(point ? [clockWarning] : []),
+        ...describeCut(restored),
         ...(missing > 0 ? [`at least ${missing} pictures are not in the backup`] : []),
       ]
       return {
@@ -97,6 +99,13 @@ export async function restoreContinuous(
   if (damage.length > 0) throw new BackupError(damage.join('; '))
   throw new BackupError(`cannot use ${location}: its first snapshot was not complete at that time`)
 }
+
+const describeCut = ({ cutAtMs }: Restored): string[] =>
+  cutAtMs === undefined
+    ? []
+    : [
+        `the last changes are left out, from ${new Date(cutAtMs).toISOString()} at the earliest, because a payment or other work across sales was under way`,
+      ]
 
 /** Whether an object's contents are at fault. A store that cannot be reached is no reason to restore less. */
 function isDamage(error: unknown): boolean {
@@ -194,10 +203,11 @@ class SegmentReplay {
     this.#breakReason = breakReason
   }
 
-  describeLoss({ status, toMs }: Prefix, { groups, takenAtMs }: Restored): readonly string[] {
+  describeLoss({ status, toMs }: Prefix, { cutAtMs, groups, takenAtMs }: Restored): readonly string[] {
     const { atMs } = this.#source
     const untilMs = this.#intactUntilMs ?? takenAtMs
-    const isShort = groups.some(({ groupId, index }) => index < (status?.indexes[groupId] ?? 0))
+    const isShort =
+      cutAtMs === undefined && groups.some(({ groupId, index }) => index < (status?.indexes[groupId] ?? 0))
     const reason =
       this.#breakReason ?? (isShort && toMs <= atMs ? 'its last log segments are missing' : undefined)
     if (reason === undefined || untilMs >= atMs) return []
@@ -233,7 +243,8 @@ class SegmentReplay {
       const { link } = segment
       this.writtenBy = head.version
       this.isOfOtherChain = link === undefined || !linked.has(link.previous)
-      if (!isReplaced) yield* decodeLogBatches(files.get(segmentEntryNames.log) as Buffer)
+      const batches = isReplaced ? [] : decodeLogBatches(files.get(segmentEntryNames.log) as Buffer)
+      yield* (head.isCut ?? head.isComplete) ? endInCut(batches) : batches
       if (link !== undefined && (!this.isOfOtherChain || segment.atMs >= snapshot.atMs)) linked.add(link.id)
       if (segment.atMs < snapshot.atMs) continue
       if (segment.atMs <= atMs) {

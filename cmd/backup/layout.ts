@@ -7,6 +7,7 @@
  *   PREFIX/log/TIME-ID_PREVIOUS.tar.gz[.age]  a segment: new log entries, changed keys, and PostgreSQL's new WAL (chain.ts)
  *   PREFIX/status.json                    how far the log had been shipped a few seconds ago; never encrypted
  *   PREFIX/probe                          asks the writer to show that it is running (ownership.ts)
+ *   PREFIX/replaced-by-ID-TAG             a restored copy has taken this deployment's place (replacement.ts)
  *
  * PREFIX is the cluster's id, which every restore changes, so a restored deployment never writes into its own source.
  * Release 0.4.0 named segments without PREVIOUS, and wrote only the status fields that are required.
@@ -30,6 +31,8 @@ export const isPrefix = (name: string): boolean => /^[\da-f]{32}(\.[\w-]+)?$/.te
 export const segmentHead = z.object({
   /** True if this segment and the earlier ones hold every entry that had been applied at the segment's time. */
   isComplete: z.boolean(),
+  /** Whether the groups have reached a safe cut. Absent: as `isComplete`, which holds for a single node. */
+  isCut: z.boolean().optional(),
   /** The version of Martillo that applied the entries. */
   version: z.string().optional(),
   /** The previous segment's id, which makes this one's digest unique. */
@@ -65,6 +68,8 @@ const status = z.object({
   revision: z.string().optional(),
   /** Identifies the writer's data folder. */
   writer: z.string().optional(),
+  /** How long the writer may take to notice a probe or a mark. */
+  lookMs: z.number().optional(),
   /** Set by a writer that is exiting. */
   isStopped: z.boolean().optional(),
 })

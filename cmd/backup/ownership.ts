@@ -5,6 +5,7 @@
  * that the prefix ends with. Any other node starts a fork, so two histories never meet in one prefix.
  */
 import { randomBytes } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { BackupSource } from '../../state-cluster/index.ts'
 import { BackupError } from './backup-error.ts'
@@ -13,10 +14,9 @@ import { isPrefix, probeName, readStatus, type Status } from './layout.ts'
 import type { ObjectStore } from './object-store.ts'
 import { streamOf } from './streams.ts'
 
-/** How often a writer looks for a probe, and for a status that is not its own. */
-export const watchMs = 2_000
-/** Release 0.4.0 knows no probes, but rewrites its status within six seconds. */
-const probeWaitMs = 7_000
+/** Release 0.4.0 knows no probes, but rewrites its status within six seconds. Release 0.5.0 looks every two. */
+const lookMsDefault = 2_000
+const responseMs = 5_000
 
 export const isFork = (prefix: string): boolean => /[.-]fork-[\da-f]+$/.test(prefix)
 
@@ -59,52 +59,42 @@ export async function claimPrefix(
   return { prefix, status: undefined, canContinue: false }
 }
 
-/** Whether another process has asked for a sign of life. A probe that another user wrote may be unreadable. */
-export async function isProbed({ signal, store }: Destination, prefix: string): Promise<boolean> {
-  try {
-    const body = await store.get(`${prefix}/${probeName}`, signal)
-    if (body !== undefined) for await (const _ of body);
-    return body !== undefined
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EACCES') return true
-    throw error
-  }
-}
-
-/** The status of each wanted prefix whose writer did not sign off, as text. */
+/** The status of each wanted prefix whose writer did not sign off. */
 export async function listWriters(
   store: ObjectStore,
   isWanted: (prefix: string, writer: string | undefined) => boolean,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, string>> {
-  const writers = new Map<string, string>()
+): Promise<ReadonlyMap<string, Status>> {
+  const writers = new Map<string, Status>()
   for (const prefix of (await store.list('', signal)).filter(isPrefix)) {
     const status = await readStatus(store, prefix, signal)
     if (status !== undefined && status.isStopped !== true && isWanted(prefix, status.writer))
-      writers.set(prefix, JSON.stringify(status))
+      writers.set(prefix, status)
   }
   return writers
 }
 
+export const measureProbeWait = (writers: ReadonlyMap<string, Status>): number =>
+  Math.max(0, ...[...writers.values()].map(({ lookMs = lookMsDefault }) => lookMs + responseMs))
+
 /** An idle writer writes nothing, so each is asked to rewrite its status. No clocks are compared. */
 export async function isAnyRunning(
   store: ObjectStore,
-  writers: ReadonlyMap<string, string>,
+  writers: ReadonlyMap<string, Status>,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<boolean> {
   const before = new Map(writers)
+  const waitMs = measureProbeWait(writers)
   const probes = [...before.keys()].map((prefix) => `${prefix}/${probeName}`)
   try {
     for (const key of probes) await store.put(key, streamOf(Buffer.from('\n')), signal)
-    for (
-      const untilMs = clock.monotonicMs() + probeWaitMs;
-      before.size > 0 && clock.monotonicMs() < untilMs;
-    ) {
-      await sleep(clock, 250)
+    for (const untilMs = clock.monotonicMs() + waitMs; before.size > 0 && clock.monotonicMs() < untilMs; ) {
+      await sleep(clock, waitMs / 30, signal)
+      signal.throwIfAborted()
       for (const [prefix, seen] of before) {
         const status = await readStatus(store, prefix, signal)
         if (status === undefined || status.isStopped === true) before.delete(prefix)
-        else if (JSON.stringify(status) !== seen) return true
+        else if (!isDeepStrictEqual(status, seen)) return true
       }
     }
     return false

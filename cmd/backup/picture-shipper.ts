@@ -80,7 +80,7 @@ export class PictureShipper {
       this.#known = new Set(this.#hasOtherKey ? [] : names.map((name) => name.replace(/\.age$/, '')))
       this.#pending = []
       this.#scannedVersion = undefined
-      this.#relistAtMs = monotonicMs + pauseAfterCheck(clock.monotonicMs() - monotonicMs)
+      this.#relistAtMs = monotonicMs + pauseAfterCheck(this.#destination, clock.monotonicMs() - monotonicMs)
     }
     const version = (await stat(this.#folder).catch(unlessAbsent))?.mtimeMs
     if (version === undefined || version === this.#scannedVersion) return

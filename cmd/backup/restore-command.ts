@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { type Io, printJson, printLine } from '../../clients/cli/index.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
+import { type ClearingBody, describeClearing } from '../../protocol/billing/clearing.ts'
 import { parseMoment } from '../../protocol/moments.ts'
 import { checkFolder } from '../../state-cluster/index.ts'
 import { readNodeIdentity } from '../admin/copies.ts'
@@ -13,7 +14,7 @@ import type { Shell } from '../admin/shell.ts'
 import { knownVariables } from '../wiring/table.ts'
 import { BackupError } from './backup-error.ts'
 import { restoreContinuous } from './continuous-restore.ts'
-import { writeDrillRecord } from './drill-mode.ts'
+import { describeRestored, writeDrillRecord } from './drill-record.ts'
 import { type KeyOptions, loadDecrypter } from './encryption.ts'
 import { isPrefix } from './layout.ts'
 import { isBucket, openObjectStore } from './open-store.ts'
@@ -54,7 +55,8 @@ export async function runRestore(
   const summary = await intoEmptyFolder(options.data, async (folder) => {
     const restored = await restore({ folder, node, keepsPictures: true })
     await writeDrillRecord(folder, {
-      state: options.drill ? 'requested' : 'restored',
+      ...describeRestored(restored.sourceId),
+      ...(options.drill && { state: 'requested' }),
       ...(restored.prefix !== undefined && { source: isBucket(source) ? source : resolve(source) }),
     })
     return restored
@@ -92,12 +94,16 @@ export async function isBackup(path: string): Promise<boolean> {
   return await buffer(createReadStream(path, { end: 63 })).then(looksLikeBackup, () => false)
 }
 
+function onClearing(balances: ClearingBody['balances']): void {
+  if (balances.length > 0) throw new BackupError(describeClearing(balances))
+}
+
 export async function verifyBackup(source: string, options: ReadOptions, io: Io): Promise<void> {
   const restore = await openSource(source, options, io)
   const folder = await mkdtemp(join(tmpdir(), 'martillo-verify-'))
   const summary = await restore({ folder, node: singleNode(), keepsPictures: false })
     .then(async (restored) => {
-      await blaming(source, () => checkFolder(folder, { checkpoints: [], mayLackLedger: true }))
+      await blaming(source, () => checkFolder(folder, { checkpoints: [], mayLackLedger: true, onClearing }))
       return restored
     })
     .finally(() => rm(folder, { recursive: true, force: true }))

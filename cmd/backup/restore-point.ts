@@ -43,10 +43,12 @@ export async function* cutLog(
   log: AsyncIterable<LogBatch>,
   { indexes }: RestorePoint,
 ): AsyncGenerator<LogBatch> {
+  let isWhole = true
   for await (const batch of log) {
     const { entries, firstIndex, groupId } = batch
     const count = (indexes.get(groupId) ?? 0) - firstIndex + 1
-    if (count >= entries.length) yield batch
+    isWhole &&= count >= entries.length
+    if (count >= entries.length) yield isWhole ? batch : { ...batch, endsCut: false }
     else if (count > 0) yield { groupId, firstIndex, entries: entries.slice(0, count) }
   }
 }

@@ -24,7 +24,7 @@ import { BackupError } from './backup-error.ts'
 import { findBreak, ObjectDigest } from './chain.ts'
 import type { Destination } from './destination.ts'
 import { openLocalState } from './downloads.ts'
-import { identifyFolder } from './drill-mode.ts'
+import { identifyFolder } from './drill-record.ts'
 import {
   type Chain,
   createObjectName,
@@ -37,7 +37,8 @@ import {
   segmentEntryNames,
   statusName,
 } from './layout.ts'
-import { claimPrefix, isProbed } from './ownership.ts'
+import { claimPrefix } from './ownership.ts'
+import { readMark } from './replacement.ts'
 import { type Deployment, isKeyFile, listPictures, readDataFiles, snapshotEntries } from './snapshot.ts'
 import { type Bytes, streamOf } from './streams.ts'
 
@@ -159,8 +160,8 @@ export class StateShipper {
     const { events } = this.source.readActivity()
     const isQuiet = !isLast && !hasWal && changed.length === 0 && this.#staysQuiet(log, startedAtMs)
     const read = isQuiet
-      ? { batches: [], indexes: log.indexes, isComplete: true }
-      : this.source.readLog(log.indexes, segmentBytesMax)
+      ? { batches: [], indexes: log.indexes, isComplete: true, isCut: true }
+      : await this.#readLog(log)
     if (read === undefined) {
       destination.logger.warn('backup_log_gap', {
         effect: 'the backup fell too far behind, so a new snapshot is taken',
@@ -168,11 +169,12 @@ export class StateShipper {
       this.#log = this.#startChain(log.prefix, log.seen)
       return true
     }
-    const { batches, indexes, isComplete } = read
+    const { batches, indexes, isComplete, isCut } = read
     const piece = isComplete && wal !== 'unavailable' ? wal : undefined
     if (batches.length > 0 || changed.length > 0 || piece !== undefined) {
       const head: SegmentHead = {
         isComplete,
+        isCut,
         version: this.#version,
         previous: log.head,
         wal: piece && { chain: piece.chain, lsn: piece.lsn },
@@ -200,6 +202,12 @@ export class StateShipper {
     return hasMore
   }
 
+  async #readLog({ indexes }: LogChain) {
+    const isCut = await this.source.beginCut()
+    const read = this.source.readLog(indexes, segmentBytesMax)
+    return read && { ...read, isCut: read.isComplete && (await isCut()) }
+  }
+
   /** Whether the entries since the last segment changed nothing that a restore needs. */
   #staysQuiet(log: LogChain, monotonicMs: number): boolean {
     const { events, hasDeadlines } = this.source.readActivity()
@@ -212,15 +220,25 @@ export class StateShipper {
     return true
   }
 
-  /** Notices a status that is not this shipper's, and responds to a probe. */
-  watch(): Promise<void> {
+  /** The id of the last segment. */
+  get head(): string | undefined {
+    return this.#log?.head
+  }
+
+  /** Responds to a probe, and notices a status that is not this shipper's. Resolves with whether the prefix has a mark. */
+  watch(): Promise<boolean> {
     return this.#inTurn(async () => {
-      const { destination } = this.#options
+      const { signal, store } = this.#options.destination
       const log = this.#log
-      if (log === undefined || !(await this.#holdsClaim(log)) || !(await isProbed(destination, log.prefix)))
-        return
-      await this.#writeStatus(log)
-      await destination.store.remove(`${log.prefix}/${probeName}`, destination.signal)
+      if (log === undefined) return false
+      const names = await store.list(log.prefix, signal)
+      // In a bucket, the next write of the status notices that.
+      const isOwn = store.isMetered || (await this.#holdsClaim(log))
+      if (isOwn && names.includes(probeName)) {
+        await this.#writeStatus(log)
+        await store.remove(`${log.prefix}/${probeName}`, signal)
+      }
+      return names.some((name) => readMark(name) !== undefined)
     })
   }
 
@@ -263,14 +281,20 @@ export class StateShipper {
   }
 
   async #writeStatus(log: LogChain, isStopped = false): Promise<void> {
-    const { clock, signal, store } = this.#options.destination
+    const { clock, pace, signal, store } = this.#options.destination
     const { digests, head, indexes, snapshot } = log
     const reached = snapshot
       ? { indexes, digests, chain: { ...snapshot, head }, atMs: this.#lastNameMs, ...this.source.counts() }
       : log.seen
     if (reached === undefined || !(await this.#holdsClaim(log))) return
     const writer = await identifyFolder(this.#options.deployment.dataDir)
-    const status: Status = { ...reached, revision: createId(), writer, isStopped }
+    const status: Status = {
+      ...reached,
+      revision: createId(),
+      writer,
+      ...(pace && { lookMs: pace.lookMs }),
+      isStopped,
+    }
     await store.put(`${log.prefix}/${statusName}`, streamOf(Buffer.from(JSON.stringify(status))), signal)
     log.seen = status
     this.#isStatusStale = false

@@ -30,12 +30,16 @@ export function formatBanner({
           opens the back office; works once, on ${publicUrl === undefined ? 'this machine' : 'any computer'}, within 10 minutes
           for a new link, run ${martillo} sign-in${target}`
   const orders = providers === undefined ? '' : `Orders: ${describeProviders(providers as Providers)}.\n`
+  const endDrill = `run ${martillo} house end-drill${target}`
   const toEnd =
     drill === 'setting'
       ? 'To end it, restart without --drill or MARTILLO_DRILL.'
-      : `If this copy replaces the original, stop the original and run ${martillo} house end-drill${target}`
-  const drillMode =
-    drill === undefined ? '' : `DRILL MODE: nothing is sent, charged, shipped or backed up.\n${toEnd}\n\n`
+      : `If this copy replaces the original, stop the original and ${endDrill}`
+  const notice =
+    drill === 'replaced'
+      ? `REPLACED: a restored copy has taken over, so this server takes no bid and sends nothing.\nTo overrule that, stop the copy and ${endDrill}`
+      : `DRILL MODE: nothing is sent, charged, shipped or backed up.\n${toEnd}`
+  const drillMode = drill === undefined ? '' : `${notice}\n\n`
   return `
 Martillo is open at ${url}
 

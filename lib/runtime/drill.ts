@@ -1,17 +1,26 @@
 /**
- * Drill mode, in which a copy of a deployment has no effect on the outside world. Work that sends, charges or ships waits
- * for its end. A process is in drill mode from its start or not at all, and only an operator ends it.
+ * Drill mode, in which a deployment has no effect on the outside world. Work that sends, charges or ships waits for its end.
+ * A copy is in drill mode from its start. A deployment that a copy has replaced enters it later, and also changes nothing.
  *
- * Source: docs/reference/spec.md BACKUP9, BACKUP10.
+ * Source: docs/reference/spec.md BACKUP9 to BACKUP11.
  */
 
-export const drillReasons = ['setting', 'requested', 'source_running', 'source_unknown'] as const
+/** In a cluster whose nodes give several reasons, the first one counts. */
+export const drillReasons = [
+  'setting',
+  'replaced',
+  'requested',
+  'source_running',
+  'source_unknown',
+  'checking',
+] as const
 export type DrillReason = (typeof drillReasons)[number]
 
 export class Drill {
   #reason: DrillReason | undefined
   readonly #save: () => Promise<void>
   readonly #waiting: (() => void)[] = []
+  readonly #onBegin: (() => void)[] = []
 
   /** `reason`: `undefined` outside drill mode. `save` records the end, so that it outlasts a restart. */
   constructor(reason: DrillReason | undefined, save: () => Promise<void> = async () => undefined) {
@@ -27,18 +36,30 @@ export class Drill {
     return this.#reason !== undefined
   }
 
-  /** Does nothing if a setting holds the process in drill mode. */
+  /** An operator's decision. Does nothing if a setting holds the process in drill mode. */
   async end(): Promise<void> {
     if (!this.isOn || this.#reason === 'setting') return
     await this.#save()
-    this.#reason = undefined
-    for (const work of this.#waiting.splice(0)) work()
+    this.follow(undefined)
+  }
+
+  /** Takes over a state that is already recorded. */
+  follow(reason: DrillReason | undefined): void {
+    const wasOn = this.isOn
+    if (this.#reason !== 'setting') this.#reason = reason
+    if (wasOn === this.isOn) return
+    for (const work of this.isOn ? this.#onBegin : this.#waiting.splice(0)) work()
   }
 
   /** Runs `work` now, or when drill mode ends. */
   whenOff(work: () => void): void {
     if (this.isOn) this.#waiting.push(work)
     else work()
+  }
+
+  /** Runs `work` whenever drill mode begins in the running process. */
+  onBegin(work: () => void): void {
+    this.#onBegin.push(work)
   }
 }
 

@@ -1,5 +1,6 @@
 /** Operations of the accounts export and a sale's totals. None changes anything. Source: docs/reference/billing.md, "Accounts". */
 import { accountsMediaTypes, saleTotalsBody } from '../billing/accounts.ts'
+import { clearingBody } from '../billing/clearing.ts'
 import { taxReportBody } from '../billing/tax-report.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
@@ -42,6 +43,13 @@ export const accountsOperations = {
     audit: byDispatcher(outsideSales, plain),
     query: 'monthAccounts',
     refusals: ['not_found', 'limit_exceeded'],
+  },
+  showClearingAccount: {
+    ...ofTax,
+    path: '/clearing-account',
+    summary: 'The balance of the clearing account over all sales, which is zero when every set-off is whole',
+    audit: 'none',
+    answer: clearingBody,
   },
   showTaxReport: {
     ...ofTax,

@@ -254,7 +254,8 @@ class Server<O extends Office> {
   }
 
   isReady(): boolean {
-    return !this.#isDraining && this.#options.cluster.status().ready
+    const { cluster, drill } = this.#options
+    return !this.#isDraining && drill?.reason !== 'replaced' && cluster.status().ready
   }
 
   // ── Parts ──────────────────────────────────────────────────────────────────────────────────────────

@@ -264,6 +264,7 @@ function deliveryTo(
     attempts,
     buyers,
     config,
+    drill = noDrill,
     key,
     gate,
     mail,
@@ -281,6 +282,12 @@ function deliveryTo(
       maxMs: config.webhookBackoffMaxMs,
     },
     async post({ signers, traceparent, ...post }, line, passage) {
+      // Messages that were on their way when this deployment was replaced.
+      if (drill.isOn && !passage.stop.aborted)
+        await new Promise<void>((resolve) => {
+          drill.whenOff(resolve)
+          passage.stop.addEventListener('abort', () => resolve(), { once: true })
+        })
       if (post.endpoint === mailEndpoint) {
         // E-mail has its own connection limit, and must not take the place of a webhook.
         passage.onSlow()

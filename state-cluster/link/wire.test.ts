@@ -359,6 +359,7 @@ describe('the link on the wire', () => {
       openIntents: {},
       openPositions: { groupId: group(1), personIds: ['bob' as SubjectId], except: 'spring', after: '' },
       accountHistory: { bookId: 'spring', personId: 'bob' as SubjectId },
+      clearing: { groupId: group(0), from: 'spring' },
       cashPayouts: { bookId: 'spring', fromMs: 1, toMs: 2 },
       mergedCustomers: { personIds: ['bob' as SubjectId] },
       bookEvents: { bookId: 'spring', after: 7, limit: 9 },

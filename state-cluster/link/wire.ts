@@ -167,6 +167,8 @@ const failureCodes = {
   unsupported: 7,
   /** A read has an argument that is out of range. A client of release 0.3.0 reconnects when it gets this code. */
   refused: 8,
+  /** Only a server gives this code, so no node sends it. */
+  replaced: 9,
 } as const
 
 /** The reasons why a request can fail. */

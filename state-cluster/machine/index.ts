@@ -144,6 +144,7 @@ export type {
 export { compact } from './office/billing/cards/views.ts'
 export type { ConsignorAccountView, NamingLot } from './office/billing/consignors/reads.ts'
 export { type Consignor, namesKept } from './office/billing/consignors/register.ts'
+export { listClearing, sumClearing } from './office/billing/customers/clearing.ts'
 export type { AccountEntryView } from './office/billing/customers/history.ts'
 export type { PositionView } from './office/billing/customers/position.ts'
 export type { Debt } from './office/billing/debts.ts'

@@ -4,8 +4,6 @@ import { afterAll, expect, test } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { keptReleases, readPart, unpackFiles } from '../../tests/support/releases.ts'
-import { backupOf } from '../node/backup.ts'
-import type { ReplicaHost } from '../node/host.ts'
 import { openSingleNode } from '../node/single-node.ts'
 import { loadRows } from '../storage/checkpoint.ts'
 import { decodeBytes, hardStateKey, metaKey, partsOfRowName } from '../storage/layout.ts'
@@ -30,7 +28,7 @@ async function describeCurrent() {
   const dataDir = join(folder, 'current')
   const node = await openSingleNode({ dataDir, onFatal: (error) => expect.unreachable(error.message) })
   const chunks: Uint8Array[] = []
-  for await (const chunk of backupOf(node as unknown as ReplicaHost)) chunks.push(chunk)
+  for await (const chunk of node.backupSource.readSnapshot()) chunks.push(chunk)
   await node.close()
   return await describeData('current', dataDir, Buffer.concat(chunks))
 }

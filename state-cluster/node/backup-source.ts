@@ -3,17 +3,23 @@
  */
 import { createHash } from 'node:crypto'
 import { sleep } from '../../lib/runtime/clock.ts'
+import { ClusterError } from '../cluster.ts'
 import { decodeEntry } from '../machine/index.ts'
 import { machineDataOf } from '../replica/members.ts'
 import type { Replica } from '../replica/replica.ts'
+import { readCheckpoint } from '../storage/checkpoint.ts'
 import { unpack } from '../storage/pack.ts'
-import { backupOf } from './backup.ts'
+import { type BackupView, backupOf } from './backup.ts'
+import { listIntentStamps } from './cuts.ts'
 import type { ReplicaHost } from './host.ts'
-import type { LogBatch } from './log-replay.ts'
+import type { LogBatch } from './log-batch.ts'
 
 /** How long a member gets to reach the leader's commit index. This covers an election and ordinary replication lag. */
 const catchUpMs = 3_000
 const pollMs = 25
+/** How long a snapshot waits for a pause in the work across groups. */
+const cutWaitMs = 30_000
+const tailBytesMax = 32 * 2 ** 20
 
 export interface LogRead {
   /** Only groups that have new entries. */
@@ -68,7 +74,51 @@ export class BackupSource {
    * `undefined` if this node cannot confirm that: it is new, lags behind, or is cut off from a majority.
    */
   async openSnapshot(): Promise<AsyncIterable<Uint8Array> | undefined> {
-    return (await this.catchUp()) ? backupOf(this.#host) : undefined
+    return (await this.catchUp()) ? this.readSnapshot() : undefined
+  }
+
+  /** A snapshot of what this node has applied. */
+  readSnapshot(): AsyncIterable<Uint8Array> {
+    return backupOf(this.#host, () => this.#openAtCut())
+  }
+
+  async #openAtCut(): Promise<BackupView> {
+    const { groups, replicas, timing } = this.#host
+    for (const untilMs = timing.clock.monotonicMs() + cutWaitMs; timing.clock.monotonicMs() < untilMs; ) {
+      for (const replica of replicas) await replica.checkpointed()
+      if (groups.length === 1) return { view: this.#host.view(), tail: [] }
+      const isCut = await this.beginCut()
+      const view = this.#host.view()
+      let isOpen = false
+      try {
+        const checkpoints = groups.map((groupId) => readCheckpoint(view, groupId)?.index ?? 0)
+        const read = this.readLog(checkpoints, tailBytesMax)
+        isOpen = read?.isComplete === true && (await isCut())
+        if (isOpen) return { view, tail: read?.batches ?? [] }
+      } finally {
+        if (!isOpen) view.close()
+      }
+      await sleep(timing.clock, pollMs)
+    }
+    throw new ClusterError('overloaded', 'work across sales did not pause for a backup: try again')
+  }
+
+  /**
+   * Prepares to read all groups at one moment. After the read, call the result to learn whether that was a safe cut
+   * (cuts.ts). It is on a node that leads every group, and elsewhere if no intent moved while this node caught up.
+   */
+  async beginCut(): Promise<() => Promise<boolean>> {
+    const { replicas } = this.#host
+    const [first] = replicas
+    if (first === undefined || replicas.length === 1 || replicas.every((one) => one.status().ready))
+      return async () => true
+    const before = first.applied.appliedIndex
+    const isCaughtUp = await this.catchUp()
+    return async () => {
+      if (!isCaughtUp || !(await this.#catchUp(first))) return false
+      const read = this.readLog([before, ...this.appliedIndexes().slice(1)], tailBytesMax)
+      return read?.isComplete === true && listIntentStamps(read.batches).length === 0
+    }
   }
 
   /** Resolves with whether this node has applied everything that the cluster had acknowledged when this was called. */

@@ -4,10 +4,12 @@
  *   | "martillo backup 1\n" | record … |      record: | length u32 | crc32 u32 | MessagePack tuple |
  *   ["head", cluster id, groups, taken at ms]
  *   for each group:  ["group", group, index, term, state hash]  ["rows", [key, value, key, value …]] …
+ *   with several groups:  ["log", entries] …
  *   ["end", rows]
  *
  * A backup holds one checkpoint of each group, which includes everything applied when the backup was
- * requested. A restore fails unless the state has the hash recorded in the backup. The restored cluster must
+ * requested. The groups' checkpoints are of different moments, so the entries up to a safe cut follow them.
+ * A restore fails unless the state has the hash recorded in the backup. The restored cluster must
  * have a new name and gets its own timeline, so that no process mistakes it for the original.
  *
  * Source: docs/reference/spec.md BACKUP1, BACKUP2, TIMELINE4.
@@ -34,7 +36,8 @@ import { pack, unpack } from '../storage/pack.ts'
 import { snapshotPages } from '../storage/snapshot-rows.ts'
 import { type Store, StoreError, type StoreRow, type StoreWrite } from '../storage/store.ts'
 import type { ReplicaHost } from './host.ts'
-import { type LogBatch, replayLog } from './log-replay.ts'
+import { decodeLogBatches, encodeLogBatches, endInCut, type LogBatch } from './log-batch.ts'
+import { replayLog } from './log-replay.ts'
 
 const formatName = 'martillo backup '
 const magic = Buffer.from(`${formatName}1\n`)
@@ -43,9 +46,17 @@ const oldMagic = Buffer.from(`${formatName}2\n`)
 const recordHeadBytes = 8
 const recordBytesMax = 64 * 2 ** 20
 
-export async function* backupOf(host: ReplicaHost): AsyncGenerator<Uint8Array> {
-  for (const replica of host.replicas) await replica.checkpointed()
-  const view = host.view()
+export interface BackupView {
+  readonly view: ReturnType<ReplicaHost['view']>
+  /** The entries from the view's checkpoints to a safe cut. */
+  readonly tail: readonly LogBatch[]
+}
+
+export async function* backupOf(
+  host: ReplicaHost,
+  open: () => Promise<BackupView>,
+): AsyncGenerator<Uint8Array> {
+  const { tail, view } = await open()
   const pause = () => new Promise<void>((resolve) => host.timing.afterTurn(resolve))
   try {
     const { clusterId, groupCount } = host.meta
@@ -63,6 +74,7 @@ export async function* backupOf(host: ReplicaHost): AsyncGenerator<Uint8Array> {
         await pause()
       }
     }
+    for (const batch of tail) yield record(['log', encodeLogBatches([batch])])
     yield record(['end', rowCount])
   } finally {
     view.close()
@@ -93,7 +105,11 @@ export interface RestoreOptions {
 }
 
 export interface Restored {
+  /** The id of the cluster that the backup is of. */
+  readonly sourceId: string
   readonly takenAtMs: number
+  /** Set if entries after this time were left out, because work across groups was under way. */
+  readonly cutAtMs?: number
   /** Timestamp of the last command in the restored state. */
   readonly lastEntryAtMs: number
   readonly auctions: number
@@ -134,8 +150,8 @@ async function restoreInto(
   source: AsyncIterable<Uint8Array>,
   options: RestoreOptions,
 ): Promise<Restored> {
-  const { head, positions, rowCount } = await storeRows(store, source, options)
-  const { groupCount, takenAtMs } = head
+  const { head, positions, rowCount, tail } = await storeRows(store, source, options)
+  const { groupCount, sourceId, takenAtMs } = head
   const groups = groupsOf(groupCount).map((groupId) => {
     const position = positions.get(groupId)
     if (position === undefined) throw corrupt('backup', `group ${groupId} is missing`)
@@ -154,12 +170,15 @@ async function restoreInto(
       isTrimmed = true
     }
     // A replay appends to the history and the ledger, so these must not remember the blocks that were just cut.
-    states.set(groupId, isTrimmed && options.log !== undefined ? await load() : applied)
+    states.set(groupId, isTrimmed && (tail.length > 0 || options.log !== undefined) ? await load() : applied)
   }
-  if (options.log !== undefined) await replayLog(store, states, options.log, options.untilMs)
+  if (tail.length > 0) await replayLog(store, states, endInCut(tail))
+  const cutAtMs = options.log && (await replayLog(store, states, options.log, options.untilMs))
   const all = [...states.values()].map(({ state }) => ({ ...stats(state), atMs: state.group.lastAtMs }))
   return {
+    sourceId,
     takenAtMs,
+    ...(cutAtMs !== undefined && { cutAtMs }),
     lastEntryAtMs: Math.max(...all.map(({ atMs }) => atMs)),
     auctions: all.reduce((sum, { auctions }) => sum + auctions, 0),
     buyers: all.reduce((sum, { buyers }) => sum + buyers, 0),
@@ -198,7 +217,8 @@ function writesOfFolder(
 }
 
 interface StoredRows {
-  readonly head: { readonly groupCount: number; readonly takenAtMs: number }
+  readonly head: { readonly groupCount: number; readonly sourceId: string; readonly takenAtMs: number }
+  readonly tail: readonly LogBatch[]
   readonly positions: ReadonlyMap<GroupId, CheckpointPosition>
   readonly rowCount: number
 }
@@ -211,6 +231,7 @@ async function storeRows(
 ): Promise<StoredRows> {
   const confState = newConfState(members.size === 0 ? [nodeId] : [...members.keys()].sort((a, b) => a - b))
   const positions = new Map<GroupId, CheckpointPosition>()
+  const tail: LogBatch[] = []
   let head: StoredRows['head'] | undefined
   let groupId = 0 as GroupId
   let rowCount = 0
@@ -225,11 +246,12 @@ async function storeRows(
       const rows = checkedRows(groupId, fields)
       rowCount += rows.length
       await store.commit(rows)
-    } else if (kind === 'end') isWhole = fields[0] === rowCount
+    } else if (kind === 'log') tail.push(...decodeLogBatches(fields[0] as Uint8Array))
+    else if (kind === 'end') isWhole = fields[0] === rowCount
   }
   if (head === undefined || !isWhole) throw corrupt('backup', 'it is incomplete')
   if (rowCount === 0) throw emptyBackup()
-  return { head, positions, rowCount }
+  return { head, positions, rowCount, tail }
 }
 
 const emptyBackup = (): StoreError =>
@@ -253,7 +275,7 @@ function headOf(fields: readonly unknown[], clusterId: string): StoredRows['head
     const text = 'a restored cluster needs another name than the original cluster'
     throw new StoreError('foreign_data', text)
   }
-  return { groupCount, takenAtMs }
+  return { groupCount, sourceId: ofCluster, takenAtMs }
 }
 
 /** Decodes a record's rows and verifies their group and checksums. */

@@ -16,7 +16,7 @@ import { areEqual, invalid } from '../../protocol/ledger/primitives.ts'
 import { groupsOf } from '../groups.ts'
 import { hashOfLeaf, leafOf, saltsFrom } from '../ledger/leaves.ts'
 import { fold, type Tree } from '../ledger/tree.ts'
-import { findUnloadable } from '../machine/index.ts'
+import { findUnloadable, listClearing, sumClearing } from '../machine/index.ts'
 import { AppliedState } from '../replica/applied-state.ts'
 import { dataFolder } from '../storage/data-folder.ts'
 import { isHashBlock } from '../storage/hash-list.ts'
@@ -38,6 +38,8 @@ export interface CheckOptions {
   readonly checkpoints: readonly Checkpoint[]
   /** Accepts a group that has never opened a ledger. Its events are still decoded. */
   readonly mayLackLedger?: boolean
+  /** Called with what is left in the clearing account, unless unfinished work will still change it. */
+  readonly onClearing?: (balances: ReturnType<typeof sumClearing>) => void
   readonly onProgress?: (done: number, total: number) => void
 }
 
@@ -53,6 +55,8 @@ export async function checkFolder(dataDir: string, options: CheckOptions): Promi
   })
   try {
     const checked: CheckedLedger[] = []
+    const clearing: [string, number][] = []
+    let isSettled = true
     for (const groupId of groupsOf(readMeta(store)?.groupCount ?? 0)) {
       const applied = await AppliedState.open({ store, groupId, afterTurn })
       if (applied.ledger === undefined && options.mayLackLedger === true)
@@ -60,7 +64,10 @@ export async function checkFolder(dataDir: string, options: CheckOptions): Promi
       else checked.push(checkLedger(store, groupId, applied, options))
       const fault = findUnloadable(applied.state)
       if (fault !== undefined) throw new StoreError('corrupt', fault)
+      if (options.onClearing) clearing.push(...listClearing(applied.state).amounts)
+      isSettled &&= applied.state.intents.open.size === 0
     }
+    if (isSettled) options.onClearing?.(sumClearing(clearing))
     const foreign = options.checkpoints.find(({ origin }) => !checked.some((one) => one.origin === origin))
     return foreign === undefined ? checked : invalid(`the folder has no ledger ${foreign.origin}`)
   } finally {

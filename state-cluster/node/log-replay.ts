@@ -9,61 +9,51 @@ import type { Entry } from '../raft/index.ts'
 import { type AppliedState, StateHashError } from '../replica/applied-state.ts'
 import { defaultReplicaSettings } from '../replica/settings.ts'
 import { writesOfNewLog } from '../storage/disk-log.ts'
-import { pack, unpack } from '../storage/pack.ts'
+import { unpack } from '../storage/pack.ts'
 import { type Store, StoreError } from '../storage/store.ts'
-
-/** Consecutive committed entries of one group. */
-export interface LogBatch {
-  readonly groupId: GroupId
-  readonly firstIndex: number
-  /** `data` is what the state machine applies; it is empty for an entry that concerns Raft alone. */
-  readonly entries: readonly (readonly [term: number, data: Uint8Array])[]
-  /** The state's hash after the last entry, if the writer knew it. */
-  readonly stateHash?: string
-}
-
-export const encodeLogBatches = (batches: readonly LogBatch[]): Uint8Array =>
-  pack(batches.map((one) => [one.groupId, one.firstIndex, one.entries, one.stateHash ?? null]))
-
-/** The caller has checked the integrity of the bytes. */
-export function decodeLogBatches(bytes: Uint8Array): readonly LogBatch[] {
-  const tuples = unpack(bytes) as [GroupId, number, LogBatch['entries'], string | null][]
-  return tuples.map(([groupId, firstIndex, entries, stateHash]) => ({
-    groupId,
-    firstIndex,
-    entries,
-    ...(stateHash !== null && { stateHash }),
-  }))
-}
-
-/** The timestamp of each entry. Raft's own entries have none. */
-export function listStamps({ entries }: LogBatch): (number | undefined)[] {
-  return entries.map(([, data]) => (data.length === 0 ? undefined : decodeEntry(unpack(data)).atMs))
-}
+import { findSafeTime } from './cuts.ts'
+import { type LogBatch, listStamps } from './log-batch.ts'
 
 /**
  * Batches may overlap each other and the snapshot. Rejects with StoreError `corrupt` at a gap, or if a state hash differs
- * from the one that the writer saw.
+ * from the one that the writer saw. Resolves with the time at which it stopped, if it left entries out to keep work whole.
  */
 export async function replayLog(
   store: Store,
   states: ReadonlyMap<GroupId, AppliedState>,
-  log: AsyncIterable<LogBatch>,
+  log: AsyncIterable<LogBatch> | Iterable<LogBatch>,
   untilMs: number = Number.POSITIVE_INFINITY,
-): Promise<void> {
+): Promise<number | undefined> {
   const finished = new Set<GroupId>()
-  for await (const batch of log) {
-    const applied = states.get(batch.groupId)
-    if (applied === undefined) throw new StoreError('corrupt', `the snapshot has no group ${batch.groupId}`)
-    if (finished.has(batch.groupId)) continue
-    if (!applyBatch(applied, batch, untilMs)) finished.add(batch.groupId)
-    if (applied.unsavedCount >= defaultReplicaSettings.checkpointRows)
-      await applied.checkpoint(() => undefined)
+  async function apply(batches: readonly LogBatch[], toMs: number): Promise<void> {
+    for (const batch of batches) {
+      const applied = states.get(batch.groupId)
+      if (applied === undefined) throw new StoreError('corrupt', `the snapshot has no group ${batch.groupId}`)
+      if (finished.has(batch.groupId)) continue
+      if (!applyBatch(applied, batch, toMs)) finished.add(batch.groupId)
+      if (applied.unsavedCount >= defaultReplicaSettings.checkpointRows)
+        await applied.checkpoint(() => undefined)
+    }
   }
+  const isPast = (batch: LogBatch, ms: number, upToMs = Number.POSITIVE_INFINITY): boolean =>
+    Number.isFinite(ms) && listStamps(batch).some((one = 0) => one > ms && one <= upToMs)
+  // The batches since the last safe cut. Once they reach past `untilMs`, the rest of the log is read but not kept.
+  const pending: LogBatch[] = []
+  for await (const batch of log) {
+    if (states.size === 1) await apply([batch], untilMs)
+    else if (pending.at(-1)?.endsCut !== true) {
+      pending.push(batch)
+      if (batch.endsCut && !pending.some((one) => isPast(one, untilMs)))
+        await apply(pending.splice(0), untilMs)
+    }
+  }
+  const safeMs = findSafeTime(pending, untilMs)
+  await apply(pending, safeMs)
   for (const [groupId, applied] of states) {
     await applied.checkpoint(() => undefined)
     await store.commit(writesOfNewLog(groupId, applied.position))
   }
+  return pending.some((one) => isPast(one, safeMs, untilMs)) ? safeMs : undefined
 }
 
 /** Returns false when it reaches an entry after `untilMs`. */

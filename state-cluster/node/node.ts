@@ -49,7 +49,6 @@ import type { DataFolder } from '../storage/data-folder.ts'
 import type { Members } from '../storage/member-record.ts'
 import { newIncarnation, type StoreMeta } from '../storage/meta.ts'
 import { StoreError } from '../storage/store.ts'
-import { backupOf } from './backup.ts'
 import { BackupSource } from './backup-source.ts'
 import type { ClockEvent } from './clock-watch.ts'
 import { type HostLoad, type HostOptions, type HostTransport, openHost, type ReplicaHost } from './host.ts'
@@ -560,7 +559,7 @@ export class OpenNode implements StateNode {
   }
 
   backup(): AsyncIterable<Uint8Array> {
-    return backupOf(this.#host)
+    return this.backupSource.readSnapshot()
   }
 
   load(): HostLoad {

@@ -19,7 +19,7 @@ import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 const readStatus = async (url: string, token: string) =>
   (await call(url, 'GET', '/house/backup', { token })).body
 
-test('BACKUP8, BACKUP9 and BACKUP10: a copy beside its original sends and charges nothing until an operator confirms', async () => {
+test('BACKUP8 to BACKUP11: a copy sends and charges nothing until an operator confirms, and then the original falls silent', async () => {
   const folder = folderForTest()
   const [mail, stripe] = await Promise.all([startMailServer(), FakeStripe.start()])
   onTestFinished(async () => {
@@ -64,7 +64,28 @@ test('BACKUP8, BACKUP9 and BACKUP10: a copy beside its original sends and charge
   )
   await mail.next(guest.email, /won/i)
   await untilShipped(copy.url)
-  await copy.stop()
+
+  const old = await houseForTest({ dataDir: real.dataDir, env })
+  const tryBid = async (url: string) => {
+    const body = { auctionId: lot.id, amount: 5_000 }
+    return (await call(url, 'POST', '/bids', { token: String(issued.body['token']), body })).body
+  }
+  expect(await readStatus(old.url, token)).toMatchObject({ drill: 'replaced' })
+  expect(await tryBid(old.url)).toMatchObject({ status: 503, detail: expect.stringContaining('replaced') })
+  expect((await call(old.url, 'POST', `/auctions/${lot.id}/close`, { token, body: {} })).status).toBe(503)
+  expect((await call(old.url, 'GET', '/readyz')).status).toBe(503)
+  for (const [winner, loser] of [
+    [old, copy],
+    [copy, old],
+  ] as const) {
+    expect((await call(winner.url, 'POST', '/house/end-drill', { token })).body).not.toHaveProperty('drill')
+    await until(
+      'the other one falls silent',
+      async () => (await readStatus(loser.url, token))['drill'] === 'replaced',
+    )
+    expect(await tryBid(winner.url)).not.toHaveProperty('status', 503)
+  }
+  await Promise.all([old.stop(), copy.stop()])
 
   const plainCopy = join(folder, 'copied')
   cpSync(dataDir, plainCopy, { recursive: true, filter: (path) => !path.endsWith('.sock') })
@@ -75,7 +96,7 @@ test('BACKUP8, BACKUP9 and BACKUP10: a copy beside its original sends and charge
   expect(await readStatus(second.url, token)).toMatchObject({ drill: 'source_running' })
 })
 
-test('BACKUP10: the servers of a cluster take drill mode from a node, and end it together', async () => {
+test('BACKUP10, BACKUP11: the servers of a cluster take drill mode and a replacement from a node, and end it together', async () => {
   const folder = folderForTest()
   const real = await houseForTest({ dataDir: join(folder, 'data') })
   await createLot(real.url, real.operatorToken())
@@ -115,4 +136,18 @@ test('BACKUP10: the servers of a cluster take drill mode from a node, and end it
     const { continuous, drill } = await readStatus(second, token)
     return drill === undefined && Object(continuous).state === 'good'
   })
+
+  const successor = join(folder, 'successor')
+  await runJson(['restore', join(folder, 'backups'), '--data', successor, '--drill'])
+  const next = await houseForTest({ dataDir: successor })
+  await call(next.url, 'POST', '/house/end-drill', { token })
+  const untilAll = (drill: string | undefined) =>
+    until(`the servers say ${drill}`, async () =>
+      (await Promise.all([first, second].map((url) => readStatus(url, token)))).every(
+        (one) => one['drill'] === drill,
+      ),
+    )
+  await untilAll('replaced')
+  expect((await call(first, 'POST', '/house/end-drill', { token })).status).toBe(200)
+  await untilAll(undefined)
 })

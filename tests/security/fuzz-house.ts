@@ -87,7 +87,6 @@ const paths = [
   '/tokens',
   '/tokens/renew',
   '/tokens/revoke',
-  '/tokens/end-others',
   '/house',
   '/clock/shift',
   '/metrics',

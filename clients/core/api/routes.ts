@@ -257,6 +257,7 @@ export const routes: Readonly<Record<string, Route>> = {
   answerOffer: ['POST', '/after-sale/offers/:id/answer', 'json'],
   exportSaleAccounts: ['GET', '/sales/:id/accounts', 'bytes'],
   exportMonthAccounts: ['GET', '/accounts-export', 'bytes'],
+  showClearingAccount: ['GET', '/clearing-account', 'json'],
   showTaxReport: ['GET', '/tax-report', 'json'],
   exportTaxReport: ['GET', '/tax-report/file', 'bytes'],
   showSaleTotals: ['GET', '/sales/:id/totals', 'json'],

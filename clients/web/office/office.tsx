@@ -116,7 +116,9 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
   return (
     <section class="page stack">
       {stepOf(route) === undefined && <OfficeTabs current={pageName(route)} />}
-      {methods.data?.drill === true && <DrillNotice onEnded={methods.reload} />}
+      {methods.data?.drill === true && (
+        <DrillNotice isReplaced={methods.data.replaced === true} onEnded={methods.reload} />
+      )}
       <IncidentsNotice />
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && <ReadinessNotice />}

@@ -1,5 +1,13 @@
 /** Spanish for the checks of the continuous backup, and for drill mode. */
 export const spanish: Readonly<Record<string, string>> = {
+  'This server was replaced': 'Este servidor fue reemplazado',
+  'A copy that was restored from its backup has taken over. This server takes no bids, closes no lots, sends no messages and charges no cards.':
+    'Una copia restaurada de su respaldo ha tomado el relevo. Este servidor no acepta pujas, no cierra lotes, no envía mensajes ni cobra con tarjeta.',
+  'Work on the copy. If that was only a trial, an operator can stop it and put this server back in charge.':
+    'Trabaja en la copia. Si solo era una prueba, un operador puede detenerla y devolver el mando a este servidor.',
+  'Put this server in charge': 'Dar el mando a este servidor',
+  'Have you stopped the copy? Its bids and payments are not carried over, and this server may name other winners. This cannot be undone.':
+    '¿Has detenido la copia? Sus pujas y pagos no se trasladan, y este servidor puede nombrar a otros ganadores. No se puede deshacer.',
   'Drill mode': 'Modo de simulacro',
   'End drill mode': 'Terminar el simulacro',
   'Drill mode has ended.': 'El simulacro ha terminado.',

@@ -1,6 +1,7 @@
+import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Metrics } from '../../../lib/runtime/metrics.ts'
 import type { Cluster } from '../../../state-cluster/index.ts'
-import { jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { faultMessage, jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { senderOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -8,13 +9,14 @@ import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 
 export interface DeploymentContext {
   readonly cluster: Cluster
+  readonly drill?: Drill | undefined
   readonly registry: Metrics
   readonly beforeUpgrade?: (() => Promise<void>) | undefined
   readonly isDraining: () => boolean
 }
 
 /** Health checks and metrics. */
-export function processHandlers({ cluster, isDraining, registry }: DeploymentContext) {
+export function processHandlers({ cluster, drill, isDraining, registry }: DeploymentContext) {
   const alive = (): HttpAnswer => jsonAnswer(200, { status: 'up' })
   return {
     isUp: alive,
@@ -23,6 +25,8 @@ export function processHandlers({ cluster, isDraining, registry }: DeploymentCon
     openSocket: () => problemAnswer('upgrade_required', {}, { Upgrade: 'websocket' }),
     isReady: () => {
       if (isDraining()) return problemAnswer('draining')
+      if (drill?.reason === 'replaced')
+        return problemAnswer('unavailable', { detail: faultMessage('replaced') })
       return cluster.status().ready
         ? jsonAnswer(200, { status: 'ready' })
         : problemAnswer('unavailable', { detail: 'no leader of the state nodes is reachable' })

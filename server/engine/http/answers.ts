@@ -116,6 +116,7 @@ const faults: Readonly<Record<ClusterErrorCode, ClusterFault>> = {
   unsupported: 'unavailable',
   unknown: 'outcome_unknown',
   overloaded: 'overloaded',
+  replaced: 'unavailable',
   stopped: 'draining',
 }
 
@@ -123,6 +124,8 @@ const faultDetails: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
   unavailable: 'no leader of the state nodes is reachable: try again shortly',
   unsupported:
     'the state nodes run an older version that does not support this: the operator must upgrade them',
+  replaced:
+    'this server was replaced by a restored copy, and changes nothing: ask the organiser for the new address',
   unknown: 'send the request again with the same Idempotency-Key',
 }
 

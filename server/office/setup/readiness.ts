@@ -95,6 +95,7 @@ const results = {
     'this server cannot see the continuous backup: set MARTILLO_BACKUP_NODES',
   ],
   backup_drill: ['backup', 'warning', 'nothing is backed up in drill mode'],
+  backup_replaced: ['backup', 'fault', 'a restored copy has replaced this server'],
   backup_failing: ['backup', 'fault', 'failing: {}'],
   clock_right: ['clock', 'well', "auction time agrees with this machine's clock"],
   clock_off: [
@@ -181,7 +182,7 @@ async function checkBackup(
   { drill, readBackupHealth, setup }: ReadinessContext,
   isOnDataDisk: (folder: string) => Promise<boolean>,
 ): Promise<ReadinessCheck> {
-  if (drill?.isOn === true) return report('backup_drill')
+  if (drill?.isOn === true) return report(drill.reason === 'replaced' ? 'backup_replaced' : 'backup_drill')
   const { checkedAt = 0, problem, state = 'unknown' } = (await readBackupHealth?.()) ?? {}
   const location = setup?.describe().backup.location
   if (state === 'good' && location !== undefined && (await isOnDataDisk(location)))

@@ -1026,6 +1026,10 @@ class Api:
         """The double-entry accounts of all sales for one month in the organisation's time zone."""
         return cast(bytes, await self._house.request("GET", path_of("accounts-export"), result="bytes", query={"month": month, "format": format, "accountNames": account_names}))
 
+    async def show_clearing_account(self) -> models.ShowClearingAccountResponse:
+        """The balance of the clearing account over all sales, which is zero when every set-off is whole."""
+        return cast(models.ShowClearingAccountResponse, await self._house.request("GET", path_of("clearing-account"), result="json"))
+
     async def show_tax_report(self, *, from_: str | None = None, to: str | None = None) -> models.ShowTaxReportResponse:
         """The tax and the taxable amounts of all sales in a period, by rate."""
         return cast(models.ShowTaxReportResponse, await self._house.request("GET", path_of("tax-report"), result="json", query={"from": from_, "to": to}))

@@ -2847,6 +2847,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "organisation": "_SignInMethods_organisation",
     "publicUrl": "NotRequired[str]",
     "drill": "NotRequired[bool]",
+    "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts']]]",
 })
@@ -3643,6 +3644,11 @@ AnswerOfferRequest = TypedDict("AnswerOfferRequest", {
     "accept": "bool",
 })
 
+ShowClearingAccountResponse = TypedDict("ShowClearingAccountResponse", {
+    "balances": "list[_PaddleBody_otherDebts_amounts]",
+    "isSettled": "bool",
+})
+
 _ShowTaxReportResponse_totals = TypedDict("_ShowTaxReportResponse_totals", {
     "currency": "str",
     "tax": "int",
@@ -4162,7 +4168,7 @@ _ShowBackupStatusResponse_continuous = TypedDict("_ShowBackupStatusResponse_cont
 
 ShowBackupStatusResponse = TypedDict("ShowBackupStatusResponse", {
     "continuous": "_ShowBackupStatusResponse_continuous",
-    "drill": "NotRequired[Literal['setting', 'requested', 'source_running', 'source_unknown']]",
+    "drill": "NotRequired[Literal['setting', 'requested', 'source_running', 'source_unknown', 'checking', 'replaced']]",
 })
 
 _StreamEvent1 = TypedDict("_StreamEvent1", {

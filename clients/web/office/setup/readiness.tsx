@@ -55,6 +55,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   backup_starting: () => t`The continuous backup is not ready yet.`,
   backup_unknown: () => t`This server cannot see the continuous backup.`,
   backup_drill: () => t`Nothing is backed up in drill mode.`,
+  backup_replaced: () => t`This server was replaced`,
   backup_failing: (why) => t`The continuous backup is failing: ${why}`,
   clock_right: () => t`Auction time agrees with the server and with this device.`,
   clock_off: (seconds) =>

@@ -21,6 +21,7 @@ import { toFileName } from '../file-name.ts'
 import { invoicesOffAnswer } from '../find-book.ts'
 import { readIssuer } from '../invoice-reader.ts'
 import { linkConsignors } from '../statements.ts'
+import { readClearing } from './clearing.ts'
 import type { Bookkeeper, Entry } from './entries.ts'
 import { accountsWriters, findHolder } from './formats.ts'
 import { AccountsReader, TooLargeError } from './reader.ts'
@@ -100,6 +101,8 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
       })
     },
 
+    showClearingAccount: () =>
+      withReader(async (reader) => jsonAnswer(200, await readClearing(cluster, reader))),
     showTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
     exportTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
 

@@ -130,6 +130,30 @@ test('CUSTOMER5: a lot is returned after the payout, and the next proceeds make 
   expect(await listOpen(id)).toEqual([-1_800])
 })
 
+test('BACKUP12: the clearing account shows a set-off that lacks a leg, until that is undone', async () => {
+  const { id, sold } = await consignAndBuy('Gil')
+  const { transferId } = await setOff(id)
+  expect(await office.send('/clearing-account')).toEqual({ balances: [], isSettled: true })
+  const { cluster } = office.house
+  const bookId = sold.path.split('/').at(-1) as AuctionId
+  const undo = {
+    type: 'undo_leg',
+    bookId,
+    transferId,
+    leg: 0,
+    by: 'operator',
+    cause: 'mistake',
+    reason: 'Lost',
+  }
+  await cluster.propose(cluster.groupOf(bookId), undo as unknown as Command)
+  expect(await office.send('/clearing-account')).toEqual({
+    balances: [{ currency: 'USD', amount: 400 }],
+    isSettled: true,
+  })
+  await office.send(`${accountOf(id)}/transfers/${transferId}/undo`, { reason: 'A slip' })
+  expect(await office.send('/clearing-account')).toMatchObject({ balances: [] })
+})
+
 test('CUSTOMER5: cashiers who spend one credit together spend it once', async () => {
   const { id } = await consignAndBuy('Eve')
   const answers = await Promise.all([1, 2, 3].map(() => office.ask(`${accountOf(id)}/set-offs`, {})))

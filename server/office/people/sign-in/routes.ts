@@ -64,6 +64,7 @@ export function signInHandlers(context: SignInContext) {
           currency: settings.currency ?? context.config.defaultCurrency,
         },
         ...(context.drill?.isOn === true && { drill: true }),
+        ...(context.drill?.reason === 'replaced' && { replaced: true }),
         ...(knownFeatures.some((one) => !features.includes(one)) && { upgradeWaits: true }),
         ...(featuresOff.length > 0 && { featuresOff }),
       } satisfies SignInMethodsBody)

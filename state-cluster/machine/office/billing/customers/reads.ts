@@ -17,6 +17,7 @@ import { disclosure } from '../events.ts'
 import { bookId, ofBook } from '../ids.ts'
 import { signed } from '../invoices/events.ts'
 import { type BillingBookView, bookView, bookViewCodec, holderIn } from '../view.ts'
+import { clearing } from './clearing.ts'
 import { entryView, listEntries } from './history.ts'
 import { placeAccount } from './open-accounts.ts'
 import { isInAccounts, type PositionView, positionView, viewPosition } from './position.ts'
@@ -108,4 +109,4 @@ const mergedCustomers = readOfGroup({
       .filter((ids) => ids.length > 1),
 })
 
-export const customerReads = { accountHistory, cashPayouts, mergedCustomers, openPositions }
+export const customerReads = { accountHistory, cashPayouts, clearing, mergedCustomers, openPositions }

@@ -1,0 +1,35 @@
+/** Keeps a deployment that a restored copy has replaced from changing anything. Source: docs/reference/spec.md BACKUP11. */
+import type { Drill } from '../../../lib/runtime/drill.ts'
+import { type Cluster, type Command, replyOf } from '../../../state-cluster/index.ts'
+
+/** What a server needs to start and stop, and staff to sign in. Without `conduct`, no lot opens or closes. */
+const harmless: ReadonlySet<string> = new Set([
+  'enlist_server',
+  'release_server',
+  'add_sign_in_link',
+  'use_sign_in_link',
+  'note_act',
+  'note_bidder',
+])
+
+export function refuseWhileReplaced(cluster: Cluster, drill: Drill): Cluster {
+  const { groups, presence, survey } = cluster
+  const isRefused = ({ type }: Command): boolean => drill.reason === 'replaced' && !harmless.has(type)
+  return {
+    groups,
+    ...(presence && { presence }),
+    ...(survey && { survey }),
+    ...(cluster.readBarrier && { readBarrier: cluster.readBarrier.bind(cluster) }),
+    ...(cluster.confirmReads && { confirmReads: cluster.confirmReads.bind(cluster) }),
+    add: (groupId, command, followers, lane) =>
+      isRefused(command) ? 'replaced' : cluster.add(groupId, command, followers, lane),
+    propose: (groupId, command) =>
+      isRefused(command) ? replyOf('replaced') : cluster.propose(groupId, command),
+    read: (read, args) => cluster.read(read, args),
+    groupOf: (auctionId) => cluster.groupOf(auctionId),
+    subscribe: (groupId, listener, onGap) => cluster.subscribe(groupId, listener, onGap),
+    processes: () => cluster.processes(),
+    status: () => cluster.status(),
+    close: () => cluster.close(),
+  }
+}

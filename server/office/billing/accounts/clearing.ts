@@ -1,0 +1,25 @@
+/** Adds up the clearing account over the books of all groups. */
+import type { ClearingBody } from '../../../../protocol/billing/clearing.ts'
+import { type Cluster, reads, sumClearing } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import type { AccountsReader } from './reader.ts'
+
+export async function readClearing(cluster: Cluster, reader: AccountsReader): Promise<ClearingBody> {
+  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return { balances: [], isSettled: true }
+  async function readBalances(): Promise<ClearingBody['balances']> {
+    const amounts: (readonly [string, number])[] = []
+    for (const groupId of cluster.groups)
+      for (let next: string | undefined = ''; next !== undefined; ) {
+        const from: string = next
+        const page = await reader.step(() => cluster.read(reads.clearing, { groupId, from }))
+        amounts.push(...page.amounts)
+        next = page.next
+      }
+    return sumClearing(amounts) as ClearingBody['balances']
+  }
+  const balances = await readBalances()
+  if (balances.length === 0) return { balances, isSettled: true }
+  // The books are read one after another, so a set-off in between shows as a balance that the next reading lacks.
+  const isIdle = (await cluster.read(reads.openIntents, {})).length === 0
+  return { balances, isSettled: isIdle && JSON.stringify(await readBalances()) === JSON.stringify(balances) }
+}
