@@ -74,20 +74,20 @@ export class BackupSource {
    * `undefined` if this node cannot confirm that: it is new, lags behind, or is cut off from a majority.
    */
   async openSnapshot(): Promise<AsyncIterable<Uint8Array> | undefined> {
-    return (await this.catchUp()) ? this.readSnapshot() : undefined
+    return (await this.catchUp()) ? this.readSnapshot(() => this.beginCut()) : undefined
   }
 
-  /** A snapshot of what this node has applied. */
-  readSnapshot(): AsyncIterable<Uint8Array> {
-    return backupOf(this.#host, () => this.#openAtCut())
+  /** A snapshot of what this node has applied. By default, any moment counts as a safe cut. */
+  readSnapshot(beginCut: BackupSource['beginCut'] = async () => async () => true): AsyncIterable<Uint8Array> {
+    return backupOf(this.#host, () => this.#openAtCut(beginCut))
   }
 
-  async #openAtCut(): Promise<BackupView> {
+  async #openAtCut(beginCut: BackupSource['beginCut']): Promise<BackupView> {
     const { groups, replicas, timing } = this.#host
     for (const untilMs = timing.clock.monotonicMs() + cutWaitMs; timing.clock.monotonicMs() < untilMs; ) {
       for (const replica of replicas) await replica.checkpointed()
       if (groups.length === 1) return { view: this.#host.view(), tail: [] }
-      const isCut = await this.beginCut()
+      const isCut = await beginCut()
       const view = this.#host.view()
       let isOpen = false
       try {
