@@ -23,10 +23,15 @@ export const unitFolders = [
   'tests/sim/',
 ]
 
-/** Tests against heavy outside programs, which only `npm run test:peers` runs. .ci/setup.sh installs the programs. */
+/**
+ * Tests against heavy outside programs, which only `npm run test:peers` runs. .ci/setup.sh installs the programs. The after-sale
+ * services are complete, so their long tests are here too, and the other suites pass once over each of their main paths.
+ */
 const peers = [
+  'services/after-sale/after-sale.test.ts',
   'services/after-sale/bus/pulsar.test.ts',
   'tests/browser/other-browsers.test.ts',
+  'tests/chaos/after-sale-house.test.ts',
   'tests/chaos/linearizability/',
   'tests/e2e/install-from-git.test.ts',
   'tests/e2e/proxies.test.ts',
@@ -57,7 +62,6 @@ const slowUnit = [
   'server/engine/transport/node.test.ts',
   'server/engine/transport/tls.test.ts',
   'server/engine/transport/uws.test.ts',
-  'services/after-sale/after-sale.test.ts',
   'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/kit/',
   'services/notifier/notifier.test.ts',
@@ -114,13 +118,16 @@ const needsOwnProcess =
 
 /** These start first, in this order, so that no long file is left running alone at the end. */
 export const longestFirst = [
+  'tests/e2e/every-read.test.ts',
   'tests/sim/sim.test.ts',
+  'tests/explore/',
   'tests/e2e/guides.test.ts',
   'tests/e2e/gala-journey.test.ts',
   'tests/e2e/saleroom-journey.test.ts',
   'tests/e2e/operator-journey.test.ts',
   'tests/e2e/marketplace-journey.test.ts',
-  'tests/chaos/after-sale-house.test.ts',
+  'tests/e2e/continuous-backup.test.ts',
+  'tests/e2e/ledger.test.ts',
   'tests/browser/accessibility.test.ts',
   'tests/sim/',
   'tests/',

@@ -140,7 +140,7 @@ test('BACKUP10, BACKUP11: the servers of a cluster take drill mode and a replace
   const successor = join(folder, 'successor')
   await runJson(['restore', join(folder, 'backups'), '--data', successor, '--drill'])
   const next = await houseForTest({ dataDir: successor })
-  await call(next.url, 'POST', '/house/end-drill', { token })
+  await call(next.url, 'POST', '/house/end-drill', { token: next.operatorToken() })
   const untilAll = (drill: string | undefined) =>
     until(`the servers say ${drill}`, async () =>
       (await Promise.all([first, second].map((url) => readStatus(url, token)))).every(

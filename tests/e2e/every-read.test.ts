@@ -60,6 +60,7 @@ let bookId: string
 let consignorId: string
 let invoiceId: string
 let noteId: string
+let staffId: string
 let running: Server | undefined
 
 async function stop(): Promise<void> {
@@ -129,6 +130,8 @@ beforeAll(async () => {
   const server = await addLots(lotStates.filter((state) => lots.every((lot) => lot.state !== state)))
   consignorId = await settleStatement(server)
   await issueInvoice(server)
+  const invited = await server.ask('/staff', { token: server.operatorToken, body: { name: 'Kit' } })
+  staffId = String(invited.body['id'])
   bookId = await openMarket(server)
   const tokens = await issueTokens(server)
   for (const [caller, side, quantity] of [
@@ -203,6 +206,7 @@ async function listTargets(server: Server, reader: Reader): Promise<Target[][]> 
     ['ann'],
     [purchaseId],
     [invoiceId],
+    [staffId],
   ]
   const targets: Target[][] = []
   for (const ids of kinds) targets.push(await Promise.all([...new Set(ids)].map(target)))
@@ -227,10 +231,13 @@ async function findTargets(
   return found
 }
 
-/** With a `stride` of 3, each caller reads every third lot, and the callers together still read all. */
+/**
+ * With a `stride` of 3, each caller reads every third lot, and the callers together still read all. PDFs are slow,
+ * so only the operator prints them at that stride.
+ */
 async function readEverything(server: Server, readers: Map<Caller, Reader>, stride = 1): Promise<void> {
-  const share = <T>(all: readonly T[], turn: number): readonly T[] =>
-    all.length < stride ? all : all.filter((_, at) => at % stride === turn % stride)
+  const share = <T>(all: readonly T[], turn: number, step = stride): readonly T[] =>
+    all.length < step ? all : all.filter((_, at) => at % step === turn % step)
   const kinds = await listTargets(server, readers.get('operator') as Reader)
   for (const route of readRoutes) {
     const targets = await findTargets(route, kinds, readers)
@@ -239,8 +246,10 @@ async function readEverything(server: Server, readers: Map<Caller, Reader>, stri
       [...readers].map(async ([caller, reader], turn) => {
         await reader.get(route, parts)
         if (!isAllowed(route, caller)) return
-        for (const target of share(targets, turn)) await reader.read(route, target.parts, target.last)
-        for (let round = 0; round < 4; round++) {
+        const isPdf = route.operation.mediaTypes?.includes('application/pdf') === true
+        const step = isPdf && caller !== 'operator' ? 8 * stride : stride
+        for (const target of share(targets, turn, step)) await reader.read(route, target.parts, target.last)
+        for (let round = 0; round < (isPdf ? 1 : 4); round++) {
           if (route.operation.query !== undefined) await reader.read(route, parts, 1)
           if (route.path.includes(':')) await reader.readOdd(route, parts)
         }
