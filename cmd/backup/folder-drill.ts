@@ -77,8 +77,11 @@ export class FolderDrill {
     if (state === 'replaced' && found.length === 0 && !this.#options.isOnlyNode)
       await this.#save({ state: 'ended' })
     if (!isReal(this.#record) || found.every(({ key }) => marks.some((one) => one.key === key))) return
-    this.drill.follow('replaced')
-    await this.#save({ state: 'replaced', marks: found, replaces: undefined })
+    await this.#save({ state: 'replaced', marks: found, replaces: undefined }).catch((error: unknown) => {
+      // A full disk is no reason to go on.
+      this.drill.follow('replaced')
+      throw error
+    })
   }
 
   async #decide(): Promise<void> {
@@ -168,7 +171,7 @@ export class FolderDrill {
             await Promise.allSettled(marks.map(({ key }) => store.remove(key, signal)))
           await markReplaced(store, { ...replaces, by: clusterId }, signal)
         }
-        if (isReal(this.#record)) await this.#save({ replaces: undefined, source: undefined })
+        if (this.#record.replaces === replaces) await this.#save({ replaces: undefined, source: undefined })
       } catch (error) {
         if (failures === 0)
           logger.warn('backup_failed', {
