@@ -110,7 +110,7 @@ export class AccessServer {
     const text = await response.text()
     const isJson = response.headers.get('content-type')?.includes('json') && text !== ''
     const answer = isJson ? JSON.parse(text) : {}
-    if (path === '/tokens/end-others' && response.ok) this.#tokens.set(caller, answer.token)
+    if (path.startsWith('/tokens/end-others') && response.ok) this.#tokens.set(caller, answer.token)
     return { status: response.status, body: answer }
   }
 
