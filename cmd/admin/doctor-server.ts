@@ -2,8 +2,8 @@
 
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
 import type { BackupStatusBody } from '../../protocol/backup.ts'
-import type { UnsentRefundsBody } from '../../protocol/billing/payment-problems.ts'
 import { type ClearingBody, describeClearing } from '../../protocol/billing/clearing.ts'
+import type { UnsentRefundsBody } from '../../protocol/billing/payment-problems.ts'
 import { describeCluster } from '../../protocol/cluster-picture.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
 import type { IncidentBody, IncidentsBody } from '../../protocol/incidents.ts'
