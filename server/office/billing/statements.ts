@@ -30,7 +30,7 @@ import type { Identity } from '../../engine/auth/auth.ts'
 import { readFamily } from '../directory/aliases.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
 import { compareNames, copyRegister, readConsignors } from './consignor-register.ts'
-import { findScope } from './consignor-scope.ts'
+import { findHiddenConsignors, findScope } from './consignor-scope.ts'
 import { readBookIdsOf } from './find-book.ts'
 import { readPages } from './read-pages.ts'
 
@@ -169,6 +169,16 @@ function listUnmatched(lots: readonly NamingLot[]): UnmatchedBody[] {
 const isEmpty = ({ expenses, lots, payouts, settledAt }: StatementBody): boolean =>
   lots.length + expenses.length + payouts.length === 0 && settledAt === undefined
 
+/** To a viewer who may not read its consignor, a lot names nobody. */
+async function describeAsUnmatched(
+  cluster: Cluster,
+  { auctionId, lot, title }: Pick<NamingLot, 'auctionId' | 'lot' | 'title'>,
+): Promise<NamingLot> {
+  const fields = (await cluster.read(reads.staffTerms, { auctionId }))?.private ?? []
+  const [, text = ''] = fields.find(([heading]) => heading.toLowerCase() === 'consignor') ?? []
+  return { auctionId, ...(lot && { lot }), title, text: text.trim(), matches: [], isSold: false }
+}
+
 async function assemble(
   cluster: Cluster,
   book: BillingBookView,
@@ -191,7 +201,12 @@ async function assemble(
     if (id === undefined || other !== undefined) unlinked.push(lot)
     else if (unsold.get(id)?.push(lot) === undefined) unsold.set(id, [lot])
   }
-  const ids = [...new Set([...accounts.keys(), ...unsold.keys()])]
+  const named = [...new Set([...accounts.keys(), ...unsold.keys()])]
+  const hidden = viewer === theServer ? new Set() : await findHiddenConsignors(cluster, viewer, book, named)
+  const ids = named.filter((id) => !hidden.has(id))
+  for (const id of named.filter((one) => hidden.has(one)))
+    for (const lot of [...(accounts.get(id)?.lots ?? []), ...(unsold.get(id) ?? [])])
+      unlinked.push(await describeAsUnmatched(cluster, lot))
   const [consignors, people, scope] = await Promise.all([
     readConsignors(cluster, ids),
     readPeople(cluster, ids, true),

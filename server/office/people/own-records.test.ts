@@ -231,6 +231,33 @@ test("RECORD4: an independent seller's entry joins nothing until the person choo
   expect(await readSeen()).not.toContain('Quiet Lane')
 })
 
+test("RECORD4: a consignor's code tells another seller nothing", async () => {
+  await office('POST /consignors', {
+    name: 'Cora Secret',
+    code: 'CS',
+    commission: { bands: [{ from: 0, basisPoints: 1_234 }] },
+  })
+  const rival = sendAs(await venue.house.tokenFor('rival', 'seller'))
+  const { id } = await rival('POST /sales', { title: 'A rival', closesAt: Date.now() + 3_600_000 })
+  for (const lot of ['1', '2'])
+    await rival(`POST /sales/${id}/lots`, {
+      lot,
+      title: 'Bait',
+      openingBid: 10_000,
+      private: { consignor: 'CS' },
+    })
+  const { token } = await venue.register({ name: 'Shill' }, { id } as Gala)
+  await venue.bid(token, `${id}:1`, 10_000)
+  await rival(`POST /auctions/${id}:1/close`, {})
+  const seen = [await rival(`GET /sales/${id}/statements`), await rival(`GET /sales/${id}/purchases`)]
+  expect(seen).toMatchObject([
+    { statements: [], unmatched: [{ text: 'CS', lots: ['1', '2'] }] },
+    { purchases: [{}] },
+  ])
+  expect(JSON.stringify(seen)).not.toMatch(/Cora|:1234\b/)
+  expect((await office(`GET /sales/${id}/statements`)).statements).toMatchObject([{ name: 'Cora Secret' }])
+})
+
 test('RECORD5: a merge keeps both notes', async () => {
   const gala = await venue.createSale()
   const [kept, duplicateId] = await list(

@@ -1,23 +1,28 @@
 /** Finds the people to whom a letter is addressed, with what it has to tell each of them. */
 
 import { deburr, groupBy } from 'es-toolkit'
+import { LRUCache } from 'lru-cache'
 import type { InvoiceBody, RecipientBody } from '../../../../protocol/billing/invoices.ts'
 import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
-import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import {
   type BillingBookView,
   type Cluster,
   type PersonView,
+  type PurchaseView,
   reads,
+  type StaffTerms,
 } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { pickDetails, readPeople } from '../../directory/contacts.ts'
 import { findDonorContact } from '../accounts/donor-contact.ts'
 import { findCovered } from '../customers/debtors.ts'
 import type { Language } from '../documents/words.ts'
 import { readPurchases } from '../find-book.ts'
 import { disclose, type Reader, readInvoices } from '../invoice-reader.ts'
+import { readPages } from '../read-pages.ts'
 import { cutContactDetails } from './donor-credit.ts'
 
 export interface Addressee extends RecipientBody {
@@ -103,58 +108,76 @@ async function readGuests(
   return found.map((one) => (covered.has(one.id) ? { ...one, obstacle: 'in_credit' } : one))
 }
 
-/** The numbers of the lots that went back to their owners. */
-async function readReturnedLots(cluster: Cluster, saleId: SaleId): Promise<Set<string>> {
-  const returned = new Set<string>()
-  let after: string | undefined
-  do {
-    const page = await cluster.read(reads.leftLots, { saleId, ...(after && { after }) })
-    for (const { lot, release } of page.lots) if (release && release.to === undefined) returned.add(lot)
-    after = page.next
-  } while (after !== undefined)
-  return returned
+/** The numbers of the lots that went back to their owners, in the page after `after`. */
+async function readReturnedPage(cluster: Cluster, saleId: SaleId, after: string | undefined, limit?: number) {
+  const { lots, next } = await cluster.read(reads.leftLots, {
+    saleId,
+    ...(after && { after }),
+    ...(limit && { limit }),
+  })
+  return {
+    lots: lots.flatMap(({ lot, release }) => (release && release.to === undefined ? lot : [])),
+    ...(next && { next }),
+  }
+}
+
+interface DonatedLot {
+  readonly id: SubjectId
+  /** The number of the lot before it in the catalogue. */
+  readonly after: string | undefined
+  readonly title: string
+  readonly name: string
+  readonly email: string | undefined
+  readonly postalAddress: string | undefined
+}
+
+/** Empty unless the lot names a donor, and was not withdrawn. */
+function describeLot(
+  { id, private: fields, status, terms }: StaffTerms,
+  after: string | undefined,
+): DonatedLot[] {
+  const cell = new Map(fields).get('donor') ?? ''
+  const name = cutContactDetails(cell) || cell.trim()
+  if (!name || status === 'cancelled') return []
+  const { email = cell, postalAddress } = findDonorContact(fields)
+  const first = email.toLowerCase().match(/[^\s,;:<>()@]{1,64}@[^\s,;<>()@]+\.\p{L}+/u)?.[0]
+  return [{ id: id as string as SubjectId, after, title: terms.title, name, email: first, postalAddress }]
 }
 
 /** The lots that name a donor, and were neither withdrawn nor given back. */
-async function readDonatedLots(cluster: Cluster, saleId: SaleId) {
-  const returned = await readReturnedLots(cluster, saleId)
-  const lots = []
-  let after: string | undefined
-  do {
-    const page = await cluster.read(reads.catalogue, { saleId, limit: 100, ...(after && { after }) })
-    for (const { id, private: fields, status, terms } of page?.lots ?? []) {
-      const cell = new Map(fields).get('donor') ?? ''
-      const name = cutContactDetails(cell) || cell.trim()
-      if (!name || status === 'cancelled' || returned.has(lotOfId(id)?.number ?? '')) continue
-      const { email = cell, postalAddress } = findDonorContact(fields)
-      const first = email.toLowerCase().match(/[^\s,;:<>()@]{1,64}@[^\s,;<>()@]+\.\p{L}+/u)?.[0]
-      lots.push({ id: id as string as SubjectId, title: terms.title, name, email: first, postalAddress })
-    }
-    after = page?.next
-  } while (after !== undefined)
-  return lots
+async function readDonatedLots(cluster: Cluster, saleId: SaleId): Promise<DonatedLot[]> {
+  const left = await readPages((after?: string) => readReturnedPage(cluster, saleId, after))
+  const returned = new Set(left.flatMap(({ lots }) => lots))
+  const pages = await readPages(
+    async (after?: string) =>
+      (await cluster.read(reads.catalogue, { saleId, limit: 100, ...(after && { after }) })) ?? { lots: [] },
+  )
+  const lots = pages.flatMap((page) => page.lots)
+  const numbers = lots.map(({ id }) => lotOfId(id)?.number ?? '')
+  return lots.flatMap((lot, at) => (returned.has(numbers[at] ?? '') ? [] : describeLot(lot, numbers[at - 1])))
 }
 
 /** Lots are from one donor if the names differ only in case, accents and punctuation, and the addresses do not conflict. */
-async function readDonors(cluster: Cluster, book: BillingBookView): Promise<Addressee[]> {
-  const live = (await readPurchases(cluster, { bookId: book.id })).filter(
-    ({ voided }) => voided === undefined,
-  )
-  const sold = groupBy(live, ({ auctionId }): string => auctionId)
+function groupByDonor(donated: readonly DonatedLot[]): DonatedLot[][] {
   const byName = groupBy(
-    await readDonatedLots(cluster, book.id as SaleId),
+    donated,
     ({ name }) =>
       `of ${deburr(name)
         .toLowerCase()
         .replace(/[\p{P}\s]/gu, '')}`,
   )
-  const donors = Object.values(byName).flatMap((lots) =>
+  return Object.values(byName).flatMap((lots) =>
     new Set(lots.flatMap(({ email }) => email ?? [])).size > 1
       ? Object.values(groupBy(lots, ({ email = '' }) => email))
       : [lots],
   )
-  return donors.map((lots): Addressee => {
-    const { id, name } = lots[0] as (typeof lots)[number]
+}
+
+function describeDonors(donated: readonly DonatedLot[], purchases: readonly PurchaseView[]): Addressee[] {
+  const live = purchases.filter(({ voided }) => voided === undefined)
+  const sold = groupBy(live, ({ auctionId }): string => auctionId)
+  return groupByDonor(donated).map((lots): Addressee => {
+    const { id, name } = lots[0] as DonatedLot
     const email = lots.find((lot) => lot.email)?.email
     const postalAddress = lots.find((lot) => lot.postalAddress)?.postalAddress
     const gifts = lots.map((lot) => ({ title: lot.title, price: sumPrices(sold[lot.id] ?? []) }))
@@ -164,4 +187,58 @@ async function readDonors(cluster: Cluster, book: BillingBookView): Promise<Addr
       ...(postalAddress && { postalAddress }),
     }
   })
+}
+
+async function readDonors(cluster: Cluster, { id: bookId }: BillingBookView): Promise<Addressee[]> {
+  return describeDonors(
+    await readDonatedLots(cluster, bookId as SaleId),
+    await readPurchases(cluster, { bookId }),
+  )
+}
+
+type LotsByLot = ReadonlyMap<SubjectId, readonly DonatedLot[]>
+
+/** By mailing: for each lot, all lots of its donor. */
+const mailings = new LRUCache<string, Promise<LotsByLot>>({ max: 16, ttl: 3_600_000 })
+
+async function indexDonors(cluster: Cluster, saleId: SaleId): Promise<LotsByLot> {
+  const donors = groupByDonor(await readDonatedLots(cluster, saleId))
+  return new Map(donors.flatMap((lots) => lots.map(({ id }) => [id, lots] as const)))
+}
+
+/**
+ * The donor of `lotId`, for one letter of a mailing. The catalogue is read once for all letters with the same `mailingId`, and
+ * each letter reads its own lots again. Rejects with `ClusterError`.
+ */
+export async function readMailedDonor(
+  cluster: Cluster,
+  { id: bookId }: BillingBookView,
+  mailingId: string,
+  lotId: SubjectId,
+): Promise<Addressee | undefined> {
+  const key = `${bookId} ${mailingId}`
+  const index = mailings.get(key) ?? indexDonors(cluster, bookId as SaleId)
+  if (!mailings.has(key)) mailings.set(key, index)
+  const known = await index.catch((error: unknown) => {
+    mailings.delete(key)
+    throw error
+  })
+  // State nodes of earlier releases read whole pages.
+  const limit = (await isFeatureOn(cluster, 'own_records')) ? 1 : undefined
+  const lots: DonatedLot[] = []
+  const purchases: PurchaseView[] = []
+  for (const { after, id } of known.get(lotId) ?? []) {
+    const auctionId = id as string as AuctionId
+    const lot = await cluster.read(reads.staffTerms, { auctionId })
+    const own = await readPurchases(cluster, { bookId, auctionId })
+    const isUnsold = own.every(({ voided }) => voided !== undefined)
+    const isReturned =
+      isUnsold &&
+      (await readReturnedPage(cluster, bookId as SaleId, after, limit)).lots.includes(
+        lotOfId(id)?.number ?? '',
+      )
+    if (lot !== undefined && !isReturned) lots.push(...describeLot(lot, after))
+    purchases.push(...own)
+  }
+  return describeDonors(lots, purchases).find(({ lotIds }) => lotIds?.includes(lotId))
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { extractText } from 'unpdf'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { buyersIn } from '../../../../cmd/wiring/buyer-source.ts'
 import { systemClock as clock } from '../../../../lib/runtime/clock.ts'
 import { loadConfig } from '../../../../lib/runtime/config.ts'
@@ -13,7 +13,7 @@ import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { isLetterDue } from '../../../../protocol/billing/letter-terms.ts'
 import { formatTime } from '../../../../protocol/local-formats.ts'
 import { notifierConfig, startNotifier } from '../../../../services/notifier/index.ts'
-import { type Cluster, openSingleNode } from '../../../../state-cluster/index.ts'
+import { type Cluster, openSingleNode, reads } from '../../../../state-cluster/index.ts'
 import { startMailServer } from '../../../../tests/support/mail-server.ts'
 import { removeFolder, temporaryFolder, until } from '../../../../tests/support/processes.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
@@ -435,4 +435,21 @@ it('a receipt for lots that fetched no more than their value shows no gift of 0.
   )
   expect(sheet).toMatch(/Your purchases.*"100.00","150.00"\].*"100.00","Not stated"\].*For your tax records/)
   expect(sheet).not.toMatch(/Your gift|Total gift|"0.00"/)
+})
+
+it('LETTER3: thanking all donors reads the catalogue as often for twelve as for three', async () => {
+  const read = vi.spyOn(house.cluster, 'read')
+  const counts: number[] = []
+  for (const count of [3, 12]) {
+    const { addLot, path } = await openGala()
+    const emails = Array.from({ length: count }, (_, at) => `donor${count}.${at}@example.org`)
+    for (const email of emails)
+      await addLot({ private: { donor: `Shop ${email.split('@')[0]}x`, 'Donor e-mail': email } })
+    read.mockClear()
+    await operate(`${path}/letters/donors/send`, {})
+    for (const email of emails) await smtp.next(email)
+    counts.push(read.mock.calls.filter(([kind]) => kind === reads.catalogue).length)
+  }
+  read.mockRestore()
+  expect(counts).toEqual([2, 2])
 })

@@ -16,7 +16,7 @@ import { printSheet } from '../documents/print.ts'
 import { type Receipt, readReceipt } from '../documents/receipts.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { findInvoice, type Reader, readIssuer } from '../invoice-reader.ts'
-import { readAddressees } from './addressees.ts'
+import { readAddressees, readMailedDonor } from './addressees.ts'
 import { composeLetter, splitParagraphs } from './compose.ts'
 import { letterWords } from './words.ts'
 
@@ -51,12 +51,11 @@ export async function writeBillingMail(parts: MailParts, notice: MailNotice): Pr
     )
   }
   const kind = notice.kind === 'REMINDER' ? 'reminder' : notice.kind === 'THANKS' ? 'buyers' : 'donors'
-  const [to] = await readAddressees(
-    { cluster, identity: theServer, buildPayUrl: (id) => payUrls?.[id] },
-    book,
-    kind,
-    recipient,
-  )
+  const reader: Reader = { cluster, identity: theServer, buildPayUrl: (id) => payUrls?.[id] }
+  const to =
+    kind === 'donors'
+      ? await readMailedDonor(cluster, book, `${seq} ${notice.atMs}`, recipient)
+      : (await readAddressees(reader, book, kind, recipient))[0]
   if (to?.email === undefined || to.obstacle === 'in_credit') return undefined
   const letter = composeLetter(paper, { kind, baseUrl, saleTitle: book.title, wording }, to)
   return { ...letter, name: undefined, ...(kind === 'donors' && { to: to.email, toName: to.name }) }

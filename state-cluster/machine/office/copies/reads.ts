@@ -1,9 +1,11 @@
 /** The reads for copies, moves and second ones. The server decides who may see their results. */
 
 import {
+  added,
   count,
   flag,
   id,
+  integer,
   list,
   mark,
   message,
@@ -44,13 +46,13 @@ export type LeftLot = ValueOf<typeof leftLot>
 /** Among a page of a sale's lots, those that ended without a buyer. */
 const leftLots = readOfGroup({
   code: 672,
-  args: record('left lots', { saleId, after: cursor }),
+  args: record('left lots', { saleId, after: cursor, limit: added(integer(1, lotsPerPageMax)) }),
   answer: message('left lots', { lots: list(leftLot), next: cursor }),
   scope: ofSale,
-  run({ state }, { after, saleId }) {
+  run({ state }, { after, limit = lotsPerPageMax, saleId }) {
     const book = state.books.get(saleId)
     if (book?.sale === undefined) return { lots: [] }
-    const page = pageOf(state, book.sale, after, lotsPerPageMax)
+    const page = pageOf(state, book.sale, after, limit)
     const lots = page.lots.flatMap((lot): LeftLot[] => {
       const found = findRelease(book, lot)
       const isRelisted = listRelistings(book, lot).length > 0
