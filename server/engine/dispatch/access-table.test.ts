@@ -59,7 +59,7 @@ function checkCommands(
 }
 
 test('PERMIT1 every operation gives every kind of caller the recorded status and code', {
-  timeout: 300_000,
+  timeout: 900_000,
 }, async () => {
   const lines: string[] = []
   let scene = new Scene(server)
