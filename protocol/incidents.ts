@@ -27,3 +27,19 @@ export type IncidentBody = z.infer<typeof incidentBody>
 /** 200 of the operations on incidents. */
 export const incidentsBody = z.strictObject({ incidents: list(incidentBody).describe('The oldest first') })
 export type IncidentsBody = z.infer<typeof incidentsBody>
+
+const unfinishedWork = z.strictObject({
+  id: text,
+  kind: text.describe(
+    'Such as `transfer` (a set-off or a payment on account), `merge_people`, `copy_sale` or `move_lots`',
+  ),
+  startedAt: instantMs,
+  personId: text.exactOptional(),
+  saleId: text.exactOptional(),
+  title: text.exactOptional().describe("The person's name or the sale's title"),
+})
+export type UnfinishedWork = z.infer<typeof unfinishedWork>
+
+/** 200 of the operations on unfinished work. */
+export const unfinishedWorkBody = z.strictObject({ work: list(unfinishedWork).describe('The oldest first') })
+export type UnfinishedWorkBody = z.infer<typeof unfinishedWorkBody>

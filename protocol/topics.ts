@@ -4,7 +4,7 @@ import type { GivingBody, ProgressBody } from './billing/giving.ts'
 import type { InvoiceBody } from './billing/invoices.ts'
 import type { CatalogueSummary } from './browsing.ts'
 import type { EveningBody } from './evening.ts'
-import type { IncidentsBody } from './incidents.ts'
+import type { IncidentsBody, UnfinishedWorkBody } from './incidents.ts'
 import type { WatchersBody } from './page-answers.ts'
 import type { ReachedLimitsBody } from './reached-limits.ts'
 import type { PaddleBody } from './sale-answers.ts'
@@ -29,6 +29,7 @@ export interface TopicValues {
   readonly purchases: number
   readonly listings: number
   readonly incidents: IncidentsBody
+  readonly unfinished: UnfinishedWorkBody
   readonly limits: ReachedLimitsBody
   readonly problems: string
 }

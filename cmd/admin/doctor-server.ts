@@ -6,7 +6,12 @@ import { type ClearingBody, describeClearing } from '../../protocol/billing/clea
 import type { UnsentRefundsBody } from '../../protocol/billing/payment-problems.ts'
 import { describeCluster } from '../../protocol/cluster-picture.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
-import type { IncidentBody, IncidentsBody } from '../../protocol/incidents.ts'
+import type {
+  IncidentBody,
+  IncidentsBody,
+  UnfinishedWork,
+  UnfinishedWorkBody,
+} from '../../protocol/incidents.ts'
 import { formatMoney } from '../../protocol/local-formats.ts'
 import type { ServersBody } from '../../protocol/page-answers.ts'
 import type { Readiness } from '../../protocol/readiness.ts'
@@ -35,10 +40,11 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     isRefused ||= response.status === 401 || response.status === 403
     return response.ok ? ((await response.json()) as Body) : undefined
   }
-  const [checks, backup, open, servers, clearing] = await Promise.all([
+  const [checks, backup, open, unfinished, servers, clearing] = await Promise.all([
     read<Readiness>('/house/readiness').then(compareClocks, () => []),
     read<BackupStatusBody>('/house/backup').catch(() => undefined),
     read<IncidentsBody>('/incidents').catch(() => undefined),
+    read<UnfinishedWorkBody>('/unfinished-work').catch(() => undefined),
     read<ServersBody>('/house/servers').catch(() => undefined),
     read<ClearingBody>('/clearing-account').catch(() => undefined),
   ])
@@ -51,6 +57,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...judgeClearing(clearing),
     ...judgeCluster(servers?.cluster),
     ...(open?.incidents ?? []).map(judgeIncident),
+    ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
   ]
 }
@@ -88,11 +95,29 @@ function judgeCluster(view: ClusterView | undefined): readonly Finding[] {
   return findings.map((one) => ({ ...one, text: one.text.replace(/\p{C}/gu, '') }))
 }
 
-function judgeIncident({ at, auctionId, held, id, paused, saleId, source }: IncidentBody): Finding {
+function judgeWork({ id, kind, personId, saleId, startedAt }: UnfinishedWork): Finding {
+  const seconds = Math.max(0, Math.round((Date.now() - startedAt) / 1_000))
+  const text = `${kind} ${id} of ${personId ?? saleId} has not finished for ${seconds} s. If it cannot, press Abandon in the office`
+  return { name: 'unfinished', state: 'fault', text: text.replace(/\p{C}/gu, '') }
+}
+
+function judgeIncident({
+  at,
+  auctionId,
+  held,
+  id,
+  job,
+  lots,
+  paused,
+  saleId,
+  source,
+}: IncidentBody): Finding {
+  const pause = lots === undefined ? 'The lot is paused' : `${lots} lots are paused`
+  const effect = job ? 'The job is parked' : paused ? pause : 'Similar requests are refused'
   const place = auctionId ?? saleId
   const failure = `${id}: ${source} failed${place === undefined ? '' : ` on ${place}`} at ${new Date(at).toISOString()}`
   const advice = held
-    ? `${paused ? 'The lot is paused' : 'Similar requests are refused'} until you press Resume in the office`
+    ? `${effect} until you press Resume in the office`
     : 'Please report the log line with this id, then close the incident in the office'
   const text = `${failure}. ${advice}`.replace(/\p{C}/gu, '')
   return { name: 'incident', state: held ? 'fault' : 'warning', text }

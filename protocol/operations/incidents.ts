@@ -1,6 +1,6 @@
-/** Operations on incidents. Source: docs/reference/spec.md INCIDENT6. */
-import { incidentsBody } from '../incidents.ts'
-import { byCommand, outsideSales, plain } from './effects.ts'
+/** Operations on incidents and unfinished work. Source: docs/reference/spec.md INCIDENT6, INTENT3. */
+import { incidentsBody, unfinishedWorkBody } from '../incidents.ts'
+import { byCommand, byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 
 const common = { resource: 'none', status: 200, answer: incidentsBody } as const
@@ -9,6 +9,12 @@ const forStaff = {
   allow: ['seller', 'operator'],
   permission: 'lots.manage',
   allowsOwn: true,
+} as const
+const onWork = {
+  ...common,
+  answer: unfinishedWorkBody,
+  allow: ['operator'],
+  permission: 'deployment.manage',
 } as const
 
 export const incidentOperations = {
@@ -34,5 +40,20 @@ export const incidentOperations = {
     allow: ['operator'],
     permission: 'deployment.manage',
     audit: byCommand(outsideSales, plain),
+  },
+  listUnfinishedWork: {
+    ...onWork,
+    method: 'GET',
+    path: '/unfinished-work',
+    summary: 'Lists work across sales, such as a set-off or a merge, that is not finished after 5 seconds',
+    audit: 'none',
+  },
+  abandonWork: {
+    ...onWork,
+    method: 'POST',
+    path: '/unfinished-work/:id/abandon',
+    summary: 'Gives up unfinished work for good, takes back what is half done, and lists the rest',
+    audit: byDispatcher(outsideSales, plain),
+    refusals: ['outcome_unknown'],
   },
 } as const satisfies Readonly<Record<string, Operation>>

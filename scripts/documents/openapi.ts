@@ -26,7 +26,7 @@ import { httpQueries } from '../../protocol/http-queries.ts'
 import { idShape } from '../../protocol/ids.ts'
 import { ignoredFieldsHeader } from '../../protocol/ignored-fields.ts'
 import { ignoredFields } from '../../protocol/ignored-fields-schema.ts'
-import { incidentsBody } from '../../protocol/incidents.ts'
+import { incidentsBody, unfinishedWorkBody } from '../../protocol/incidents.ts'
 import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
 import * as liveAnswers from '../../protocol/live-sales.ts'
 import { lotBatchBody } from '../../protocol/lot-batch.ts'
@@ -64,7 +64,7 @@ const answers: Record<string, z.ZodType> = {
   ...exportedSchemas(resaleAnswers),
   SecondChance: resaleAnswers.secondChanceBody,
   ...exportedSchemas(invoiceAnswers),
-  ...exportedSchemas({ incidentsBody, saleTotalsBody }),
+  ...exportedSchemas({ incidentsBody, unfinishedWorkBody, saleTotalsBody }),
   ...exportedSchemas(catalogueAnswers),
   ...exportedSchemas(consignorAnswers),
   ...exportedSchemas(cardAnswers),

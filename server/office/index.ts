@@ -27,6 +27,7 @@ import { reportHandlers, type SearchLogs } from './reports/routes.ts'
 import { sales } from './sales/feature.ts'
 import { readinessHandlers } from './setup/readiness.ts'
 import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
+import { unfinishedWorkHandlers } from './unfinished-work.ts'
 
 export interface OfficeOptions {
   /** The mailer of a notifier in the same process, which closes it. Default: the server creates its own. */
@@ -76,7 +77,7 @@ export const officeFeatures = [
   mail,
   { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller)] },
   { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
-  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
+  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers, unfinishedWorkHandlers] },
   { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)] },
 ] as const satisfies readonly Feature<OfficeContext>[]
 

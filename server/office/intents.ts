@@ -2,11 +2,12 @@
  * Carries out work that spans several sales or Raft groups, which no single command can do.
  *
  * The intent is recorded first, and its state after each step. The server that took the request runs the steps. Any server
- * takes over an intent that has stopped moving, so the work also finishes after a crash.
- * Source: docs/reference/spec.md INTENT1, INTENT2.
+ * takes over an intent that has stopped moving, so the work also finishes after a crash. Staff can abandon work that cannot finish.
+ * Source: docs/reference/spec.md INTENT1 to INTENT3.
  */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
-import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import type { GroupId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
 import { derive } from '../engine/http/derived-ids.ts'
 
@@ -26,6 +27,29 @@ interface Progress<State> {
  */
 type Step<State> = (state: State, id: string) => Promise<Progress<State>>
 
+/**
+ * Gives the work up. The result is saved as the next step, and later steps may take back what would otherwise stay half done.
+ * The step that was due may have run in part. For work that is already being taken back, returns the state unchanged.
+ */
+type Abandon<State> = (state: State, by: SubjectId) => Progress<State>
+
+/** The person or sale under which staff know the work. */
+export type WorkSubject = { readonly personId: SubjectId } | { readonly saleId: SaleId }
+
+export interface IntentKind<State> {
+  readonly step: Step<State>
+  readonly abandon: Abandon<State>
+  readonly concerns: (state: State) => WorkSubject
+}
+
+export interface UnfinishedWork {
+  readonly id: string
+  readonly kind: string
+  readonly startedAtMs: number
+  /** Absent for a kind of a newer release. */
+  readonly subject: WorkSubject | undefined
+}
+
 /** Every method rejects with `ClusterError`. A known `id` joins the existing intent, and `state` is then ignored. */
 export interface IntentJob<State> {
   /** Resolves with the last state. If it rejects after the intent was recorded, the work continues in the background. */
@@ -34,6 +58,8 @@ export interface IntentJob<State> {
   start(id: string, state: State): Promise<void>
   /** `undefined` if the intent is unknown, or finished long ago. */
   read(id: string): Promise<Progress<State> | undefined>
+  /** See `Intents.abandon`. */
+  abandon(id: string, how: (state: State) => Progress<State>): Promise<void>
   /** The unfinished intents of this kind. */
   list(): Promise<{ readonly id: string; readonly state: State }[]>
 }
@@ -49,6 +75,8 @@ export const deriveStepRequest = (intentId: string, label: string): RequestId =>
 interface IntentContext {
   readonly cluster: Cluster
   readonly clock: Clock
+  readonly registry: Metrics
+  readonly readAuctionTime: () => number
   readonly fault: (error: unknown, where: string) => void
 }
 
@@ -56,7 +84,9 @@ type Saved = Progress<string> & { readonly id: string; readonly kind: string; re
 
 export class Intents {
   readonly #context: IntentContext
-  readonly #steps = new Map<string, Step<unknown>>()
+  readonly #kinds = new Map<string, IntentKind<unknown>>()
+  /** When each open intent began, or was first seen here if it does not record that. As of the last look. */
+  #startedAtMs: ReadonlyMap<string, number> = new Map()
   readonly #running = new Map<string, Promise<string>>()
   /** By id: the monotonic time before which an intent is left alone. */
   readonly #delayed = new Map<string, number>()
@@ -64,12 +94,20 @@ export class Intents {
 
   constructor(context: IntentContext) {
     this.#context = context
+    context.registry.gauge({
+      name: 'martillo_server_unfinished_work_age_seconds',
+      help: 'Age of the oldest unfinished work across sales, such as a set-off; 0 if there is none',
+      read: () => {
+        const nowMs = context.readAuctionTime()
+        return (nowMs - Math.min(nowMs, ...this.#startedAtMs.values())) / 1_000
+      },
+    })
   }
 
   /** Call before `start`. A released `kind` must keep reading the states that it has saved. */
-  define<State>(kind: string, step: Step<State>): IntentJob<State> {
+  define<State>(kind: string, rules: IntentKind<State>): IntentJob<State> {
     const { cluster } = this.#context
-    this.#steps.set(kind, step as Step<unknown>)
+    this.#kinds.set(kind, rules as IntentKind<unknown>)
     const begin = (id: string, state: State): Promise<Saved> =>
       this.#save({ id, kind, step: 0, state: JSON.stringify(state), isDone: false })
     const read: IntentJob<State>['read'] = async (id) => {
@@ -80,6 +118,7 @@ export class Intents {
       read,
       run: async (id, state) => JSON.parse(await this.#finish(await begin(id, state))),
       start: async (id, state) => this.#finishInBackground(await begin(id, state)),
+      abandon: (id, how) => this.#abandon(id, how as (state: unknown) => Progress<unknown>),
       async list() {
         const found = []
         for (const open of await cluster.read(reads.openIntents, {})) {
@@ -89,6 +128,67 @@ export class Intents {
         return found
       },
     }
+  }
+
+  /** The open intents of every kind that are at least this old, oldest first. Rejects with `ClusterError`. */
+  async listUnfinished(ageMsMin: number): Promise<UnfinishedWork[]> {
+    const { cluster, readAuctionTime } = this.#context
+    const found: UnfinishedWork[] = []
+    for (const { id, kind, startedAtMs } of await this.#readOpen()) {
+      const saved =
+        readAuctionTime() - startedAtMs < ageMsMin ? undefined : await cluster.read(reads.intent, { id })
+      if (saved?.isDone === false)
+        found.push({
+          id,
+          kind,
+          startedAtMs,
+          subject: this.#kinds.get(kind)?.concerns(JSON.parse(saved.state)),
+        })
+    }
+    return found.sort((one, other) => one.startedAtMs - other.startedAtMs)
+  }
+
+  /**
+   * Gives up an intent of any kind, and resolves with true once nothing of it is half done. False: this server does not know
+   * the intent or its kind. If it rejects with `ClusterError`, the taking back may continue in the background.
+   */
+  async abandon(id: string, by: SubjectId): Promise<boolean> {
+    const saved = await this.#context.cluster.read(reads.intent, { id })
+    const kind = saved && this.#kinds.get(saved.kind)
+    if (kind !== undefined) await this.#abandon(id, (state) => kind.abandon(state, by))
+    return kind !== undefined
+  }
+
+  async #abandon(id: string, how: (state: unknown) => Progress<unknown>): Promise<void> {
+    let saved: Saved | undefined = await this.#context.cluster.read(reads.intent, { id })
+    // A server that runs the intent may record its step first.
+    while (saved?.isDone === false) {
+      const { isDone, state } = how(JSON.parse(saved.state))
+      const wanted: Saved = {
+        id,
+        kind: saved.kind,
+        step: saved.step + 1,
+        state: JSON.stringify(state),
+        isDone,
+      }
+      saved = await this.#save(wanted)
+      if (saved !== wanted) continue
+      // A run from before would go on with the step that fails.
+      await this.#running.get(id)?.catch(() => undefined)
+      this.#delayed.delete(id)
+      await this.#finish(saved)
+      return
+    }
+  }
+
+  async #readOpen() {
+    const { cluster, readAuctionTime } = this.#context
+    const open = (await cluster.read(reads.openIntents, {})).map((one) => ({
+      ...one,
+      startedAtMs: one.startedAtMs ?? this.#startedAtMs.get(one.id) ?? Math.round(readAuctionTime()),
+    }))
+    this.#startedAtMs = new Map(open.map(({ id, startedAtMs }) => [id, startedAtMs]))
+    return open
   }
 
   start(): void {
@@ -106,13 +206,13 @@ export class Intents {
     let seen: ReadonlySet<number> | undefined
     while (!signal.aborted) {
       try {
-        const open = await cluster.read(reads.openIntents, {})
+        const open = await this.#readOpen()
         for (const [id, untilMs] of this.#delayed)
           if (untilMs <= clock.monotonicMs()) this.#delayed.delete(id)
         for (const { id, kind, order } of open) {
           const isBusy = seen?.has(order) === false || this.#running.has(id) || this.#delayed.has(id)
           const saved =
-            isBusy || !this.#steps.has(kind) ? undefined : await cluster.read(reads.intent, { id })
+            isBusy || !this.#kinds.has(kind) ? undefined : await cluster.read(reads.intent, { id })
           if (saved !== undefined) this.#finishInBackground(saved)
         }
         seen = new Set(open.map(({ order }) => order))
@@ -140,7 +240,7 @@ export class Intents {
 
   async #runSteps(from: Saved): Promise<string> {
     const { id, kind } = from
-    const step = this.#steps.get(kind) as Step<unknown>
+    const { step } = this.#kinds.get(kind) as IntentKind<unknown>
     let saved = from
     while (!saved.isDone) {
       if (this.#stop.signal.aborted) throw new ClusterError('stopped', 'the server is closing')

@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { rareCounters } from '../../cmd/wiring/rare-events.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { openSingleNode, reads } from '../../state-cluster/index.ts'
+import { ClusterError, openSingleNode, reads, type SingleNode } from '../../state-cluster/index.ts'
 import { definitionOf } from '../../state-cluster/machine/tables.ts'
 import { folderForTest } from '../support/backups.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
@@ -41,6 +42,30 @@ async function causeIncident({ isInSale = true } = {}) {
   return { house, metrics, sam, auctionId, bid, list, post, id: String(failed.body['incident']) }
 }
 
+/** Records a return of lots whose steps never get a response, and waits until it is listed. */
+async function leaveWorkUnfinished(house: TestHouse<SingleNode>, lotId: unknown): Promise<void> {
+  const read = house.cluster.read.bind(house.cluster)
+  const outage = vi
+    .spyOn(house.cluster, 'read')
+    .mockImplementation((one, args) =>
+      one.code === reads.leftLots.code
+        ? Promise.reject(new ClusterError('unavailable', 'injected'))
+        : read(one, args),
+    )
+  onTestFinished(() => outage.mockRestore())
+  const state = JSON.stringify({ from: String(lotId).split(':')[0] })
+  await house.cluster.propose(0 as GroupId, {
+    type: 'save_intent',
+    id: 'stuck',
+    kind: 'mark_lots',
+    step: 0,
+    state,
+    isDone: false,
+  })
+  const list = async () => (await house.ask('/unfinished-work', { token: house.operatorToken })).body['work']
+  await expect.poll(list).toHaveLength(1)
+}
+
 test.each([true, false])(
   'INCIDENT6 only its own staff see and resume a lot (in a sale: %s)',
   async (isInSale) => {
@@ -72,8 +97,9 @@ test('INCIDENT6 the metric and the doctor report it, and operators also see a fa
   expect(await list(house.operatorToken)).not.toContainEqual(expect.objectContaining({ id: incident }))
 })
 
-test.runIf(hasChromium())('the office resumes the lot and closes the incident', async () => {
-  const { bid, house, id, post } = await causeIncident()
+test.runIf(hasChromium())('the office resumes the lot, closes the incident and abandons a move', async () => {
+  const { auctionId, bid, house, id, post } = await causeIncident()
+  await leaveWorkUnfinished(house, auctionId)
   const browser = await openChromium()
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
@@ -88,4 +114,14 @@ test.runIf(hasChromium())('the office resumes the lot and closes the incident', 
   await page.locator('dialog').getByRole('button', { name: 'Close incident' }).click()
   await notice.waitFor({ state: 'detached' })
   expect((await bid(500)).status).toBe(201)
+
+  const doctor = await martillo(['doctor', '--url', house.server.url, '--data', house.dataDir], {
+    MARTILLO_TOKEN: house.operatorToken,
+  })
+  const work = page.getByRole('region', { name: 'Unfinished work: 1' })
+  await work.getByText('Clocks').first().waitFor()
+  await work.getByRole('button', { name: 'Abandon' }).click()
+  await page.locator('dialog').getByRole('button', { name: 'Abandon' }).click()
+  await work.waitFor({ state: 'detached' })
+  expect(doctor.stdout).toMatch(/FAIL +unfinished +mark_lots stuck .* has not finished for \d+ s/)
 })

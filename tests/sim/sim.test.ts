@@ -11,10 +11,10 @@ const { again, plantNamed, plants, play } = await loadSimulator()
 
 /** The first seed that finds an injected bug, where that is not 1. A stale entry only costs time. */
 const knownSeeds: Readonly<Record<string, number>> = {
-  'a-node-believes-its-own-clock': 3,
+  'a-node-believes-its-own-clock': 5,
   'applied-index-in-another-transaction': 5,
   // Seed 1 finds it too, but through another rule.
-  'removed-history-beside-a-snapshot': 2,
+  'removed-history-beside-a-snapshot': 6,
 }
 
 async function huntFromKnownSeed(name: string, minutes: number): Promise<Hunt> {

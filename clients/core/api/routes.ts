@@ -314,6 +314,8 @@ export const routes: Readonly<Record<string, Route>> = {
   listIncidents: ['GET', '/incidents', 'json'],
   resumeIncident: ['POST', '/incidents/:id/resume', 'json'],
   closeIncident: ['DELETE', '/incidents/:id', 'json'],
+  listUnfinishedWork: ['GET', '/unfinished-work', 'json'],
+  abandonWork: ['POST', '/unfinished-work/:id/abandon', 'json'],
   showLedger: ['GET', '/ledger', 'json'],
   showCheckpoint: ['GET', '/ledger/:group/checkpoint', 'text'],
   showTile: ['GET', '/ledger/:group/tile/:rest', 'bytes'],

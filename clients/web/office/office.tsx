@@ -43,6 +43,7 @@ import { ReadinessNotice, ReadyPage } from './setup/readiness.tsx'
 import { SetupPage } from './setup/setup-page.tsx'
 import { FirstRun } from './site/first-run.tsx'
 import { StaffPage } from './staff-page.tsx'
+import { UnfinishedWorkNotice } from './unfinished-work-notice.tsx'
 
 const titles: Readonly<Record<string, string>> = {
   people: t`People`,
@@ -120,6 +121,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
         <DrillNotice isReplaced={methods.data.replaced === true} onEnded={methods.reload} />
       )}
       <IncidentsNotice />
+      {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && <ReadinessNotice />}
       <FeaturesOff.Provider value={featuresOff}>

@@ -111,6 +111,7 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
   paddles: { keys: (_, subject) => [paddlesKey(subject)], read: countOwnChanges },
   listings: { sharedKeys: [anyListing], gapMs: 15_000, read: async ({ changes }) => changes },
   incidents: { ...staffNotice, read: (reading) => run('listIncidents', reading) },
+  unfinished: { ...staffNotice, read: (reading) => run('listUnfinishedWork', reading) },
   limits: { ...staffNotice, read: (reading) => run('listReachedLimits', reading) },
   problems: {
     ...staffNotice,

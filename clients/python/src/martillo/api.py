@@ -1254,6 +1254,14 @@ class Api:
         """Resumes an incident and forgets it for good, so that the failed request can be tried again."""
         return cast(models.IncidentsBody, await self._house.request("DELETE", path_of("incidents", id), result="json", key=idempotency_key, headers=headers))
 
+    async def list_unfinished_work(self) -> models.UnfinishedWorkBody:
+        """Lists work across sales, such as a set-off or a merge, that is not finished after 5 seconds."""
+        return cast(models.UnfinishedWorkBody, await self._house.request("GET", path_of("unfinished-work"), result="json"))
+
+    async def abandon_work(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.UnfinishedWorkBody:
+        """Gives up unfinished work for good, takes back what is half done, and lists the rest."""
+        return cast(models.UnfinishedWorkBody, await self._house.request("POST", path_of("unfinished-work", id, "abandon"), result="json", key=idempotency_key, headers=headers))
+
     async def show_ledger(self) -> models.LedgerBody:
         """The keys of the state nodes, and a fresh signed checkpoint of each group."""
         return cast(models.LedgerBody, await self._house.request("GET", path_of("ledger"), result="json"))

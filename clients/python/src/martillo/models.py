@@ -4803,6 +4803,19 @@ IncidentsBody = TypedDict("IncidentsBody", {
     "incidents": "list[_IncidentsBody_incidents]",
 })
 
+_UnfinishedWorkBody_work = TypedDict("_UnfinishedWorkBody_work", {
+    "id": "str",
+    "kind": "str",
+    "startedAt": "int",
+    "personId": "NotRequired[str]",
+    "saleId": "NotRequired[str]",
+    "title": "NotRequired[str]",
+})
+
+UnfinishedWorkBody = TypedDict("UnfinishedWorkBody", {
+    "work": "list[_UnfinishedWorkBody_work]",
+})
+
 _LedgerBody_groups = TypedDict("_LedgerBody_groups", {
     "group": "int",
     "size": "int",

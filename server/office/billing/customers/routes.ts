@@ -33,7 +33,7 @@ import {
   sumAmounts,
   sumBalance,
 } from './positions.ts'
-import { defineTransfers, type Tender, type Transfer } from './transfer.ts'
+import { abandonTransfer, defineTransfers, type Tender, type Transfer } from './transfer.ts'
 
 /** One request about one customer. */
 interface Visit {
@@ -73,8 +73,8 @@ export function customerHandlers(context: PaymentContext) {
   } satisfies Partial<Handlers>
 }
 
-const listPending = async ({ customer, job }: Visit): Promise<string[]> =>
-  (await job.list()).filter(({ state }) => customer.personIds.includes(state.personId)).map(({ id }) => id)
+const listPending = async ({ customer, job }: Visit) =>
+  (await job.list()).filter(({ state }) => customer.personIds.includes(state.personId))
 
 const rereadItems = async ({ call, customer: { isShown, personIds } }: Visit): Promise<Item[]> =>
   (await readItems(call.cluster, { personIds })).filter(isShown)
@@ -101,6 +101,7 @@ async function describeAccount(visit: Visit, items: readonly Item[]): Promise<Cu
 }
 
 const refusalDetails = {
+  state_changed: 'nothing counts: it could not be finished, and was abandoned',
   balance_changed:
     'nothing counts: somebody else changed this account, or an invoice can take no more payments',
   limit_exceeded: 'it could not be undone in every sale, because a balance would exceed the largest amount',
@@ -117,7 +118,11 @@ async function runTransfer(
   const id = deriveIntentId('transfer', by, call.requestId)
   const digest = hash('sha256', JSON.stringify([call.request.path, body]))
   const known = (await job.read(id))?.state
-  if (known === undefined && (await listPending(visit)).some((other) => other !== id))
+  // An unfinished transfer does not keep staff from undoing it.
+  const others = (await listPending(visit)).filter(
+    ({ state }) => state.transferId !== call.params['transferId'],
+  )
+  if (known === undefined && others.some((other) => other.id !== id))
     return problemAnswer('state_changed', {
       detail: 'another payment or set-off of this customer is being entered: try again shortly',
     })
@@ -201,9 +206,10 @@ async function preparePayment(visit: Visit, body: HttpBodyOf<'payCustomerAccount
 }
 
 async function prepareUndo(
-  { call, customer }: Visit,
+  visit: Visit,
   { bounced, reason }: HttpBodyOf<'undoCustomerTransfer'>,
 ): Promise<Prepared> {
+  const { call, customer, job } = visit
   const transferId = call.params['transferId'] ?? ''
   const parts = (await readEntries(call.cluster, customer.personIds)).filter(
     (one) => one.transferId === transferId,
@@ -217,6 +223,10 @@ async function prepareUndo(
   const method = parts[0]?.method as Tender['method']
   if (bounced && (method === 'cash' || method === 'set_off'))
     return problemAnswer('terms_invalid', { detail: 'cash and set-offs cannot bounce' })
+  const undoing = { cause: bounced ? 'bounced' : 'mistake', reason } as const
+  for (const { id, state } of await listPending(visit))
+    if (state.transferId === transferId)
+      await job.abandon(id, (latest) => abandonTransfer(latest, identityOf(call).subject, undoing))
   const legs = parts.map(({ book, leg = 0 }) => ({ bookId: book.id, leg }))
   return {
     transferId,
@@ -224,6 +234,6 @@ async function prepareUndo(
     tender: { method },
     waiting: [],
     posted: uniqBy(legs, ({ leg }) => leg).sort((one, other) => one.leg - other.leg),
-    undoing: { cause: bounced ? 'bounced' : 'mistake', reason },
+    undoing,
   }
 }

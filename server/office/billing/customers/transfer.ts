@@ -2,7 +2,7 @@
  * Carries out a transfer, one leg in each step of an intent.
  *
  *   post leg 0 ──► post leg 1 ──► … ──► done
- *                     │ refused
+ *                     │ refused or abandoned
  *                     ▼
  *                  undo the posted legs, last first ──► done
  *
@@ -38,7 +38,7 @@ export interface Transfer {
   readonly undoing?: Pick<UndoLeg, 'cause' | 'reason'>
   /** The transfer brings money back to this provider's payment, so that it can be refunded. */
   readonly refunds?: { readonly bookId: string; readonly paymentId: string }
-  readonly refusal?: 'balance_changed' | 'limit_exceeded'
+  readonly refusal?: 'balance_changed' | 'limit_exceeded' | 'state_changed'
 }
 
 async function send(cluster: Cluster, command: PostLeg | UndoLeg): Promise<boolean> {
@@ -78,8 +78,26 @@ async function stepTransfer(
   return { state, isDone: (state.undoing ? state.posted : state.waiting).length === 0 }
 }
 
+/** Turns a transfer around. Its next leg is undone too, because that may have been posted without being recorded. */
+export function abandonTransfer(
+  transfer: Transfer,
+  by: SubjectId,
+  undoing: NonNullable<Transfer['undoing']>,
+): { state: Transfer; isDone: false } {
+  const { posted, waiting } = transfer
+  if (transfer.undoing !== undefined) return { state: transfer, isDone: false }
+  const inDoubt = waiting.slice(0, 1).map(({ bookId }) => ({ bookId, leg: posted.length }))
+  const state = { ...transfer, by, waiting: [], posted: [...posted, ...inDoubt], undoing }
+  return { state: { ...state, refusal: 'state_changed' }, isDone: false }
+}
+
 export const defineTransfers = (context: {
   readonly cluster: Cluster
   readonly intents: Intents
 }): IntentJob<Transfer> =>
-  context.intents.define<Transfer>('transfer', (state) => stepTransfer(context.cluster, state))
+  context.intents.define<Transfer>('transfer', {
+    step: (state) => stepTransfer(context.cluster, state),
+    abandon: (state, by) =>
+      abandonTransfer(state, by, { cause: 'mistake', reason: 'It could not be finished' }),
+    concerns: ({ personId }) => ({ personId }),
+  })

@@ -60,9 +60,14 @@ export class Merger {
 
   constructor(context: MergerContext) {
     this.#context = context
-    this.#job = context.intents.define<Merge>('merge_people', async (merge, id) => {
-      const state = await (merge.stage === 'sales' ? this.#joinNextSale(merge) : this.#begin(merge, id))
-      return { state, isDone: state.left.length === 0 }
+    this.#job = context.intents.define<Merge>('merge_people', {
+      step: async (merge, id) => {
+        const state = await (merge.stage === 'sales' ? this.#joinNextSale(merge) : this.#begin(merge, id))
+        return { state, isDone: state.left.length === 0 }
+      },
+      // Each sale is merged whole, and merging the two records again takes up the rest.
+      abandon: (merge) => ({ state: { ...merge, left: [], refusal: 'state_changed' }, isDone: true }),
+      concerns: ({ intoId }) => ({ personId: intoId }),
     })
   }
 

@@ -10,7 +10,7 @@ import { derive } from '../../../engine/http/derived-ids.ts'
 import { isDebt, readItems } from '../../billing/customers/positions.ts'
 import { readPeople } from '../../directory/contacts.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
-import { type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
+import { abandonCarrying, type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
 
 export interface Copying extends Carrying {
   readonly wishes: CopyWishes
@@ -27,6 +27,12 @@ function finishPart(work: Copying) {
 }
 
 const giveUp = (work: Copying, refusal: Rejected) => ({ state: { ...work, refusal }, isDone: true })
+
+/** The new sale stays, with what was copied so far. */
+export function abandonCopy(work: Copying): { readonly state: Copying; readonly isDone: boolean } {
+  const given = giveUp(work, { ok: false, code: 'state_changed' })
+  return work.parts[0] === 'lots' ? abandonCarrying(given.state) : given
+}
 
 export function copySome(
   context: StepContext,

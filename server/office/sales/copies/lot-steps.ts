@@ -39,6 +39,8 @@ export interface Carrying extends LotWork {
   readonly to: SaleId
   readonly lots: 'all' | 'unsold' | readonly string[]
   readonly changes: LotChanges
+  /** One more step remains, which takes back the lots of the current page. Earlier pages stay moved. */
+  readonly isAbandoned?: true
   /** The reserves that the sender may not see: all, or those outside live sections. Absent: none. */
   readonly hiddenReserves?: 'all' | 'timed'
 }
@@ -142,12 +144,30 @@ function wouldShowReserve(
   return hiddenReserves === 'all' || termsOfSection(source.terms, lot.section).mode !== 'live'
 }
 
+export function abandonCarrying<Work extends Carrying>(
+  work: Work,
+): { readonly state: Work; readonly isDone: false } {
+  return { state: { ...work, isAbandoned: true }, isDone: false }
+}
+
+/** A lot may have left its sale without arriving in the other. */
+async function takeBackPage(cluster: Cluster, work: Carrying, moveId: string): Promise<void> {
+  const { after, from: saleId } = work
+  const { lots } = await cluster.read(reads.leftLots, { saleId, ...(after !== undefined && { after }) })
+  const released = lots.filter(({ release }) => release?.moveId === moveId)
+  await Promise.all(released.map(({ lot }) => restore(cluster, work, lot, { moveId, to: work.to })))
+}
+
 export async function carrySomeLots<Work extends Carrying>(
   { cluster, serverId }: StepContext,
   work: Work,
   moveId: string,
 ) {
   const { changes, from, sender, to } = work
+  if (work.isAbandoned) {
+    await takeBackPage(cluster, work, moveId)
+    return advance(work, [], undefined)
+  }
   const [source, target] = await Promise.all([from, to].map((saleId) => cluster.read(reads.sale, { saleId })))
   if (source === undefined) return advance(work, [], undefined)
   const { left, lots, next } = await readPage(cluster, work)

@@ -20,8 +20,9 @@ import { readPages } from '../../billing/read-pages.ts'
 import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
 import { saleBody } from '../sale-bodies.ts'
 import { copySaleTerms } from './copied-terms.ts'
-import { type Copying, copySome } from './copy-steps.ts'
+import { abandonCopy, type Copying, copySome } from './copy-steps.ts'
 import {
+  abandonCarrying,
   type Carrying,
   carrySomeLots,
   type LotWork,
@@ -44,9 +45,22 @@ export function copyHandlers(
   plain: Pick<Handlers, 'deleteLot' | 'removeSale'>,
 ) {
   const context = { cluster, serverId: config.serverId as ServerId }
-  const copying = intents.define<Copying>('copy_sale', (work, id) => copySome(context, work, id))
-  const moving = intents.define<Carrying>('move_lots', (work, id) => carrySomeLots(context, work, id))
-  const marking = intents.define<Marking>('mark_lots', (work, id) => markSomeLots(context, work, id))
+  const concerns = ({ from }: LotWork) => ({ saleId: from })
+  const copying = intents.define<Copying>('copy_sale', {
+    step: (work, id) => copySome(context, work, id),
+    abandon: abandonCopy,
+    concerns,
+  })
+  const moving = intents.define<Carrying>('move_lots', {
+    step: (work, id) => carrySomeLots(context, work, id),
+    abandon: abandonCarrying,
+    concerns,
+  })
+  const marking = intents.define<Marking>('mark_lots', {
+    step: (work, id) => markSomeLots(context, work, id),
+    abandon: (state) => ({ state, isDone: true }),
+    concerns,
+  })
   return {
     copySale: (call, body, sale) => copySale(copying, call, sale, body, Math.round(clock.nowMs())),
     hideSale: (call, { hidden }, sale) => hideSale(call, sale, hidden),

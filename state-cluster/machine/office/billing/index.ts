@@ -54,7 +54,7 @@ export const billing: Domain = {
       resendCorrected(context)
       if (state.group.has('whole_gala')) mailReceipts(context)
     }
-    indexOpenAccounts(state)
+    indexOpenAccounts(context)
     state.books.endEntry(context)
   },
 }

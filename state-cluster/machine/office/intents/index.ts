@@ -26,7 +26,9 @@ const saveIntentCommand = declareCommand('save_intent', 704, intentShape).as({
     const known = intents.get(id)
     if (known?.isDone || step !== (known?.step ?? -1) + 1) return refuse('state_changed')
     if (known === undefined && intents.open.size >= openIntentsMax) return refuse('limit_exceeded')
-    intents.save({ id, kind, step, state, isDone })
+    const isTimed = known === undefined && context.state.group.has('agreed_incidents')
+    const startedAtMs = isTimed ? context.atMs : known?.startedAtMs
+    intents.save({ id, kind, step, state, isDone, ...(startedAtMs !== undefined && { startedAtMs }) })
     return { ok: true, type: 'done' }
   },
 })

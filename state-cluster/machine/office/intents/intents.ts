@@ -6,7 +6,7 @@
  * The state machine does not read an intent's state. It only makes sure that each step has one successor.
  * Source: docs/reference/spec.md INTENT1.
  */
-import { count, flag, id, type Plain, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, type Plain, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 
 export const intentKind = 18
@@ -24,7 +24,12 @@ export const intentShape = {
   isDone: flag,
 }
 /** key: `order`. It rises with every save, so a deleted key never returns. */
-export const intentRecord = record('intent', { ...intentShape, order: count })
+export const intentRecord = record('intent', {
+  ...intentShape,
+  order: count,
+  /** Absent if it began before `agreed_incidents`. */
+  startedAtMs: added(count),
+})
 export type Intent = ValueOf<typeof intentRecord>
 
 class IntentRow extends Stored {

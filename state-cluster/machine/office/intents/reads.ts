@@ -1,5 +1,5 @@
 /** The reads of intents. Source: docs/reference/spec.md INTENT1. */
-import { count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
+import { added, count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { intentRecord } from './intents.ts'
 
@@ -15,10 +15,15 @@ const intent = readOfGroup({
 const openIntents = readOfGroup({
   code: 705,
   args: record('open intents', {}),
-  answer: list(message('open intent', { id: id(), kind: id(), order: count })),
+  answer: list(message('open intent', { id: id(), kind: id(), order: count, startedAtMs: added(count) })),
   scope: () => 'first',
   run: ({ state }) =>
-    [...state.intents.open.values()].map(({ intent: { id, kind, order } }) => ({ id, kind, order })),
+    [...state.intents.open.values()].map(({ intent: { id, kind, order, startedAtMs } }) => ({
+      id,
+      kind,
+      order,
+      ...(startedAtMs !== undefined && { startedAtMs }),
+    })),
 })
 
 export const intentReads = { intent, openIntents }

@@ -4,31 +4,38 @@
  * Source: docs/reference/spec.md CUSTOMER2.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { BookEvent, DomainState } from '../../../core/domain.ts'
+import type { ApplyContext, BookEvent, DomainState, Job } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { listAccounts } from '../consignors/accounts.ts'
 import { readFeed } from '../feed.ts'
 import { isInAccounts, isOpen } from './position.ts'
 
+export const indexing: Job = { name: 'index_accounts' }
+
 /** Earlier events that one log entry indexes. */
 const eventsPerStep = 512
 
 /** Call at the end of each entry, before the books publish what it wrote. */
-export function indexOpenAccounts(state: DomainState): void {
-  const { books, changes, group, openAccounts } = state
-  const { progress } = openAccounts
-  if (!progress.isComplete) {
+export function indexOpenAccounts(context: ApplyContext): void {
+  const { state } = context
+  const { books, group, openAccounts } = state
+  if (!openAccounts.progress.isComplete) {
     if (!books.isReady || !group.has('customer_accounts')) return
-    const { events, isEnd, next } = readFeed(state, progress.readTo, eventsPerStep)
-    indexEvents(
-      state,
-      events.map(({ event }) => event),
-    )
-    progress.readTo = isEnd ? 0 : next
-    progress.isComplete = isEnd
-    changes.touch(progress)
+    context.runJob(indexing, () => indexEarlierEvents(state))
   }
   if (books.written.length > 0) indexEvents(state, books.written)
+}
+
+function indexEarlierEvents(state: DomainState): void {
+  const { progress } = state.openAccounts
+  const { events, isEnd, next } = readFeed(state, progress.readTo, eventsPerStep)
+  indexEvents(
+    state,
+    events.map(({ event }) => event),
+  )
+  progress.readTo = isEnd ? 0 : next
+  progress.isComplete = isEnd
+  state.changes.touch(progress)
 }
 
 type Named = { readonly payerId?: SubjectId; readonly consignorId?: SubjectId | undefined }

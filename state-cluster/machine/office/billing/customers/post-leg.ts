@@ -4,7 +4,7 @@
  * | command | replies | events |
  * |---|---|---|
  * | post_leg | done · sale_not_found · balance_changed | leg_decided, payment_recorded, payout_recorded |
- * | undo_leg | done · sale_not_found · limit_exceeded | payment_undone, payout_undone, payment_recorded |
+ * | undo_leg | done · sale_not_found · limit_exceeded | leg_decided, payment_undone, payout_undone, payment_recorded |
  *
  * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
  */
@@ -153,8 +153,15 @@ const undoLegCommand = declareCommand('undo_leg', 721, {
   feature: 'customer_accounts',
   mayRepeat: true,
   run(context, command) {
-    const { by, cause, reason } = command
+    const { by, cause, leg, reason, transferId } = command
     return withBook(context, command, (book) => {
+      // A server may still be sending the leg of a transfer that staff have abandoned.
+      if (
+        findLeg(book, command) === undefined &&
+        isInAccounts(book) &&
+        context.state.group.has('agreed_incidents')
+      )
+        book.write(context, legDecided, { transferId, leg, by, isPosted: false, records: 0 })
       const records = findLeg(book, command)?.records ?? []
       const [first] = records
       if (first?.type === 'payout_recorded') {
