@@ -1,9 +1,16 @@
 /** What buyers and staff see when a card payment does not simply succeed. The journeys cover the main paths. */
+
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { checkSavedCard, openCardSetup } from '../../clients/core/billing/cards.ts'
-import { getInvoice, issueInvoices, recordPayment } from '../../clients/core/billing/invoices.ts'
+import {
+  getInvoice,
+  issueInvoices,
+  listAllInvoices,
+  recordPayment,
+} from '../../clients/core/billing/invoices.ts'
 import type { InvoiceBody } from '../../protocol/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import {
@@ -200,5 +207,103 @@ describe.runIf(hasChromium())('card pages', () => {
     await resolve('Refund failed: Ada', 'Record that it was returned in another way')
     await resolve('Disputed payment: Ada', 'Dismiss: take it off this list')
     await waitForText(office, 'There are no payment problems.')
+  })
+
+  /** Sells one lot to a buyer in a new sale, and opens its invoice. */
+  async function sell(name: Name, amount: number, terms: object = {}, consignor?: string) {
+    const { id } = await http.createSale({ title: 'Vases', ...terms })
+    const own = houseHttp(house.url, tokens[name])
+    await own.enterSale(id)
+    const lot = { lot: '1', title: 'Vase', openingBid: amount, durationMs: 600_000 }
+    await http.createLot(id, { ...lot, ...(consignor && { private: { consignor } }) })
+    await own.placeBid({ auctionId: lotIdOf(id, '1'), amount })
+    await http.manage(lotIdOf(id, '1'), 'close')
+    const invoiceId = (await issueInvoices(http, id, { send: false })).invoices[0]?.id ?? ''
+    await office.goto(`${house.url}/#/manage/${invoiceId}/invoice`)
+    return { id, invoiceId }
+  }
+
+  test('INVOICE18 an allowance after a corrected premium goes back to the card', async () => {
+    const premium = (basisPoints: number) => ({ charges: { premium: [{ from: 0, basisPoints }] } })
+    const { id, invoiceId } = await sell('Ada', 20_000, premium(2_000))
+    stripe.submitPage(
+      (await http.send<{ url: string }>('POST', `/invoices/${invoiceId}/card-checkout`, {})).url,
+    )
+    await http.send('POST', `/invoices/${invoiceId}/card-check`, {})
+    await http.send('PATCH', `/sales/${id}`, { ...premium(1_800), reason: 'Wrong rate' })
+    await expect.poll(async () => (await listAllInvoices(http, id)).length).toBe(2)
+    await office.goto(`${house.url}/#/manage/${(await listAllInvoices(http, id))[1]?.id}/invoice`)
+    await findButton(office, 'Credit an amount').click()
+    await submitDialog(office, { Amount: '30', Reason: 'Chipped' }, 'Issue credit note')
+    await findButton(office, 'Refund to card').click()
+    await inspect(office, 'moved-refund')
+    await submitDialog(office, { Amount: '34' }, 'Refund through Stripe')
+    expect(stripe.all('refund').at(-1)).toMatchObject({ amount: 3_400 })
+    expect(await listAllInvoices(http, id)).toMatchObject([{ balance: 0 }, { balance: 0 }])
+  })
+
+  test('INVOICE20 the debt of a bounced cheque is written off, and the lot is not called paid', async () => {
+    const { id, invoiceId } = await sell('Cleo', 9_000)
+    const { payment } = await recordPayment(http, invoiceId, { amount: 9_000, method: 'cheque' })
+    await http.send('POST', `/invoices/${invoiceId}/payments/${payment.id}/undo`, {
+      reason: 'No funds',
+      bounced: true,
+    })
+    await office.reload()
+    await findButton(office, 'Write off').click()
+    await submitDialog(office, { Reason: 'Never heard of again' }, 'Write off the debt')
+    await findButton(office, 'Take back the write-off').waitFor()
+    await inspect(office, 'written-off')
+    await office.goto(`${house.url}/#/manage/${id}`)
+    await waitForText(findRow(office, 'Cleo'), /written off/i)
+    const phone = await open(house.operatorToken(), `manage/${invoiceId}/invoice`, 'phone', 'es-ES')
+    await findButton(phone, 'Reclamar la deuda de nuevo').click()
+    await inspect(phone, 'written-off-es')
+    await submitDialog(phone, {}, 'Reclamar la deuda de nuevo')
+    await waitForText(phone.locator('.invoice-balance'), '90,00')
+  })
+
+  test('INVOICE21 a broken lot is refunded while its consignor stays owed, and a payout that is too large becomes a debt', async () => {
+    await http.send('POST', '/consignors', { name: 'Eve', commission: { bands: [] } })
+    const { id, invoiceId } = await sell('Ada', 8_000, {}, 'Eve')
+    await recordPayment(http, invoiceId, { amount: 8_000, method: 'cash' })
+    await office.reload()
+    await findButton(office, /^Lost or broken/).click()
+    await submitDialog(office, { Reason: 'Dropped in the store' }, 'Issue credit note')
+    await findButton(office, 'Record a refund').click()
+    await office.getByRole('radio', { name: 'Cash' }).check()
+    await submitDialog(office, {}, 'Record refund')
+    await waitForText(office.locator('.invoice-balance'), '$0.00')
+    await inspect(office, 'lost')
+    await office.goto(`${house.url}/#/manage/${id}/settlement`)
+    await findButton(office, 'Statement Eve').click()
+    await waitForText(office.getByRole('dialog'), 'Lost or broken')
+    await office.getByLabel('Amount paid').fill('200')
+    await findButton(office, 'Record payout').click()
+    await waitForText(office, 'This is $120.00 too much.')
+    await findButton(office, 'Record it anyway').click()
+    await findButton(office, 'Record repayment').waitFor()
+    await inspect(office, 'overpaid-consignor')
+    await findButton(office, 'Write off').click()
+    await office.getByLabel('Reason').fill('Moved abroad')
+    await findButton(office, 'Write off the debt').click()
+    await findButton(office, 'Take back the write-off').waitFor()
+    expect(await http.get(`/sales/${id}/statements`)).toMatchObject({
+      statements: [{ due: 8_000, writtenOff: 12_000, balance: 0 }],
+    })
+  })
+
+  test('LETTER2 a customer in credit is offered a set-off instead of a reminder', async () => {
+    const { invoiceId } = await sell('Dan', 1_000)
+    await recordPayment(http, invoiceId, { amount: 50_000, method: 'transfer', keepCredit: true })
+    const { id } = await sell('Dan', 2_000)
+    await office.goto(`${house.url}/#/manage/${id}/letters`)
+    await waitForText(office, 'their credit covers what they owe')
+    await expect.poll(() => office.locator('.letter-preview').count()).toBe(3)
+    await inspect(office, 'in-credit')
+    await findLink(office.locator('.office-warning'), 'Dan').click()
+    await findButton(office, /^Set off/).click()
+    await findButton(office.getByRole('dialog'), /^Set off/).click()
+    await expect.poll(async () => (await listAllInvoices(http, id))[0]?.status).toBe('paid')
   })
 })

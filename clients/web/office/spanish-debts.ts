@@ -6,7 +6,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Write off {0}': 'Dar {0} por incobrable',
   'Write off the debt': 'Dar la deuda por incobrable',
   'Write-off': 'Incobrable',
-  'Take back the write-off': 'Volver a reclamar la deuda',
+  'Take back the write-off': 'Reclamar la deuda de nuevo',
   '{0} will be owed again.': 'Se volverán a deber {0}.',
   'The debt no longer counts as owed, and is booked as a bad debt. Nobody is told, the tax stays due, and no lot counts as paid. You can take this back.':
     'La deuda deja de figurar como pendiente y se contabiliza como incobrable. No se avisa a nadie, el impuesto se sigue debiendo y ningún lote cuenta como pagado. Puedes deshacerlo.',

@@ -17,7 +17,8 @@ interface LetterProps {
 
 export function LetterPreview({ address, letter }: LetterProps): JSX.Element {
   const { http } = useApp()
-  const recipientId = (letter.recipients.find(({ status }) => status === 'due') ?? letter.recipients[0])?.id
+  const recipients = letter.recipients.filter(({ status }) => status !== 'in_credit')
+  const recipientId = (recipients.find(({ status }) => status === 'due') ?? recipients[0])?.id
   const preview = useLoad(
     () => apiOf(http).previewLetter({ ...address, query: { language, recipientId } }),
     [letter],

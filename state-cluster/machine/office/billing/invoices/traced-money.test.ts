@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../../../../lib/runtime/random.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
+import { featureNumberOf, knownFeatures } from '../../../core/features.ts'
 import { CardRoom } from '../../../testing/cards.ts'
 import { consignor } from '../../../testing/consignors.ts'
 import { lot, saleId } from '../../../testing/room.ts'
@@ -48,6 +49,29 @@ it('INVOICE18: card money that corrections have moved goes back to its card, and
   expect(room.invoices().map(({ balance }) => balance)).toEqual([0, 0, 0])
   room.returned('pi_1', 're_1', 'failed', 500, { refundId: record?.id })
   expect(room.invoices().map(({ balance }) => balance)).toEqual([0, -100, -400])
+})
+
+it('INVOICE18: a book from before the feature keeps its balances, and its moved credit goes back to the right card', () => {
+  const room = new CardRoom()
+  room.state.group.features = knownFeatures.filter((one) => one !== featureNumberOf('traced_money'))
+  room.sell('1', 'ann', 1_000)
+  payByCard(room, room.invoice('ann'), 'pi_1')
+  room.sell('2', 'ann', 700)
+  payByCard(room, room.invoice('ann'), 'pi_2')
+  const last = correctPrice(room, 600)
+  room.credit(last, { amount: 200 })
+  expect(room.pay(last, 50, { kind: 'refund', method: 'card' }).ok).toBe(true)
+  const readBalances = () => room.invoices().map(({ balance }) => balance)
+  expect(readBalances()).toEqual([0, -100, -150])
+  room.ask({ type: 'configure_house', settings: room.state.house.settings, features: knownFeatures })
+  room.restart()
+  expect(readBalances()).toEqual([0, -100, -150])
+  expect(room.invoices()[2]).toMatchObject({
+    funds: [{ reference: 'pi_2', amount: 550 }],
+    payments: [{}, { unsent: true }],
+  })
+  expect(room.refund('pi_2', 'all', { invoiceId: last.id }).record?.amount).toBe(250)
+  expect(readBalances()).toEqual([0, 0, 0])
 })
 
 it('INVOICE18: money that was given back in cash cannot also go back to the card', () => {
