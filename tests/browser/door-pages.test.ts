@@ -131,7 +131,6 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
       expect([found?.email, found?.phone]).toEqual([email, phone])
     }
     await waitForText(office, 'Tina Instead has come instead')
-    await look(office, 'substituted')
     for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
     await waitForText(office, 'Sam Absent has the seat again')
     expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([

@@ -17,6 +17,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readPaddleHolders, readPeople } from '../../directory/contacts.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import type { ReportContext } from '../../reports/routes.ts'
+import { findHiddenConsignors } from '../consignor-scope.ts'
 import { toFileName } from '../file-name.ts'
 import { invoicesOffAnswer } from '../find-book.ts'
 import { readIssuer } from '../invoice-reader.ts'
@@ -183,7 +184,9 @@ async function readSalePeople(
   const people = new Map<SubjectId, Person>()
   if (!may(call.identity, 'money.read', book)) return people
   const saleId = book.id as SaleId
-  for (const [id, name] of await readNames(context, reader, [...keeper.consignors])) people.set(id, { name })
+  const hidden = await findHiddenConsignors(call.cluster, identityOf(call), book, [...keeper.consignors])
+  const consignors = [...keeper.consignors].filter((id) => !hidden.has(id))
+  for (const [id, name] of await readNames(context, reader, consignors)) people.set(id, { name })
   const givers = [...keeper.lines.values()].flatMap(({ disclosure = 'id', paddle, payerId: bidderId }) =>
     paddle === undefined ? [] : [{ bidderId, paddle, disclosure }],
   )
