@@ -649,3 +649,20 @@ it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and 
   await untilOutboxEmpty()
   expect([ana.subjects().length, listed.subjects()]).toEqual([4, []])
 })
+
+it('RECORD3: both addresses are told when staff join two paddles, or merge two records', async () => {
+  const people = []
+  for (const buyerId of ['p'.repeat(20), 'q'.repeat(20)])
+    people.push({
+      ...(await addPerson({ buyerId })),
+      id: buyerId,
+      token: await house.tokenFor(buyerId, 'bidder'),
+    })
+  const { id, sale } = await openSale(people)
+  for (const [at, { token }] of people.entries())
+    await house.ask('/bids', { token, body: { auctionId: `${id}:${at + 1}`, amount: 1_000 } })
+  await operate(`${sale}/paddles/merge`, { from: 2, into: 1, reason: 'Twice' })
+  for (const { next } of people) await next(/^You share a paddle/)
+  await operate(`/buyers/${people[0]?.id}/merge`, { duplicateId: people[1]?.id })
+  for (const { next } of people) await next(/merged with another$/)
+})

@@ -6,6 +6,7 @@ import type { Mailer } from '../../../lib/mail/mailer.ts'
 import { judgeReach } from '../../../lib/runtime/reach.ts'
 import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { type MailStatus, mailEndpoint, signInCodeKind } from '../../../protocol/mail.ts'
+import { belongsTo } from '../../../protocol/practice.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 import type { CodeFailure } from '../../engine/auth/code-mail.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -73,6 +74,8 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
         return problemAnswer('not_found', { detail: 'there is no such person among those you may see' })
       if (sale?.stage === 'draft')
         return refuse('This sale is a draft. Publish it before you send invitations.')
+      if (!belongsTo(buyerId, saleId))
+        return refuse('A practice sale invites only its own guests, and they are invited to no other sale.')
       if (context.mailer === undefined) return refuse(mailNotSetUp)
       if (person.email === undefined) return refuse('This person has no e-mail address.')
       if (person.mailOptOut) return refuse('This person has unsubscribed from e-mail.')

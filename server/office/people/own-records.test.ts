@@ -93,6 +93,7 @@ test('COPY5: a rehearsal does not change, or sign anybody in to, a real account 
     )
   expect(await office(`POST /sales/${saleId}/arrivals`, { bidderId })).toHaveProperty('arrivedAt')
   expect((await office(`POST /buyers/${bidderId}/sign-in-link`, { saleId })).code).toBe('role_missing')
+  expect((await office(`POST /buyers/${bidderId}/invitation`, { saleId })).detail).toContain('its own guests')
 })
 
 test('COPY6: no copy shows a reserve to somebody who could not see it', async () => {

@@ -44,7 +44,7 @@ export function identityHandlers(parts: MergerContext & Omit<ChoiceContext, 'mer
       whenOn(call, async () =>
         jsonAnswer(200, await listDuplicates(new Directory(call.cluster, identityOf(call), sale))),
       ),
-    mergePeople: (call, body) => whenOn(call, () => mergePeople(context.merger, call, body)),
+    mergePeople: (call, body) => whenOn(call, () => mergePeople(context, call, body)),
   } satisfies Partial<Handlers>
 }
 
@@ -52,7 +52,7 @@ const changedAnswer = (): HttpAnswer =>
   problemAnswer('state_changed', { detail: 'one of the records has changed: look at the preview again' })
 
 async function mergePeople(
-  merger: Merger,
+  { emailSignIn, merger }: ChoiceContext,
   call: Call,
   { dryRun = false, duplicateId, version }: HttpBodyOf<'mergePeople'>,
 ): Promise<HttpAnswer> {
@@ -83,6 +83,7 @@ async function mergePeople(
     return problemAnswer(refusal, { detail: 'too many records were merged into this person already' })
   const person = await cluster.read(reads.person, { buyerId: plan.intoId })
   if (refusal !== undefined || person === undefined) return changedAnswer()
+  if (!isRepeat) emailSignIn.tellOfMerge(call, kept, duplicate)
   const sales = preview.sales.map((sale) => {
     const problem = problems[sale.saleId]
     return { ...sale, ...(problem && { problem }) }

@@ -1,8 +1,8 @@
-/** The message to an address that was removed from an account. It names nobody, because that address may have been a typing error. */
+/** The messages to an address whose account was changed. They name nobody, because that address may have been a typing error. */
 import { layOutMail, type MailLanguage } from '../../../../lib/mail/layout.ts'
 import type { Mail } from '../../../../lib/mail/mailer.ts'
 
-const texts = {
+const replaced = {
   en: {
     subject: 'The e-mail address of your account was changed',
     blocks: [
@@ -19,10 +19,31 @@ const texts = {
   },
 }
 
+const merged = {
+  en: {
+    subject: 'Your account was merged with another',
+    blocks: [
+      'The organiser has joined your account with another one. The two now share their bids, bills and details.',
+      'If the other account is not yours, contact the organiser now.',
+    ],
+  },
+  es: {
+    subject: 'Tu cuenta se ha fusionado con otra',
+    blocks: [
+      'La organización ha unido tu cuenta con otra. Ahora comparten pujas, facturas y datos.',
+      'Si la otra cuenta no es tuya, ponte en contacto con la organización cuanto antes.',
+    ],
+  },
+}
+
+const texts = { replaced, merged }
+export type AddressChange = keyof typeof texts
+
 export function composeAddressNotice(
+  change: AddressChange,
   to: string,
   language: MailLanguage,
   organisation: string | undefined,
 ): Mail {
-  return { ...layOutMail({ language, organisation, ...texts[language] }), to, fromName: organisation }
+  return { ...layOutMail({ language, organisation, ...texts[change][language] }), to, fromName: organisation }
 }

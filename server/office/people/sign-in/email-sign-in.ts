@@ -29,7 +29,7 @@ import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { ServerMetrics } from '../../../engine/metrics.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { composeAddressNotice } from './address-notice.ts'
+import { type AddressChange, composeAddressNotice } from './address-notice.ts'
 import { staffSessionSeconds } from './sign-in-links.ts'
 import { grantFor } from './staff-routes.ts'
 
@@ -117,10 +117,20 @@ export class EmailSignIn {
 
   /** Tells an address that it was replaced. It returns immediately. Anybody can enter an unverified address, so those are rate-limited. */
   tellOldAddress(call: Call, before: Partial<PersonView> | undefined, after?: PersonView): void {
+    if (before?.email !== after?.email) this.#tellAddress(call, 'replaced', before)
+  }
+
+  /** Tells both addresses that staff have merged their records, unless they are one address. It returns immediately. */
+  tellOfMerge(call: Call, one: PersonView, other: PersonView): void {
+    if (one.email !== other.email)
+      for (const person of [one, other]) this.#tellAddress(call, 'merged', person)
+  }
+
+  #tellAddress(call: Call, change: AddressChange, person: Partial<PersonView> | undefined): void {
     const { clock, cluster, logger, mailer } = this.#context
-    const { email, emailStatus, id = '', language = 'en' } = before ?? {}
+    const { email, emailStatus, id = '', language = 'en' } = person ?? {}
     // A practice guest's address is that of a real person, whose account has not changed.
-    if (mailer === undefined || email === undefined || email === after?.email || findRehearsalOf(id)) return
+    if (mailer === undefined || email === undefined || findRehearsalOf(id)) return
     const client = this.#identifyClient(call)
     const isLimited = (): boolean =>
       this.#repeats.take(`${client} old ${email}`, clock.monotonicMs()) > 0 ||
@@ -129,7 +139,7 @@ export class EmailSignIn {
     mailer
       .sendInTurn('billing', async () => {
         const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
-        return composeAddressNotice(email, language, settings.organisationName)
+        return composeAddressNotice(change, email, language, settings.organisationName)
       })
       .catch((error: Error) => logger.warn('address_notice_not_sent', { reason: error.message }))
   }
