@@ -19,7 +19,7 @@ import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 const readStatus = async (url: string, token: string) =>
   (await call(url, 'GET', '/house/backup', { token })).body
 
-test('BACKUP8 to BACKUP11: a copy sends and charges nothing until an operator confirms, and then the original falls silent', async () => {
+test('BACKUP8, BACKUP9, BACKUP10, BACKUP11: a copy sends and charges nothing until an operator confirms, and then the original falls silent', async () => {
   const folder = folderForTest()
   const [mail, stripe] = await Promise.all([startMailServer(), FakeStripe.start()])
   onTestFinished(async () => {
