@@ -68,7 +68,8 @@ async function inspect(page: Page, name: string): Promise<void> {
   expect(await findingsOn(page), name).toEqual([])
 }
 
-const codeFor = async (address: string) => /\b\d{6,8}\b/.exec((await mail.next(address)).text)?.[0] ?? ''
+const codeFor = async (address: string) =>
+  /\b\d{6,8}\b/.exec((await mail.next(address, /code|código/i)).text)?.[0] ?? ''
 
 async function register(page: Page, name: string, email: string): Promise<void> {
   await page.getByLabel('Your name').fill(name)
