@@ -265,6 +265,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)('SIGNIN9 a registration and a sign-out reach the other tabs', async () => {
+  await operatorOf(withoutMail).configureHouse({ requiredContact: [] })
   const { id } = await addLot(withoutMail, 'A shared tablet')
   const tablet = await browser.newContext({ locale: 'en-US' })
   const [first, second] = [await tablet.newPage(), await tablet.newPage()]
