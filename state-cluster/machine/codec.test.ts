@@ -386,6 +386,8 @@ describe('entries', () => {
       offer_lot: 274,
       answer_offer: 275,
       withdraw_offer: 276,
+      write_off_invoice: 266,
+      write_off_statement: 295,
       relist_auction: 277,
       merge_paddles: 278,
       set_tax_exempt: 279,
