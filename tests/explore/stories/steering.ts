@@ -126,11 +126,12 @@ export class Steering {
       else yield move(random.chance(0.1) ? 'winByTimer' : 'win')
       if (random.chance(0.15)) continue
       yield move('issueInvoices')
-      if (random.chance(theme === 'cards' ? 0.9 : 0.2)) yield move('openCardCheckout')
+      if (sale === 'spring' && random.chance(0.8)) continue
+ if (random.chance(theme === 'cards' ? 0.9 : 0.2)) yield move('openCardCheckout')
       else if (random.chance(0.4) || (theme === 'accounts' && sale !== 'spring'))
         yield move(
           'recordPayment',
-          random.chance(0.5) ? { amount: 20_000, keepCredit: true } : { keepCredit: true },
+          random.chance(theme === 'accounts' ? 0.8 : 0.3) ? { amount: 20_000, keepCredit: true } : { keepCredit: true },
         )
     }
     // An invoice that is issued from now on would get another due date.
@@ -168,7 +169,7 @@ export class Steering {
     const chances = {
       exception: spansSales ? 0.2 : 0.04,
       kill: spansSales ? 0.1 : 0,
-      backup: spansSales ? 0.15 : 0,
+      backup: findFeature(move.name) === 'customers' ? 0.6 : 0,
     }
     const isFaulty = random.chance(kind === undefined ? 0 : chances[kind])
     const at = 1 + random.below(spansSales ? 6 : 3)

@@ -117,16 +117,14 @@ export class View {
     return this.people[id]?.id ?? id
   }
 
-  findPaddle(saleId: string, id: string): Json {
+  findPaddle(saleId: string, id: string, seen: readonly string[] = []): Json {
     const paddles = this.findSale(saleId)?.paddles ?? []
     const joinedTo = this.#joinedPaddles.get(`${saleId} ${this.resolve(id)}`)
-    return (
+    const own =
       paddles.find(({ bidderId }) => bidderId === id) ??
-      paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(id)) ??
-      (joinedTo && this.resolve(joinedTo) !== this.resolve(id)
-        ? this.findPaddle(saleId, joinedTo)
-        : undefined)
-    )
+      paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(id))
+    const isJoined = joinedTo !== undefined && !seen.includes(joinedTo)
+    return isJoined && (own === undefined || own.status === 'refused') ? this.findPaddle(saleId, joinedTo, [...seen, id]) : own
   }
 
   /** Whether two records are merged, or have one paddle number in this sale. */
