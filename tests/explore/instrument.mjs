@@ -17,7 +17,7 @@ globalThis.beforeEvent = (atMs, event) => {
   const name = `${atMs} ${event.type}`
   if (++seen === Number(at)) failing = name
   if (name !== failing) return
-  if (kind === 'exception') throw new TypeError('injected by the explorer')
+  if (kind === 'exception') throw new TypeError(`injected by the explorer at ${event.type}`)
   rmSync(file)
   process.kill(process.pid, 'SIGKILL')
 }

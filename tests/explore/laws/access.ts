@@ -89,6 +89,8 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
     (pair) => !earlier.includes(String(pair)),
   )) {
     if (actor === undefined || isGuest(actor) || before.findSale(saleId) === undefined) continue
+    // A name on the guest list, with nothing bought, is still the organisers' own record.
+    if (!before.purchases.some(({ bidderId }) => bidderId === cast.findId(owner))) continue
     if (!(await holdsMoneyRight(scene, actor, saleId)))
       yield [
         'only staff with the right to money join two people',
@@ -136,7 +138,8 @@ function listEnded({ after, cast, keys }: Scene, { body, device, name, path, res
     return keys.filter((key) => isHeld(key) || isSetUp(key))
   if (name === 'revokeGuestLinks')
     return keys.filter((key) => isSetUp(key) && !isOperator(key.setUpBy as Name))
-  if (/^signOut/.test(name)) return keys.filter((key) => key === device)
+  if (name === 'signOutStaff') return keys.filter((key) => isHeld(key))
+  if (name === 'endOtherSessions') return keys.filter((key) => isHeld(key, device?.subject))
   if (body.signOutOthers && response.account)
     return keys.filter((key) => key.kind === 'device' && isHeld(key, response.account.id))
   return []

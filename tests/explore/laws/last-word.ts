@@ -2,7 +2,7 @@
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
-import { type Breach, isLive, parseDollars, type Scene } from './episode.ts'
+import { type Breach, isLive, parseDollars, type Scene, sumNet } from './episode.ts'
 
 interface Claim {
   /** A later claim about the same topic replaces this one. */
@@ -40,7 +40,7 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
         ? undefined
         : `their purchase of ${lotId} is ${win?.price ?? 'gone'}`
     })
-  else if (/not the buyer|open again|outbid/.test(subject))
+  else if (/not the buyer|open again|outbid|did not win|lead again|Withdrawn/.test(subject))
     yield claim(lotId, 'somebody who was told that they have not won has not won', (view, ids) =>
       findWin(view, lotId, ids) ? `they are the buyer of ${lotId}` : undefined,
     )
@@ -51,6 +51,12 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
     })
 }
 
+/** The balance without write-offs, which are the house's own affair, and credit set off, which the other sale's receipt shows. */
+const sumTold = ({ balance, payments, writtenOff = 0 }: Json): number =>
+  balance +
+  writtenOff +
+  sumNet(payments.filter(({ kind, method }: Json) => kind === 'refund' && method === 'set_off'))
+
 /** An invoice or a receipt states the balance of each invoice that it names. */
 function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
   const last = then.findInvoice(decodeURIComponent(/#\/invoice\/(\S+)/.exec(text)?.[1] ?? ''))
@@ -58,9 +64,11 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   if (last === undefined || kind === undefined || /reminder/i.test(subject)) return
   const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1)
   const refute = (view: View): string | undefined => {
-    const { balance = told } = view.findInvoice(last.id) ?? {}
+    const now = view.findInvoice(last.id) ?? last
+    const balance = last.balance + sumTold(now) - sumTold(last)
     // Money that waits for a corrected invoice is not promised as a refund.
-    const isTrue = balance === told || (balance < told && told <= 0 && /Carried over/.test(text))
+    const isTrue =
+      [balance, now.balance].includes(told) || (balance < told && told <= 0 && /Carried over/.test(text))
     return isTrue ? undefined : `they were told ${told} for ${last.id}, and its balance is ${balance}`
   }
   yield {

@@ -105,13 +105,17 @@ export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
       ]
   }
   const methods = uniq(listReal(after.invoices).map(({ method }) => `"${method}"`))
-  for (const { id, paid, payments, refunded } of after.invoices) {
+  for (const { funds, id, paid, payments, refunded } of after.invoices) {
     const isMoved =
       paid > refunded && payments.some(({ kind, method }: Json) => kind === 'payment' && method === 'credit')
     const hasSetOff = after.invoices.some((one) =>
       one.payments.some(({ method }: Json) => method === 'set_off'),
     )
-    if (isMoved && !hasSetOff && !methods.some((method) => JSON.stringify(payments).includes(method)))
+    if (
+      isMoved &&
+      !hasSetOff &&
+      !methods.some((method) => JSON.stringify([payments, funds]).includes(method))
+    )
       yield [
         'moved money shows how it was paid',
         `${id} holds money that was paid by ${methods}, and names no method`,
@@ -134,7 +138,7 @@ export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
 
 export function* paidMeansPaid({ after }: Scene): Generator<Breach> {
   const isPaid = (invoice: Json): boolean =>
-    invoice !== undefined && invoice.balance <= 0 && invoice.paid > invoice.refunded
+    invoice !== undefined && invoice.balance <= 0 && invoice.paid > invoice.refunded && !invoice.writtenOff
   for (const invoice of after.invoices)
     if (invoice.status === 'paid' && !isPaid(invoice))
       yield ['a paid invoice holds money', `${invoice.id} is paid with ${invoice.paid - invoice.refunded}`]

@@ -7,7 +7,11 @@ import type { Breach, Scene } from './episode.ts'
 const readOutside = (view: View, { people }: View): object => ({
   ...view.lists,
   ...Object.fromEntries(view.realSales.map((sale) => [sale.id, sale])),
-  ...Object.fromEntries(Object.keys(people).map((id) => [id, view.people[id]])),
+  ...Object.fromEntries(
+    Object.keys(people)
+      .filter((id) => !isPractice(id))
+      .map((id) => [id, view.people[id]]),
+  ),
 })
 
 export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breach> {

@@ -53,10 +53,11 @@ async function* listHalves(scene: Scene): AsyncGenerator<Breach> {
     }
 }
 
-/** Staff see that work is unfinished on the customer's account. */
+/** Staff see that work is unfinished on the customer's account, or in the list of such work. */
 async function isPending({ cast, stage }: Scene): Promise<boolean> {
   const reads = guests.map((guest) => stage.deployment.read(`/people/${cast.findId(guest)}/account`))
-  return (await Promise.all(reads)).some(({ body }) => body.pending)
+  const listed = stage.deployment.read('/unfinished-work')
+  return (await Promise.all([...reads, listed])).some(({ body }) => body.pending || body.work?.length > 0)
 }
 
 export async function* wholeOrNotAtAll(scene: Scene): AsyncGenerator<Breach> {

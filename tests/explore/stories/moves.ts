@@ -65,6 +65,7 @@ function isMove(operation: Operation): boolean {
   if (method === 'GET' || upload || /^\/(auction|mail|pay|pictures)\//.test(path)) return false
   return (
     path.includes('/:') ||
+    operation.permission === 'token' ||
     allow?.includes('bidder') === true ||
     ['auctionId', 'bidderId', 'saleId', 'subject'].some((name) => hasField(operation, name))
   )

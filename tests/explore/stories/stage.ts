@@ -89,8 +89,9 @@ export class Stage {
     const values = this.drawValues(move, view)
     const { allow = ['bidder'] } = operation
     const isForStaff = allow.includes('operator') || allow.includes('seller')
-    const actor =
-      allow.includes('bidder') && (values.random.chance(0.7) || !isForStaff) ? move.guest : move.staff
+    // The observer reads with Olga's token, so she leaves her own sessions alone.
+    const member = operation.permission === 'token' ? move.colleague : move.staff
+    const actor = allow.includes('bidder') && (values.random.chance(0.7) || !isForStaff) ? move.guest : member
     const { body, method, path } = values.drawRequest(operation)
     for (let isWorthSending = true; isWorthSending; ) {
       const preview = hasField(operation, 'dryRun')

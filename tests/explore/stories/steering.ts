@@ -127,11 +127,13 @@ export class Steering {
       if (random.chance(0.15)) continue
       yield move('issueInvoices')
       if (sale === 'spring' && random.chance(0.8)) continue
- if (random.chance(theme === 'cards' ? 0.9 : 0.2)) yield move('openCardCheckout')
+      if (random.chance(theme === 'cards' ? 0.9 : 0.2)) yield move('openCardCheckout')
       else if (random.chance(0.4) || (theme === 'accounts' && sale !== 'spring'))
         yield move(
           'recordPayment',
-          random.chance(theme === 'accounts' ? 0.8 : 0.3) ? { amount: 20_000, keepCredit: true } : { keepCredit: true },
+          random.chance(theme === 'accounts' ? 0.8 : 0.3)
+            ? { amount: 20_000, keepCredit: true }
+            : { keepCredit: true },
         )
     }
     // An invoice that is issued from now on would get another due date.

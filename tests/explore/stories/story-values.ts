@@ -5,9 +5,9 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import { type Pool, toKind } from '../pool.ts'
 import { type Json, receiverUrl } from '../steps.ts'
 import { Values } from '../values.ts'
-import type { Cast } from './cast.ts'
+import type { Cast, Guest } from './cast.ts'
 import type { Move } from './moves.ts'
-import type { View } from './view.ts'
+import { isPractice, type View } from './view.ts'
 
 /**
  * Optional fields that a story leaves out. Most would only be refused. With `send` and `holdsMail`, staff choose not to
@@ -40,7 +40,7 @@ export class StoryValues extends Values {
     this.#cast = cast
     this.#view = view
     this.#saleId = cast.findId(move.sale)
-    this.#guestId = cast.findId(move.guest)
+    this.#guestId = this.#findPerson(move.guest)
     const { invoices = [], lots = [], purchases = [] } = view.findSale(this.#saleId) ?? {}
     const isOwn = ({ bidderId }: Json): boolean => view.shareBill(this.#saleId, bidderId, this.#guestId)
     this.invoice = this.#prefer(invoices, isOwn, (one) => one.total > one.credited || one.balance !== 0)
@@ -51,6 +51,13 @@ export class StoryValues extends Values {
       lots.filter(({ bidCount, title }) => bidCount > 0 || title !== 'Timed'),
       ({ id, status }) => (hasEnded ? id === this.purchase?.auctionId : status === 'open'),
     )
+  }
+
+  /** A practice sale has copies of the guests. Staff mostly name those, and sometimes the real person. */
+  #findPerson(name: Guest): string {
+    const { people = [] } = this.#view.findSale(this.#saleId) ?? {}
+    const copy = people.find((one) => isPractice(one.id) && one.name === this.#cast.describe(name).name)
+    return (this.#move.seed % 3 > 0 && copy?.id) || this.#cast.findId(name)
   }
 
   /** Narrows the records by each test that some of them pass, and mostly takes the latest. */
@@ -135,21 +142,22 @@ export class StoryValues extends Values {
     const cast = this.#cast
     const { email, name } = cast.describe(guest)
     const path = this.#operation?.path ?? ''
-    const findNumber = (who: string): number =>
-      this.#view.findPaddle(this.#saleId, cast.findId(who))?.paddle ?? 77
+    const findNumber = (who: Guest): number =>
+      this.#view.findPaddle(this.#saleId, this.#findPerson(who))?.paddle ?? 77
     // An operation on a record that has an owner names its next owner.
     const named = /^\/(purchases|invoices)|\/(offers|second)$/.test(path) ? other : guest
     const lotNumber = (): string => this.lot?.id.split(':')[1] ?? '1'
+    const earlierDay = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10)
     const isRefund = path.endsWith('/refunds')
     return {
       amount: () => this.#drawAmount(),
       price: () => random.pick([4_000, 15_000]),
       openingBid: () => 10_000,
-      bidderId: () => cast.findId(named),
+      bidderId: () => this.#findPerson(named),
       auctionId: () => this.lot?.id,
       paddle: () => (/^\/people|arrivals/.test(path) ? 100 + random.below(900) : findNumber(named)),
-      withId: () => cast.findId(other),
-      duplicateId: () => cast.findId(other),
+      withId: () => this.#findPerson(other),
+      duplicateId: () => this.#findPerson(other),
       from: () => findNumber(guest),
       into: () => findNumber(other),
       subject: () =>
@@ -160,7 +168,8 @@ export class StoryValues extends Values {
       to: () => cast.findId(sale === 'gala' ? 'spring' : 'gala'),
       // A card that a cashier records is from the house's own terminal, which no story has.
       method: () => random.pick(isRefund ? ['card', 'card', 'cash'] : ['cash', 'cheque', 'transfer']),
-      receivedOn: () => new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10),
+      receivedOn: () => earlierDay,
+      paidOn: () => earlierDay,
       reason: () => 'A mistake',
       title: () => 'Vase',
       description: () => 'Brass',

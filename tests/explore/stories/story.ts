@@ -205,7 +205,7 @@ export class Story {
     const repeated = { ...move, fixed: { ...move.fixed, amount: 7 } }
     await play(repeated)
     if (acts.length === 0 || move.name.startsWith('undo')) return undefined
- // Only work that reaches several sales is worth the time of a restore.
+    // Only work that reaches several sales is worth the time of a restore.
     const { sales } = await View.read(deployment, this.cast)
     const changed = sales.filter((sale) => !listDifferences(this.#view.findSale(sale.id), sale).next().done)
     if (changed.length < 2) return undefined
