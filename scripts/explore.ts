@@ -6,7 +6,7 @@ import { sortBy, uniq, uniqBy } from 'es-toolkit'
 import { type Outcome, replay, runWalk } from '../tests/explore/explore.ts'
 import { shorten } from '../tests/explore/shorten.ts'
 import { formatStep, type Step } from '../tests/explore/steps.ts'
-import type { Fault } from '../tests/explore/stories/moves.ts'
+
 import { Coverage } from '../tests/explore/stories/steering.ts'
 import { formatReport, Theatre } from '../tests/explore/stories/stories.ts'
 import type { Report } from '../tests/explore/stories/story.ts'
@@ -33,7 +33,11 @@ const program = new Command('npm run explore --')
   .option('--stories <number>', 'the stories of each round', integer, 70)
   .option('--steps <number>', "the length of each round's walk", integer, 6_000)
   .addOption(new Option('--focus <kind>', 'prefer one kind of episode in the walk').choices(episodeKinds))
-  .option('--no-backups', 'take no backup in mid-work, so that a seed always tells the same stories')
+  .option(
+    '--repeatable',
+    'tell each story independently of the others, and take no backup in mid-work',
+    false,
+  )
   .option('--shorten-minutes <number>', 'the time for shortening what was found', decimal, 2)
   .option('--replay <file>', 'run the steps that a finding saved')
   .option('--main <file>', "the main.js of another build (default: this checkout's)", (file) => resolve(file))
@@ -41,7 +45,7 @@ const program = new Command('npm run explore --')
 const options = program.opts<
   Plan & {
     stories: number
-    backups: boolean
+    repeatable: boolean
     minutes?: number
     shortenMinutes: number
     replay?: string
@@ -49,9 +53,7 @@ const options = program.opts<
   }
 >()
 const build = { main: options.main }
-const faults: readonly Fault['kind'][] = options.backups
-  ? ['exception', 'kill', 'backup']
-  : ['exception', 'kill']
+
 const coverage = new Coverage()
 
 function startTimer(minutes: number): () => boolean {
@@ -112,7 +114,7 @@ async function tellStories(theatre: Theatre, seed: number, isTimeUp: () => boole
   const reports: Report[] = []
   let told = 0
   while (told < options.stories && !isTimeUp())
-    reports.push(...(await theatre.improvise(seed, told++, faults)))
+    reports.push(...(await theatre.improvise(seed, told++, options.repeatable)))
   await concludeStories(theatre, `seed ${seed}, ${told} stories`, reports)
 }
 

@@ -10,7 +10,7 @@ import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
 /** The laws that the product still breaks. This list may only shrink. */
-const knownToFail: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
+const knownToFail: readonly number[] = [6, 7, 8, 10]
 
 const stories = 14
 
@@ -18,14 +18,12 @@ test('stories break no law', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()
   const reports: Report[] = []
   await Theatre.use({}, coverage, async (theatre) => {
-    // A backup races with the requests, so its outcome would depend on the machine's speed.
-    for (const number of range(stories))
-      reports.push(...(await theatre.improvise(1, number, ['exception', 'kill'])))
+    for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true)))
   })
   const found = reports.filter(({ law }) => !knownToFail.includes(law))
   expect(
     found.map(formatReport).join('\n'),
-    `npm run explore -- --stories ${stories} --steps 0 --no-backups`,
+    `npm run explore -- --stories ${stories} --steps 0 --repeatable`,
   ).toBe('')
   expect(coverage.episodes, coverage.format()).toBeGreaterThan(15 * stories)
 })

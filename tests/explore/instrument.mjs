@@ -14,7 +14,7 @@ globalThis.beforeEvent = (atMs, event) => {
   const text = readFileSync(file, 'utf8')
   if (text !== armed) [armed, seen, failing] = [text, 0, '']
   const [kind, at] = text.split(' ')
-  const name = `${atMs} ${event.type}`
+  const name = JSON.stringify([atMs, event])
   if (++seen === Number(at)) failing = name
   if (name !== failing) return
   if (kind === 'exception') throw new TypeError(`injected by the explorer at ${event.type}`)

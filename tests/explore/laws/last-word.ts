@@ -1,4 +1,5 @@
 /** Law 6. It reads the mailbox as a guest would, and keeps the last claim that each address got about each lot and bill. */
+import { takeRightWhile } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
@@ -112,9 +113,31 @@ export class LastWords {
 const isReachable = (view: View, { about, ids }: Word): boolean =>
   ids.some((id) => view.findAddress(id, about))
 
-export function* lastWordIsTrue(scene: Scene): Generator<Breach> {
+/** Only a bidder's own device shows their standing. */
+async function leadsAgain(scene: Scene, { ids, mail, topic }: Word): Promise<boolean> {
+  const { after, cast, past, stage } = scene
+  const since = takeRightWhile([...past, scene], (episode) => !episode.mail.includes(mail))
+  // A person who bids again needs no message about it.
+  if (
+    since.length === 0 ||
+    since.some(({ acts }) => acts.some(({ name }) => /^(place|enter|execute).*Bid$/.test(name)))
+  )
+    return false
+  const device = cast.keys.findLast(({ kind, subject }) => kind === 'device' && ids.includes(subject))
+  if (device === undefined || findLot(after, topic)?.status !== 'open') return false
+  const { body } = await stage.send(device, 'GET', `/auctions/${topic}`)
+  return body.you?.status === 'winning'
+}
+
+export async function* lastWordIsTrue(scene: Scene): AsyncGenerator<Breach> {
   for (const word of scene.lastWords.update(scene).values()) {
-    const truth = isReachable(scene.after, word) ? word.refute(scene.after, word.ids) : undefined
+    if (!isReachable(scene.after, word)) continue
+    if (word.mail.subject.includes('outbid') && (await leadsAgain(scene, word)))
+      yield [
+        'somebody who was told that they are outbid does not lead',
+        `${word.mail.to} leads ${word.topic} again`,
+      ]
+    const truth = word.refute(scene.after, word.ids)
     if (truth !== undefined)
       yield [word.rule, `${word.mail.to} last read "${word.mail.subject}", but ${truth}`]
   }

@@ -12,7 +12,7 @@ async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise
   const device = stage.cast.listDevices(guest).at(-1)
   if (device === undefined || lot === undefined) return false
   const body = { auctionId: lot.id, amount: lot.askingBid + raise }
-  const requestId = `${lot.id.split(':')[1]}-${lot.seq}-${body.amount}-${lot.id.slice(0, 20)}`
+  const requestId = `${lot.id.split(':')[1]}-${lot.seq}-${raise}-${lot.id.slice(0, 20)}`
   const reply = await sendFrame(device, stage.deployment.url, { type: 'place_bid', ...body, requestId })
   if (reply?.type !== 'bid_accepted') return false
   stage.note(guest, 'placeBid', '(socket) place_bid', body)
@@ -33,7 +33,9 @@ function findCharge({ cast, deployment }: Stage, { guest }: Move): Json {
 export const plays: Readonly<Record<Deed, Play>> = {
   async bidOnSocket(stage, move, view) {
     const values = stage.drawValues(move, view)
-    await bid(stage, move, values.findOpenLot(), values.random.pick([0, 3_000]))
+    const lot = values.findOpenLot()
+    if (values.random.chance(0.6)) await bid(stage, { ...move, guest: move.other }, lot)
+    await bid(stage, move, lot, 3_000)
   },
 
   async win(stage, move, view) {
@@ -45,7 +47,7 @@ export const plays: Readonly<Record<Deed, Play>> = {
   /** On a busy machine the lot can close before the bid. The next one then stays open for longer. */
   async winByTimer(stage, move, view) {
     const saleId = stage.cast.findId(move.sale)
-    const readStatus = async ({ id }: Json) => (await stage.deployment.read(`/auctions/${id}`)).body.status
+    const read = async ({ id }: Json): Promise<Json> => (await stage.deployment.read(`/auctions/${id}`)).body
     for (let durationMs = 400; view.findPaddle(saleId, stage.cast.findId(move.guest)); durationMs *= 4) {
       const terms = {
         lot: String(durationMs * 10 + (move.seed % 1_000)),
@@ -56,11 +58,11 @@ export const plays: Readonly<Record<Deed, Play>> = {
       const lot = await stage.act('olga', 'createLot', `/sales/${saleId}/lots`, terms)
       if (lot === undefined) return
       const hasBid = await bid(stage, move, lot)
-      const wasOpen = (await readStatus(lot)) === 'open'
+      const { closesAt, status } = await read(lot)
       // The sale's own terms may have set a later close.
-      if (lot.status === 'paused' || lot.closesAt - lot.opensAt > durationMs) return
-      await until('the timer', async () => (await readStatus(lot)) !== 'open')
-      if (hasBid || wasOpen || lot.status === 'scheduled') return
+      if (closesAt - lot.opensAt > durationMs || status === 'paused' || status === 'scheduled') return
+      await until('the timer', async () => (await read(lot)).status !== 'open')
+      if (hasBid || status === 'open') return
     }
   },
 

@@ -36,6 +36,7 @@ export class Stage {
   readonly acts: Act[] = []
   readonly refusals: Refusal[] = []
   readonly #seen = new Pool()
+  #seed = 0
   #sent = 0
   #mailRead: number
 
@@ -45,10 +46,16 @@ export class Stage {
     this.#mailRead = deployment.services.mail.messages.length
   }
 
+  /** The server derives ids from request keys, so the keys of a move must not depend on what was sent before it. */
+  beginMove({ seed }: Move): void {
+    this.#seed = seed
+    this.#sent = 0
+  }
+
   /** Olga's token comes from the deployment. Somebody without a device sends none. */
   send(as: Name | Key | undefined, method: string, path: string, body?: Json): Promise<Reply> {
     const token = (typeof as === 'string' ? this.cast.listDevices(as).at(-1) : as)?.secret
-    const key = `story-${this.cast.serial}-${this.#sent++}`
+    const key = `story-${this.cast.serial}-${this.#seed}-${this.#sent++}`
     return this.deployment.send({
       method,
       path,

@@ -79,6 +79,7 @@ type Theme = keyof typeof themes
 export class Steering {
   readonly #random: Random
   readonly #cast: Cast
+  /** What the choices are based on. */
   readonly #coverage: Coverage
   readonly #theme: Theme
   readonly #colleague: Name
@@ -204,13 +205,15 @@ export class Steering {
     return { name, staff: isDelegated ? helper : 'olga', ...people, sale, seed: random.bits() }
   }
 
-  /** `records` are the ids of the invoices, people and lots that a successful move has changed or named. */
-  note({ name }: Move, records: readonly string[], hasChanged: boolean): void {
+  /** `records` are the ids of the invoices, people and lots that a successful move has changed or named. `total` counts the whole run. */
+  note({ name }: Move, records: readonly string[], hasChanged: boolean, total: Coverage): void {
     if (!featureByMove.has(name)) return
-    this.#coverage.noteOutcome(name, hasChanged)
     const earlier = uniq(records.flatMap((id) => [...(this.#touched.get(id) ?? [])]))
-    for (const other of earlier) this.#coverage.noteMeeting(name, other)
-    for (const other of uniq(earlier.map(findFeature))) this.#coverage.noteMeeting(findFeature(name), other)
+    for (const coverage of uniq([this.#coverage, total])) {
+      coverage.noteOutcome(name, hasChanged)
+      for (const other of earlier) coverage.noteMeeting(name, other)
+      for (const other of uniq(earlier.map(findFeature))) coverage.noteMeeting(findFeature(name), other)
+    }
     for (const id of records) this.#touched.set(id, new Set([...(this.#touched.get(id) ?? []), name]))
   }
 }

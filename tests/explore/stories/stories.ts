@@ -3,7 +3,7 @@ import { chunk } from 'es-toolkit'
 import { type Build, Deployment } from '../deployment.ts'
 import { formatLaw } from '../laws/observer.ts'
 import type { Fault, Move } from './moves.ts'
-import { type Coverage, Steering } from './steering.ts'
+import { Coverage, Steering } from './steering.ts'
 import { type Report, Story } from './story.ts'
 
 /** The moves of a story that change money, people or access, after its beginning. */
@@ -35,15 +35,19 @@ export class Theatre {
     return story.reports
   }
 
-  /** The story's `number` chooses its theme. `faults` are the kinds that may strike in mid-work. */
-  improvise(seed: number, number: number, faults: readonly Fault['kind'][]): Promise<Report[]> {
+  /**
+   * The story's `number` chooses its theme. A repeatable story learns nothing from earlier ones, and takes no backup in
+   * mid-work, because the content of that backup depends on the machine's speed.
+   */
+  improvise(seed: number, number: number, isRepeatable: boolean): Promise<Report[]> {
+    const faults: Fault['kind'][] = isRepeatable ? ['exception', 'kill'] : ['exception', 'kill', 'backup']
     return this.#tell(async (story) => {
-      const steering = new Steering(seed, number, story.cast, this.coverage)
+      const steering = new Steering(seed, number, story.cast, isRepeatable ? new Coverage() : this.coverage)
       const play = async (move: Move): Promise<boolean> => {
         const played = story.isOver ? undefined : await story.play(move)
         if (played === undefined) return false
         this.coverage.episodes++
-        steering.note(move, played.records, played.hasChanged)
+        steering.note(move, played.records, played.hasChanged, this.coverage)
         if (played.struck !== undefined) this.coverage.faults[played.struck]++
         return played.hasChanged
       }

@@ -182,6 +182,7 @@ export class Story {
         ? plays[move.name as Deed](stage, played, this.#view)
         : stage.operate(played, this.#view)
     const { fault } = move
+    stage.beginMove(move)
     if (fault === undefined) return await play().then(() => undefined)
     if (fault.kind === 'backup') return await this.#raceBackup(move, play)
 
@@ -196,7 +197,11 @@ export class Story {
     )
     const { incidents } = (await deployment.read('/incidents')).body
     for (const { id } of incidents) await stage.send('olga', 'DELETE', `/incidents/${id}`)
-    return hasFailed || incidents.length > 0 ? fault.kind : undefined
+    if (!hasFailed && incidents.length === 0) return undefined
+    // Work across sales that met a bug is retried after a minute, or at the next start.
+    const { work } = (await deployment.read('/unfinished-work')).body
+    if (fault.kind === 'exception' && work?.length !== 0) await deployment.interrupt('crash')
+    return fault.kind
   }
 
   /** Repeats the move with a small amount for as long as a backup takes, and restores that backup. */

@@ -124,9 +124,7 @@ export class View {
       paddles.find(({ bidderId }) => bidderId === id) ??
       paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(id))
     const isJoined = joinedTo !== undefined && !seen.includes(joinedTo)
-    return isJoined && (own === undefined || own.status === 'refused')
-      ? this.findPaddle(saleId, joinedTo, [...seen, id])
-      : own
+    return isJoined && own?.status !== 'approved' ? this.findPaddle(saleId, joinedTo, [...seen, id]) : own
   }
 
   /** Whether two records are merged, or have one paddle number in this sale. */
