@@ -8,6 +8,8 @@ import type { View } from './view.ts'
 
 type Play = (stage: Stage, move: Move, view: View) => Promise<void>
 
+const mailedCode = /^\d{6,8}$/m
+
 async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise<boolean> {
   const device = stage.cast.listDevices(guest).at(-1)
   if (device === undefined || lot === undefined) return false
@@ -80,9 +82,11 @@ export const plays: Readonly<Record<Deed, Play>> = {
     const { messages } = deployment.services.mail
     const email = view.people[cast.findId(guest)]?.email
     if (!email?.startsWith(`${guest}.`)) return
+    // An address gets at most five codes in an hour.
+    if (messages.filter(({ text, to }) => to === email && mailedCode.test(text)).length >= 4) return
     const from = messages.length
     if ((await stage.send(undefined, 'POST', '/sign-in/email/start', { email })).status >= 400) return
-    const findCode = () => messages.slice(from).flatMap(({ text }) => /^\d{6,8}$/m.exec(text) ?? [])[0]
+    const findCode = () => messages.slice(from).flatMap(({ text }) => mailedCode.exec(text) ?? [])[0]
     await until('a sign-in code', () => findCode() !== undefined)
     const body = { email, code: findCode(), signOutOthers: seed % 2 === 0 }
     const { account, choices, proof } =
