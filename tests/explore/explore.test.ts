@@ -10,7 +10,7 @@ import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
 /** The laws that the product still breaks. This list may only shrink. */
-const knownToFail: readonly number[] = [6, 7, 8, 10]
+const knownToFail: readonly number[] = []
 
 const stories = 14
 

@@ -91,6 +91,12 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
     if (actor === undefined || isGuest(actor) || before.findSale(saleId) === undefined) continue
     // A name on the guest list, with nothing bought, is still the organisers' own record.
     if (!before.purchases.some(({ bidderId }) => bidderId === cast.findId(owner))) continue
+    // Where only purchases move, the closed paddle stays in the list, and its holder gains nothing.
+    const pair = [cast.findId(owner), cast.findId(other)]
+    const isClosed = after
+      .findSale(saleId)
+      ?.paddles.some(({ bidderId, status }) => pair.includes(bidderId) && status !== 'approved')
+    if (name === 'mergePaddles' && isClosed) continue
     if (!(await holdsMoneyRight(scene, actor, saleId)))
       yield [
         'only staff with the right to money join two people',
