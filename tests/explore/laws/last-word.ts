@@ -86,6 +86,13 @@ interface Word extends Claim {
   readonly ids: readonly string[]
 }
 
+/** Joined paddles are one person too, but linked people each get their own mail. */
+const isOnePerson = (view: View, one: string, other: string): boolean =>
+  one === other ||
+  view.realSales.some(
+    ({ id }) => view.findPaddle(id, one) && view.findPaddle(id, one) === view.findPaddle(id, other),
+  )
+
 export class LastWords {
   #words = new Map<string, Word>()
 
@@ -97,7 +104,11 @@ export class LastWords {
       for (const claim of [...readLotClaims(mail, after), ...readBillClaims(mail, after)]) {
         // A person whose address has changed, or whose records were merged, reads both mailboxes.
         for (const [key, word] of words)
-          if (word.topic === claim.topic && word.ids.some((id) => ids.includes(id))) words.delete(key)
+          if (
+            word.topic === claim.topic &&
+            word.ids.some((id) => ids.some((other) => isOnePerson(after, id, other)))
+          )
+            words.delete(key)
         words.set(`${mail.to} ${claim.topic}`, { ...claim, mail, ids })
       }
     }
