@@ -1,5 +1,5 @@
 /** Law 6. It reads the mailbox as a guest would, and keeps the last claim that each address got about each lot and bill. */
-import { takeRightWhile } from 'es-toolkit'
+import { sum, takeRightWhile } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
@@ -64,7 +64,11 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   const [, kind, amount] = [...text.matchAll(/^(Balance due|Refund due to you): (\S+)/gm)].at(-1) ?? []
   if (last === undefined || kind === undefined || /reminder/i.test(subject)) return
   const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1)
+  // One receipt can add up several invoices.
+  const named = then.invoices.filter(({ number }) => text.includes(`Invoice ${number}: `))
   const refute = (view: View): string | undefined => {
+    const parts = named.map((one) => one.balance + sumTold(view.findInvoice(one.id) ?? one) - sumTold(one))
+    if (parts.length > 1 && sum(parts) === told) return undefined
     const now = view.findInvoice(last.id) ?? last
     const balance = last.balance + sumTold(now) - sumTold(last)
     // Money that waits for a corrected invoice is not promised as a refund.
