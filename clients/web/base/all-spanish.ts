@@ -3,7 +3,10 @@
 
 type Table = Readonly<Record<string, string>>
 
-/** The tables by file name. */
-export const tables = import.meta.glob<Table>('../*/spanish*.ts', { eager: true, import: 'spanish' })
+/** The tables by file name. With a type argument, Vitest would not recognise the glob, and would cache its result. */
+export const tables: Readonly<Record<string, Table>> = import.meta.glob('../*/spanish*.ts', {
+  eager: true,
+  import: 'spanish',
+})
 
 export const spanish: Table = Object.assign({}, ...Object.values(tables))
