@@ -136,10 +136,16 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
 }
 
 /** The keys that an act must end. */
-function listEnded({ after, cast, keys }: Scene, { body, device, name, path, response }: Act): Key[] {
+function listEnded({ after, cast, keys, past }: Scene, { body, device, name, path, response }: Act): Key[] {
   const id = body.subject ?? decodeURIComponent(path.split('/')[2] ?? '')
   const isHeld = ({ subject }: Key, by = id): boolean => after.resolve(subject) === after.resolve(by)
   const isSetUp = ({ setUpBy }: Key): boolean => setUpBy !== undefined && cast.findId(setUpBy) === id
+  // Removing somebody who is no longer on the staff does nothing.
+  if (
+    name === 'removeStaff' &&
+    past.some(({ acts }) => acts.some((act) => act.name === name && act.path === path))
+  )
+    return []
   if (name === 'revokeTokens' || name === 'removeStaff')
     return keys.filter((key) => isHeld(key) || isSetUp(key))
   if (name === 'revokeGuestLinks')

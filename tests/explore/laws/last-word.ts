@@ -105,6 +105,10 @@ export class LastWords {
     const words = new Map(this.#words)
     for (const mail of arrived) {
       const ids = Object.keys(after.people).filter((id) => after.people[id]?.email === mail.to)
+      // A partner's lots become one's own, or stop being so, with the message about the shared paddle.
+      if (/share a paddle/.test(mail.subject))
+        for (const [key, word] of words)
+          if (word.about === 'news' && word.mail.to === mail.to) words.delete(key)
       for (const claim of [...readLotClaims(mail, after), ...readBillClaims(mail, after)]) {
         // A person whose address has changed, or whose records were merged, reads both mailboxes.
         for (const [key, word] of words)
