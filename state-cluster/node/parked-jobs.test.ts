@@ -164,6 +164,17 @@ it('INCIDENT9 parks a job whose work makes the end of the entry fail', async () 
     .toMatchObject([{ command: 'remove_sale_bids' }])
 })
 
+it("INCIDENT2 sets a command aside although its lot's audit events cannot be filed", async () => {
+  await createSale(2)
+  await node.close()
+  await open()
+  breakOn('act_filed', 1)
+  const cancel = { type: 'cancel_auction', ...bySeller(), operator: true, auctionId: lotId(1) } as const
+  expect(await send(cancel)).toMatchObject({ ok: false, code: 'set_aside' })
+  expect(await listIncidents()).toMatchObject([{ command: 'cancel_auction' }])
+  expect(await bidOn(2)).toMatchObject({ ok: true })
+})
+
 it('INCIDENT8 bids that fail on thirty lots are one incident with one Resume', async () => {
   await createSale(30)
   isBroken = (event) => event.type === 'bid_placed' && event.auctionId.startsWith(saleId)

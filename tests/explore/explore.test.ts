@@ -9,12 +9,6 @@ import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
-/** The findings that the product is known to have. This list may only shrink. */
-const knownToFail: readonly RegExp[] = [
-  // The ledger files audit events at the end of an entry, where there is no command to set aside.
-  /cannot be applied: injected by the explorer at act_(filed|indexed)/,
-]
-
 const stories = 14
 
 test('stories break no law', { timeout: 900_000 }, async () => {
@@ -23,9 +17,8 @@ test('stories break no law', { timeout: 900_000 }, async () => {
   await Theatre.use({}, coverage, async (theatre) => {
     for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true)))
   })
-  const found = reports.filter((report) => !knownToFail.some((known) => known.test(formatReport(report))))
   expect(
-    found.map(formatReport).join('\n'),
+    reports.map(formatReport).join('\n'),
     `npm run explore -- --stories ${stories} --steps 0 --repeatable`,
   ).toBe('')
   expect(coverage.episodes, coverage.format()).toBeGreaterThan(15 * stories)

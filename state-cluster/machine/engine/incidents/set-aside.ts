@@ -26,7 +26,7 @@ export const setAsideCommand = declareCommand('set_aside', 352, {
   ...commandTraits,
   /** The failed command's request id. */
   request: optional(id<RequestId>()),
-  /** False if pausing the lot failed too. */
+  /** False if pausing the lot, or filing the audit event under it, failed too. */
   pauses: flag,
   /** The failed command as the entry held it, for diagnosis. It is never decoded. */
   original: any,
@@ -52,7 +52,8 @@ export const setAsideCommand = declareCommand('set_aside', 352, {
       ...(pausedAtMs !== undefined && { pausedAtMs }),
     })
     switchFeatureOn(context, 'incidents')
-    publishSetAside(context, id, facts.command, auctionId ?? scopeId)
+    const isFiled = pauses || !state.group.has('agreed_incidents')
+    publishSetAside(context, id, facts.command, isFiled ? (auctionId ?? scopeId) : undefined)
     if (isHeartbeat) return { ok: true, type: 'conducted', more: true, atMs }
     const reply = refuseForIncident(id)
     if (subject === undefined || requestId === undefined) return reply
