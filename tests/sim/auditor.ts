@@ -193,6 +193,8 @@ export class Auditor {
   #followsStandings = false
   #correctsBids = false
   #hasBooks = false
+  /** Books are derived from the history at the end of the entry that switches them on. */
+  #hadBooksBeforeEntry = false
   #outboxCount = 0
   readonly #webhooks = new Set<string>()
   #outboxEntriesMade = 0
@@ -224,6 +226,7 @@ export class Auditor {
       () => `entry ${index} is stamped before the last one`,
     )
     this.#atMs = atMs
+    this.#hadBooksBeforeEntry = this.#hasBooks
     this.#events = []
     this.#outboxCount = 0
     this.exchange.see(commands, events)
@@ -1499,7 +1502,8 @@ export class Auditor {
       else lot.falling?.noteDue(this.#atMs)
     }
     this.#setPulseTimeout(server, gapMs)
-    const reply = { ok: true, type: 'conducted', more: false, atMs: this.#atMs } as const
+    const more = this.#hasBooks && !this.#hadBooksBeforeEntry
+    const reply = { ok: true, type: 'conducted', more, atMs: this.#atMs } as const
     let nextDueMs = Number.POSITIVE_INFINITY
     for (const lot of lots) {
       if (lot.status === 'open') nextDueMs = Math.min(nextDueMs, dueOf(lot))
