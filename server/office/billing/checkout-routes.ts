@@ -33,7 +33,7 @@ import { invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { entriesPerRead } from '../directory/directory.ts'
-import { parseQuery } from '../directory/search.ts'
+import { readQuery } from '../directory/search.ts'
 import { capSum, markCapped } from './capped-sums.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { sendToBook } from './find-book.ts'
@@ -117,7 +117,7 @@ async function findPayers(
   text: string,
 ): Promise<readonly SubjectId[]> {
   const { cluster } = call
-  const query = parseQuery(text)
+  const query = await readQuery(cluster, bookId, text)
   if (query.text === '') {
     const found: SubjectId[] = []
     for (let after = 0; found.length <= buyersShown; ) {

@@ -16,7 +16,8 @@ import {
   phoneDigits,
 } from '../../../protocol/same-guest.ts'
 import { matchPerson } from '../../../protocol/search.ts'
-import { type PersonView, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { type Directory, type Entry, entriesPerRead, type Person, type Roster } from './directory.ts'
 
 /** Reads that one request makes before it returns a short page. */
@@ -29,18 +30,26 @@ interface Page {
   readonly next?: string | undefined
 }
 
-interface Query {
+export interface Query {
   readonly text: string
   readonly paddle: number | undefined
   /** `12` and `#1200` mean a paddle and nothing else, because many phone numbers contain such digits. */
   readonly isPaddleOnly: boolean
 }
 
-export function parseQuery(given: string): Query {
+function parseQuery(given: string): Query {
   const text = given.trim()
   const [, sign, digits] = /^(#\s*)?(\d{1,6})$/.exec(text) ?? []
   if (digits === undefined) return { text, paddle: undefined, isPaddleOnly: false }
   return { text, paddle: Number(digits), isPaddleOnly: sign !== undefined || digits.length <= 3 }
+}
+
+/** Like `parseQuery`, but a number that a person had before a link or a merge stands for their present one. */
+export async function readQuery(cluster: Cluster, bookId: string, given: string): Promise<Query> {
+  const query = parseQuery(given)
+  if (query.paddle === undefined || !(await isFeatureOn(cluster, 'one_account'))) return query
+  const holder = await cluster.read(reads.paddleHolder, { bookId, number: query.paddle })
+  return { ...query, paddle: holder?.paddle ?? query.paddle }
 }
 
 /** `after` is a paddle number within a sale, and otherwise an id. */

@@ -156,6 +156,32 @@ test('GUEST8: a substitute gets the seat and nothing else, and an undo gives it 
   expect(await readDoor(gala.id)).toMatchObject([seat, {}, { id: bidder.id, paddleStatus: 'approved' }])
 })
 
+test('GUEST8: a guest who arrives after their substitute keeps the paddle that they are handed', async () => {
+  const gala = await venue.createSale()
+  const [bidderId] = await list(gala, { name: 'Oli Late', paddle: 15, table: '4' })
+  const arrivals = `/sales/${gala.id}/arrivals`
+  const rex = await office(`POST ${arrivals}`, { bidderId, name: 'Rex Proxy', substitute: true })
+  const oli = await office(`POST ${arrivals}`, { bidderId, paddle: 51, table: '7' })
+  expect([oli.paddle, oli.table, oli.replacedBy]).toEqual([51, '7', undefined])
+  await office(`DELETE ${arrivals}/${rex.id}`)
+  expect(await readDoor(gala.id)).toMatchObject([{ paddle: 51 }, { paddle: 15 }])
+})
+
+test('COUPLE1: the door and the checkout find a person by the number that they had before a link', async () => {
+  const gala = await venue.createSale()
+  const [withId, bidderId = ''] = await list(
+    gala,
+    { name: 'Max Kept', paddle: 13 },
+    { name: 'Mo Moved', paddle: 40 },
+  )
+  await office(`POST /sales/${gala.id}/links`, { bidderId, withId })
+  await pledge(gala, bidderId)
+  expect(await office(`GET /sales/${gala.id}/door?q=40`)).toMatchObject({
+    guests: [{ paddle: 13 }, { paddle: 13 }],
+  })
+  expect(await office(`GET /sales/${gala.id}/checkout?q=40`)).toMatchObject({ buyers: [{ paddle: 13 }] })
+})
+
 test('GUEST8: a shared paddle stays with the partner', async () => {
   const gala = await venue.createSale()
   const [bidderId] = await list(gala, { name: 'Al Pair', paddle: 5 }, { name: 'Bo Pair', paddle: 5 })

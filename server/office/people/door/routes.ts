@@ -20,7 +20,7 @@ import { toPledgeBody } from '../../billing/giving/pledges.ts'
 import { readPeople } from '../../directory/contacts.ts'
 import { Directory, type Entry } from '../../directory/directory.ts'
 import type { PeopleContext } from '../../directory/routes.ts'
-import { parseQuery } from '../../directory/search.ts'
+import { type Query, readQuery } from '../../directory/search.ts'
 import { planCorrection } from './details.ts'
 import { checkInSubstitute, removeUnusedSubstitute } from './substitutes.ts'
 
@@ -100,10 +100,9 @@ async function describe(
 }
 
 /** Returns the matches, the best first. */
-function search(directory: Directory, entries: readonly Entry[], text: string): Entry[] {
-  const query = parseQuery(text)
+function search(directory: Directory, entries: readonly Entry[], query: Query): Entry[] {
   const matches = matchPerson(query.text)
-  const [, wantedTable] = tablePattern.exec(foldWords(text)) ?? []
+  const [, wantedTable] = tablePattern.exec(foldWords(query.text)) ?? []
   const rank = ({ paddle, person }: Entry): number => {
     const { party = '', table = '' } = directory.findSeat(person.seats)
     const isPaddle = paddle?.paddle === query.paddle
@@ -140,7 +139,11 @@ async function showDoor(call: Call<HttpQueryOf<'door'>>, sale: SaleView): Promis
     arrived: expected.filter(({ person }) => times.has(person.id)),
     awaited: expected.filter(({ person }) => !times.has(person.id)),
   }
-  const found = search(directory, listed[query.show ?? 'all'], query.q ?? '')
+  const found = search(
+    directory,
+    listed[query.show ?? 'all'],
+    await readQuery(cluster, sale.id, query.q ?? ''),
+  )
   return jsonAnswer(200, {
     expected: expected.length,
     arrived: listed.arrived.length,

@@ -17,7 +17,7 @@ import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book, BookPart } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { bookEvent } from '../events.ts'
-import { findAbsentGuest, giveSeatBack, takeSeat } from './substitutes.ts'
+import { endSubstitution, findAbsentGuest, giveSeatBack, takeSeat } from './substitutes.ts'
 
 const arrival = { guestId: id<SubjectId>(), hasArrived: flag }
 
@@ -92,6 +92,7 @@ export const checkInCommand = declareBookCommand(
       for (const one of wasThere ? marked : [paddle]) {
         book.append(context, arrivalRecorded, { guestId: one.bidderId, hasArrived, by })
         if (wasThere) giveSeatBack(context.state, one)
+        else endSubstitution(context.state, one)
       }
     return { ok: true, type: 'done' }
   },

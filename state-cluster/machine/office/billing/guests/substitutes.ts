@@ -54,3 +54,11 @@ export function giveSeatBack(state: DomainState, paddle: Paddle): void {
   state.changes.touch(paddle)
   exchangeNumbers(state, paddle, absent)
 }
+
+/** A guest who arrives after all keeps the paddle that they are handed, and their substitute stays as a guest of their own. */
+export function endSubstitution(state: DomainState, { person, sale }: Paddle): void {
+  const substitute = sale.paddles.find((one) => findAbsentGuest(one) === person)
+  if (substitute === undefined) return
+  substitute.insteadOf = undefined
+  state.changes.touch(substitute)
+}
