@@ -4,7 +4,10 @@ import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { NodeBench } from '../../../state-cluster/node/testing/nodes.ts'
 import * as features from '../../engine/access/features.ts'
+import { theServer } from '../../engine/access/policy.ts'
 import { TestHouse } from '../../testing/test-server.ts'
+import { readReceipt } from './documents/receipts.ts'
+import { findInvoice } from './invoice-reader.ts'
 import { writeBillingMail } from './letters/mail.ts'
 
 const bench = new NodeBench()
@@ -111,6 +114,37 @@ test('INVOICE12: a cheque bounces, with the credit that it gave, and clears late
   expect(await must(later.path)).toMatchObject({ balance: 200 })
   expect(await must(`${sale.path}/till?day=2020-03-06`)).toMatchObject({ net: 1_300 })
   expect((await ask('/accounts-export?month=2020-03&format=csv')).text).toContain('2020-03-06')
+})
+
+test('INVOICE20: after a write-off and a reissue, the buyer is told of the debt and of a cheque that bounces', async () => {
+  const { path } = await (await openSale()).bill('ann', 1_000)
+  await must(`${path}/write-off`, { reason })
+  const { payments } = await must(`${path}/payments`, { amount: 400, ...cheque })
+  await must(`${path}/reissue`, { reason, name: 'Ann Ltd' })
+  const about = (await must(path)).replacedBy?.id
+  const notice = { kind: 'INVOICE', recipient: 'ann', about, baseUrl: '' }
+  const readMail = async () =>
+    JSON.stringify(await writeBillingMail({ cluster, language: 'en' } as never, notice as never))
+  expect(await readMail()).toContain('"Balance due","amount":"$6.00"')
+  expect(await readMail()).not.toMatch(/Written off|Nothing is due/)
+  await must(`${path}/payments/${payments[0]?.id}/undo`, { reason, bounced: true })
+  expect(await readMail()).toMatch(/Cheque 1001 .* was returned unpaid.*"Balance due","amount":"\$10\.00"/)
+})
+
+test("LETTER1: a partner pays the shared bill, and the bill's receipt shows what is still unpaid", async () => {
+  const sale = await openSale()
+  const first = await sale.bill('ann', 1_000)
+  await sale.bill('bob', 500)
+  await must(`${sale.path}/links`, { bidderId: 'bob', withId: 'ann' })
+  const request = { bidderId: 'bob', amount: 1_500, method: 'cash' }
+  const { invoices } = await must<{ invoices: InvoiceBody[] }>(`${sale.path}/payments`, request)
+  await sale.bill('ann', 300)
+  const reader = { cluster, identity: theServer } as const
+  const found = await findInvoice(reader, invoices.find(({ paid }) => paid > 0)?.id ?? first.id)
+  expect(found && (await readReceipt(reader, found, 'bill')).invoice).toMatchObject({
+    balance: 300,
+    status: 'open',
+  })
 })
 
 test('INVOICE5: buyers share a cheque number, and one pays equal instalments', async () => {

@@ -13,7 +13,7 @@ import type {
   PaymentRecordedBody,
 } from '../../../protocol/billing/invoices.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
+import type { RequestId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { formatMoney } from '../../../protocol/local-formats.ts'
 import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
 import {
@@ -23,6 +23,7 @@ import {
   type Command,
   type Rejected,
   type Reply,
+  reads,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -184,14 +185,25 @@ async function readPayable(call: Call, book: BillingBookView, bidderId: SubjectI
   )
 }
 
+/** A linked person who has no bill of their own pays the shared one. */
+async function findPayer(call: Call, book: BillingBookView, bidderId: SubjectId): Promise<SubjectId> {
+  const paddle = await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId })
+  if (paddle?.linkedTo === undefined) return bidderId
+  const invoices = await readPayable(call, book, bidderId)
+  return invoices.some((one) => one.bidderId === bidderId && one.total > one.credited)
+    ? bidderId
+    : paddle.linkedTo
+}
+
 async function payAccount(
   context: PaymentContext,
   call: Call,
-  { bidderId: payerId, collect: collects = false, ...money }: HttpBodyOf<'payAccount'>,
+  { bidderId, collect: collects = false, ...money }: HttpBodyOf<'payAccount'>,
   book: BillingBookView,
 ): Promise<HttpAnswer> {
   const tender = await readTender(context, call, money)
   if (tender === undefined) return badDay()
+  const payerId = await findPayer(call, book, bidderId)
   const before = await readPayable(call, book, payerId)
   const command = { type: 'pay_account', ...onBook(call, book), payerId, collects, ...tender } as const
   const reply = await ((await isFeatureOn(call.cluster, 'corrections'))

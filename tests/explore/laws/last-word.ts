@@ -52,11 +52,13 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
     })
 }
 
-/** The balance without write-offs, which are the house's own affair, and credit set off, which the other sale's receipt shows. */
-const sumTold = ({ balance, payments, writtenOff = 0 }: Json): number =>
-  balance +
-  writtenOff +
-  sumNet(payments.filter(({ kind, method }: Json) => kind === 'refund' && method === 'set_off'))
+/** A write-off is the house's own affair, so a payer is still told of the debt. */
+const sumOwed = ({ balance, writtenOff = 0 }: Json): number => balance + writtenOff
+
+/** Leaves out credit that was set off, which the other sale's receipt shows. */
+const sumTold = (invoice: Json): number =>
+  sumOwed(invoice) +
+  sumNet(invoice.payments.filter(({ kind, method }: Json) => kind === 'refund' && method === 'set_off'))
 
 /** An invoice or a receipt states the balance of each invoice that it names. */
 function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
@@ -67,13 +69,13 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   // One receipt can add up several invoices.
   const named = then.invoices.filter(({ number }) => text.includes(`Invoice ${number}: `))
   const refute = (view: View): string | undefined => {
-    const parts = named.map((one) => one.balance + sumTold(view.findInvoice(one.id) ?? one) - sumTold(one))
+    const parts = named.map((one) => sumOwed(one) + sumTold(view.findInvoice(one.id) ?? one) - sumTold(one))
     if (parts.length > 1 && sum(parts) === told) return undefined
     const now = view.findInvoice(last.id) ?? last
-    const balance = last.balance + sumTold(now) - sumTold(last)
+    const balance = sumOwed(last) + sumTold(now) - sumTold(last)
     // Money that waits for a corrected invoice is not promised as a refund.
     const isTrue =
-      [balance, now.balance].includes(told) || (balance < told && told <= 0 && /Carried over/.test(text))
+      [balance, sumOwed(now)].includes(told) || (balance < told && told <= 0 && /Carried over/.test(text))
     return isTrue ? undefined : `they were told ${told} for ${last.id}, and its balance is ${balance}`
   }
   yield {

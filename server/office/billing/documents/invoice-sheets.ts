@@ -11,6 +11,7 @@ import type {
 import { computeTax, type PremiumBand } from '../../../../protocol/charges.ts'
 import { parseLocalTime } from '../../../../protocol/local-time.ts'
 import { placeOfLot } from '../../../../protocol/lots.ts'
+import { ignoreWriteOff } from './mailed-balance.ts'
 import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
 import type { Receipt } from './receipts.ts'
 import { type Stationery, sum } from './stationery.ts'
@@ -19,17 +20,18 @@ import type { Words } from './words.ts'
 /** `premium` has the sale's present rates. `carried` comes from `readCarried`. */
 export function composeInvoice(
   paper: Stationery,
-  invoice: InvoiceBody,
+  issued: InvoiceBody,
   premium: readonly PremiumBand[] = [],
   carried = 0,
 ): Sheet {
   const { words } = paper
+  const invoice = ignoreWriteOff(issued)
   const { balance, creditNotes, lines, number, paid, payments, payUrl, total } = invoice
   const rates = new Set(
     lines.filter(({ kind }) => kind === 'lot').map((line) => describePremium(paper, line, premium)),
   )
   const [commonRate] = rates.size === 1 ? rates : []
-  const hasHistory = payments.length + creditNotes.length > 0 || invoice.writtenOff !== undefined
+  const hasHistory = payments.length + creditNotes.length > 0
   const totals = [...listTaxes(paper, lines), paper.total(words.total, total)]
   const state = paid > 0 && invoice.status === 'paid' ? words.paidInFull : words.nothingDue
   const notes = [
@@ -105,7 +107,7 @@ function listReceived(paper: Stationery, { invoice: { funds = [], payments }, or
 export function composeReceipt(paper: Stationery, receipt: Receipt): Sheet {
   const { words } = paper
   const { carried, invoice } = receipt
-  const { balance, issuedAt, lines, number, paid, payments, refunded, total, writtenOff = 0 } = invoice
+  const { balance, issuedAt, lines, number, paid, payments, refunded, total } = invoice
   const rows = listReceived(paper, receipt)
   const gifts = explainGifts(paper, invoice)
   // If nothing was added or taken off, the table of gifts says all that the table of lines would.
@@ -127,7 +129,6 @@ export function composeReceipt(paper: Stationery, receipt: Receipt): Sheet {
           paper.subtotal(words.invoiceTotal, total),
           ...listCredits(paper, invoice),
           paper.total(words.totalReceived, paid - refunded),
-          ...(writtenOff === 0 ? [] : [paper.subtotal(words.writtenOff, writtenOff)]),
           ...(balance === 0 ? [] : describeBalance(paper, balance, carried)),
         ],
       },
@@ -205,7 +206,7 @@ export function describeUndone(
 /** Money that went to another invoice of the buyer was not refunded, so it is shown apart. */
 export function listMoney(
   words: Words,
-  { paid, payments, refunded, writtenOff = 0 }: InvoiceBody,
+  { paid, payments, refunded }: InvoiceBody,
 ): (readonly [label: string, amount: number])[] {
   const sumOf = (kind: PaymentBody['kind'], method: PaymentBody['method']): number =>
     Number(sum(payments.map((one) => (one.kind === kind && one.method === method ? one.amount : 0))))
@@ -217,7 +218,6 @@ export function listMoney(
     [words.methods.credit, moved - passing],
     [words.methods.set_off, setOff],
     [words.refunded, refunded - moved - setOff],
-    [words.writtenOff, -writtenOff],
   ] as const
   return rows.filter(([, amount]) => amount !== 0)
 }
@@ -432,7 +432,7 @@ function stateReturn(paper: Stationery, live: readonly InvoiceLineBody[]): Block
 /** A gift is a donation, or the part of a lot's price above its fair market value. Discounts and credits reduce it. */
 function explainGifts(
   paper: Stationery,
-  { balance, creditNotes, lines, paid, refunded, writtenOff = 0 }: InvoiceBody,
+  { balance, creditNotes, lines, paid, refunded }: InvoiceBody,
 ): Block[] {
   const { issuer, words } = paper
   const live = lines.filter(({ credited }) => !credited)
@@ -488,6 +488,6 @@ function explainGifts(
     },
     ...(isGift ? [{ totals }] : []),
     stateReturn(paper, live),
-    ...(isGift && balance + writtenOff > 0 ? [{ text: words.giftIsPending }] : []),
+    ...(isGift && balance > 0 ? [{ text: words.giftIsPending }] : []),
   ]
 }

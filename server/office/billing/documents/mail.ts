@@ -14,7 +14,7 @@ import { findInvoice, readIssuer } from '../invoice-reader.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
-import { readMailedBalance } from './mailed-balance.ts'
+import { ignoreWriteOff, readMailedBalance } from './mailed-balance.ts'
 import { type Printer, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
@@ -61,11 +61,26 @@ function listCorrections(words: Words, invoice: InvoiceBody, money: (amount: num
   return { latest: all.filter(({ at }) => at === latestAt), earlier: all.filter(({ at }) => at !== latestAt) }
 }
 
+/** A payment is undone on the invoice that it was made on, but the payer hears of it with the one that has replaced that. */
+async function readMailedInvoice(cluster: Cluster, id: string): Promise<InvoiceBody | undefined> {
+  const read = async (wanted: string) =>
+    (await findInvoice({ cluster, identity: theServer }, wanted))?.invoice
+  const invoice = await read(id)
+  if (invoice === undefined) return undefined
+  const undonePayments = [...(invoice.undonePayments ?? [])]
+  for (let earlier: InvoiceBody | undefined = invoice; earlier?.replaces !== undefined; ) {
+    earlier = await read(earlier.replaces.id)
+    const later = earlier?.undonePayments?.filter(({ undone }) => (undone?.at ?? 0) > invoice.issuedAt)
+    undonePayments.push(...(later ?? []).filter(({ method }) => method !== 'credit'))
+  }
+  return ignoreWriteOff({ ...invoice, undonePayments })
+}
+
 async function writeInvoice(
   { cluster, language }: MailParts,
   { about = '', baseUrl, payUrl, recipient }: MailNotice,
 ): Promise<Letter | undefined> {
-  const invoice = (await findInvoice({ cluster, identity: theServer }, about))?.invoice
+  const invoice = await readMailedInvoice(cluster, about)
   if (invoice?.bidderId !== recipient) return undefined
   const { balance, credited, issuer, lines, number, replaces } = invoice
   const words = wordsByLanguage[language]

@@ -9,6 +9,12 @@ interface MailedBalance {
   readonly isContinued: boolean
 }
 
+/** A write-off is the house's own affair and releases nobody, so the payer's documents still show the debt. */
+export const ignoreWriteOff = ({ writtenOff = 0, ...invoice }: InvoiceBody): InvoiceBody => ({
+  ...invoice,
+  balance: invoice.balance + writtenOff,
+})
+
 /** `carried` is the part of an overpayment that the payer's next invoice will use. */
 export async function readCarried(
   cluster: Cluster,

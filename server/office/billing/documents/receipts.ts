@@ -4,7 +4,7 @@ import type { FundBody, InvoiceBody } from '../../../../protocol/billing/invoice
 import { amountMax } from '../../../../protocol/money.ts'
 import { readLegs, traceSetOff } from '../customers/origins.ts'
 import { type FoundInvoice, findInvoice, type Reader, readInvoices } from '../invoice-reader.ts'
-import { readCarried } from './mailed-balance.ts'
+import { ignoreWriteOff, readCarried } from './mailed-balance.ts'
 
 export interface Receipt {
   /** The invoices that it covers, in order of issue. */
@@ -35,7 +35,7 @@ async function readCandidates(reader: Reader, { book, invoice }: FoundInvoice): 
       const other = amount < 0 && !found.has(invoiceId) && (await findInvoice(reader, invoiceId))
       if (other) found.set(invoiceId, other.invoice)
     }
-  return [...found.values()]
+  return [...found.values()].map(ignoreWriteOff)
 }
 
 function joinInvoices(parts: readonly InvoiceBody[]): InvoiceBody {
@@ -48,8 +48,8 @@ function joinInvoices(parts: readonly InvoiceBody[]): InvoiceBody {
       returned: returned + fund.returned,
     })
   }
-  const add = (name: 'total' | 'credited' | 'paid' | 'refunded' | 'balance' | 'writtenOff'): number =>
-    sumBy(parts, (one) => one[name] ?? 0)
+  const add = (name: 'total' | 'credited' | 'paid' | 'refunded' | 'balance'): number =>
+    sumBy(parts, (one) => one[name])
   const last = parts.at(-1) as InvoiceBody
   const unpaid = parts.find(({ status }) => status !== 'paid' && status !== 'credited')
   return {
@@ -65,30 +65,31 @@ function joinInvoices(parts: readonly InvoiceBody[]): InvoiceBody {
     credited: add('credited'),
     paid: add('paid'),
     refunded: add('refunded'),
-    writtenOff: add('writtenOff'),
     balance: add('balance'),
   }
 }
 
 /**
  * The receipt for an invoice and for all that shares a payment with it, as far as the reader may see that. With the scope `bill`,
- * it covers every payment of the buyer in the sale. Rejects with `ClusterError`.
+ * it covers every payment of the buyer in the sale, and what is still unpaid. Rejects with `ClusterError`.
  */
 export async function readReceipt(
   reader: Reader,
   found: FoundInvoice,
   scope: 'payment' | 'bill' = 'payment',
 ): Promise<Receipt> {
-  const { invoice } = found
+  const invoice = ignoreWriteOff(found.invoice)
   const candidates = await readCandidates(reader, found)
   const isOnBill = (one: InvoiceBody): boolean =>
     scope === 'bill' &&
     one.bookId === invoice.bookId &&
     one.bidderId === invoice.bidderId &&
-    listCounting(one).length > 0
+    (listCounting(one).length > 0 || one.balance > 0)
   const onBill = candidates.filter(isOnBill)
   const covered = new Set(
-    onBill.length > 0 ? onBill : [candidates.find(({ id }) => id === invoice.id) ?? invoice],
+    onBill.some((one) => listCounting(one).length > 0)
+      ? onBill
+      : [candidates.find(({ id }) => id === invoice.id) ?? invoice],
   )
   // A set that grows is walked to its end, so this follows every chain of shared payments.
   for (const one of covered) {

@@ -11,7 +11,7 @@ import { theServer } from '../../../engine/access/policy.ts'
 import { readLegs } from '../customers/origins.ts'
 import { composeReceipt, isSimulated, listMoney } from '../documents/invoice-sheets.ts'
 import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
-import { listBalanceRows } from '../documents/mailed-balance.ts'
+import { ignoreWriteOff, listBalanceRows } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
 import { type Receipt, readReceipt } from '../documents/receipts.ts'
 import { Stationery } from '../documents/stationery.ts'
@@ -78,7 +78,7 @@ async function addCreditReceipt(
   const reader: Reader = { cluster: parts.cluster, identity: theServer }
   const found = await findInvoice(reader, about)
   if (found === undefined) return letter
-  const { invoice } = found
+  const invoice = ignoreWriteOff(found.invoice)
   const received = invoice.payments.filter(({ kind }) => kind === 'payment')
   if (
     invoice.balance !== 0 ||
