@@ -92,11 +92,12 @@ test('BACKUP11: an idle server makes under 2,000 bucket requests a day, and stil
   await until('the mark is found', () => drill.reason === 'replaced')
 })
 
-test('BACKUP11: a server that wakes looks for a mark at once', async () => {
+test('BACKUP11: a server that wakes looks for a mark at once, and is in doubt until then', async () => {
   const { clock, drill, replace, seen } = await startBackup(1)
   const fromMs = clock.monotonicMs()
   await replace()
   seen.sleptMs = 3_600_000
+  expect(drill.isInDoubt()).toBe(true)
   await until('the mark is found', () => drill.reason === 'replaced')
   expect(clock.monotonicMs() - fromMs).toBeLessThan(60_000)
 })

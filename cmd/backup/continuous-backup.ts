@@ -20,6 +20,7 @@ import { PictureShipper } from './picture-shipper.ts'
 import type { BackupConfig } from './settings.ts'
 import type { Deployment } from './snapshot.ts'
 import { StateShipper } from './state-shipper.ts'
+import { WakeWatch } from './wake-watch.ts'
 
 /** How long a process that stops keeps trying to ship its last entries. */
 const flushMs = 10_000
@@ -29,8 +30,6 @@ const lastWalMs = 2_000
 /** A backup that is this much further behind than its interval counts as failing. */
 const lateMs = 60_000
 const tickMs = 1_000
-/** A process that missed this much time was asleep, and may have been replaced meanwhile. */
-const sleptMs = 5_000
 /** While changes are shipped, a mark is looked for this often. */
 const busyLookMs = 5_000
 const hourMs = 60 * 60_000
@@ -56,7 +55,7 @@ export class ContinuousBackup {
   readonly #snapshotBackoff = new Backoff(snapshotRetries, Math.random)
   #snapshotRetryAtMs = 0
   #checkDueMs = 0
-  #tickAtMs = 0
+  #wakeWatch: WakeWatch | undefined
   #lastLook: { readonly atMs: number; readonly head: string | undefined } | undefined
   #checkedAtMs: number | undefined
   /** The last error of each loop that is failing. */
@@ -125,11 +124,26 @@ export class ContinuousBackup {
       if ((await findEmbeddedUrl(folder)) !== undefined) this.#openWal = () => WalReader.open(folder)
     }
     this.#snapshotLoop = this.#repeat('snapshot', () => this.#shipSnapshot())
+    const { clock, folder } = this.#options
+    const watchLoop = this.#repeat('watch', () => this.#watch(), tickMs)
     this.#loops = [
       this.#repeat('log', () => this.#shipSegment()),
       this.#repeat('pictures', async () => (await this.#pictures?.ship()) ?? false),
-      this.#repeat('watch', () => this.#watch(), tickMs),
+      watchLoop,
     ]
+    if (folder.lookForMark !== undefined) {
+      const wakeWatch = new WakeWatch(clock, () => {
+        this.#lastLook = undefined
+        watchLoop.wake()
+      })
+      this.#wakeWatch = wakeWatch
+      async function noteTime(): Promise<boolean> {
+        wakeWatch.isInDoubt()
+        return false
+      }
+      folder.drill.isInDoubt = () => wakeWatch.isInDoubt()
+      this.#loops = [...this.#loops, this.#repeat('wake', noteTime, tickMs)]
+    }
     this.#checkLoop = this.#repeat('check', () => this.#check(), 2 * tickMs)
   }
 
@@ -151,6 +165,7 @@ export class ContinuousBackup {
   async stop(): Promise<void> {
     const { clock, logger } = this.#options
     const snapshots = this.#snapshotLoop?.stop()
+    this.#options.folder.drill.isInDoubt = () => false
     void this.#checkLoop?.stop()
     try {
       if (snapshots !== undefined && !this.#options.folder.drill.isOn)
@@ -197,7 +212,7 @@ export class ContinuousBackup {
       random: Math.random,
       idleMs,
       turn: async () => {
-        if (this.#options.folder.drill.isOn) return false
+        if (part !== 'wake' && this.#options.folder.drill.isOn) return false
         try {
           const hasMore = await work()
           if (part !== 'snapshot' || clock.monotonicMs() >= this.#snapshotRetryAtMs)
@@ -216,19 +231,19 @@ export class ContinuousBackup {
   async #watch(): Promise<boolean> {
     const { clock, pace = freePace, store } = this.#destination
     const state = this.#state
-    // The monotonic clock stands still while a machine sleeps.
-    if (Math.abs(clock.nowMs() - this.#tickAtMs) > sleptMs) this.#lastLook = undefined
-    this.#tickAtMs = clock.nowMs()
     const last = this.#lastLook
     const pauseMs = last?.head === state?.head ? pace.lookMs : Math.min(pace.lookMs, busyLookMs)
     if (state === undefined || (last !== undefined && clock.monotonicMs() - last.atMs < pauseMs - tickMs))
       return false
     // The first look covers all prefixes, because this node may have started a fork.
-    if (last === undefined || (await state.watch())) await this.#options.folder.lookForMark?.(store)
-    this.#lastLook = {
-      atMs: last === undefined ? Number.NEGATIVE_INFINITY : clock.monotonicMs(),
-      head: state.head,
-    }
+    const look = async (): Promise<void> => await this.#options.folder.lookForMark?.(store)
+    if (last === undefined) await this.#wakeWatch?.during(look)
+    else if (await state.watch()) await look()
+    if (this.#lastLook === last)
+      this.#lastLook = {
+        atMs: last === undefined ? Number.NEGATIVE_INFINITY : clock.monotonicMs(),
+        head: state.head,
+      }
     if (state.problem !== undefined) this.#loops[0]?.wake()
     return false
   }

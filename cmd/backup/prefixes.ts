@@ -5,17 +5,20 @@
  * trial restore may have run beside production. A fork may be the real server or a stale copy. So the choice is made only if it is clear, and is left to the operator
  * otherwise.
  */
-import { timelineIn } from '../../lib/wire/cluster-id.ts'
+import { nameIdOf, timelineIn } from '../../lib/wire/cluster-id.ts'
 import { BackupError } from './backup-error.ts'
 import { isPrefix, listComplete, readStatus, type Status, type TimedObject } from './layout.ts'
 import type { ObjectStore } from './object-store.ts'
 import { isFork } from './ownership.ts'
+import { readMark } from './replacement.ts'
 
 export interface Prefix {
   readonly name: string
   /** Oldest first; never empty. */
   readonly snapshots: readonly TimedObject[]
   readonly status: Status | undefined
+  /** The name ids of the deployments that have taken its place. */
+  readonly replacedBy?: readonly string[]
   readonly fromMs: number
   /** Up to a few seconds before the last segment. */
   readonly toMs: number
@@ -29,7 +32,15 @@ export async function listPrefixes(store: ObjectStore, signal: AbortSignal): Pro
     const [first] = snapshots
     if (first === undefined) continue
     const status = await readStatus(store, name, signal)
-    prefixes.push({ name, snapshots, status, fromMs: first.atMs, toMs: status?.atMs ?? first.atMs })
+    const replacedBy = (await store.list(name, signal)).flatMap((one) => readMark(one) ?? [])
+    prefixes.push({
+      name,
+      snapshots,
+      status,
+      replacedBy,
+      fromMs: first.atMs,
+      toMs: status?.atMs ?? first.atMs,
+    })
   }
   return prefixes.sort((a, b) => a.fromMs - b.fromMs)
 }
@@ -46,6 +57,10 @@ export function choosePrefix(all: readonly Prefix[], wanted: string | undefined,
   const candidates = (withData.length > 0 ? withData : named).filter(({ fromMs }) => fromMs <= atMs)
   const newest = candidates.at(-1)
   if (newest === undefined) throw new BackupError(`it does not reach back to that time. It has: ${choices}`)
+  const [current, ...rivals] = candidates.filter(({ replacedBy = [] }) => replacedBy.length === 0)
+  const hasTakenOver =
+    current && candidates.some(({ replacedBy }) => replacedBy?.includes(nameIdOf(current.name)))
+  if (hasTakenOver && rivals.length === 0) return current
   const isOneHistory = candidates.every(({ fromMs, name }, at) => {
     const previous = candidates[at - 1]
     return (
@@ -70,7 +85,7 @@ export function describePassedOver(all: readonly Prefix[], chosen: Prefix): read
 
 const hasData = ({ status }: Prefix): boolean => status === undefined || status.auctions + status.buyers > 0
 
-function describePrefix({ fromMs, name, status, toMs }: Prefix): string {
+function describePrefix({ fromMs, name, replacedBy, status, toMs }: Prefix): string {
   const counts = status === undefined ? '' : `, ${status.auctions} auctions, ${status.buyers} buyers`
-  return `${name} (${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}${counts})`
+  return `${name} (${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}${counts}${replacedBy?.length ? ', replaced' : ''})`
 }

@@ -244,6 +244,9 @@ test('a prefix is chosen only if the choice is clear', () => {
   expect(() => choose([prefix('trial.restored', 50, 60)])).toThrow('--prefix')
   expect(choose([prefix('trial.restored', 50, 60)], Infinity, 'a')).toBe('a')
   expect(() => choose([], Infinity, 'other')).toThrow('no prefix other')
+  const overruled = { ...prefix('b.restored', 50, 300), replacedBy: ['a'] }
+  expect(choose([overruled])).toBe('a')
+  expect(() => choose([{ ...overruled, replacedBy: ['elsewhere'] }])).toThrow('replaced')
   const restored = prefix('b.restored', 200, 300)
   expect(describePassedOver([original, restored], restored)).toEqual([
     expect.stringContaining('only in the prefix a ('),

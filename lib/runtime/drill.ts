@@ -17,6 +17,8 @@ export const drillReasons = [
 export type DrillReason = (typeof drillReasons)[number]
 
 export class Drill {
+  /** Whether the process has just woken, and does not know yet if it was replaced meanwhile. The backup sets this. */
+  isInDoubt: () => boolean = () => false
   #reason: DrillReason | undefined
   readonly #save: () => Promise<void>
   readonly #waiting: (() => void)[] = []

@@ -123,7 +123,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       <IncidentsNotice />
       {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
-      {isOperator && pageName(route) !== 'ready' && <ReadinessNotice />}
+      {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
       <FeaturesOff.Provider value={featuresOff}>
         {methods.data?.upgradeWaits && <UpgradeNotice onUpgraded={methods.reload} />}
         {methods.data && !featuresOff.includes('invoices') && pageName(route) !== 'payments' && (

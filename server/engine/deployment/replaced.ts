@@ -1,6 +1,6 @@
 /** Keeps a deployment that a restored copy has replaced from changing anything. Source: docs/reference/spec.md BACKUP11. */
 import type { Drill } from '../../../lib/runtime/drill.ts'
-import { type Cluster, type Command, replyOf } from '../../../state-cluster/index.ts'
+import { type Cluster, type ClusterErrorCode, type Command, replyOf } from '../../../state-cluster/index.ts'
 
 /** What a server needs to start and stop, and staff to sign in. Without `conduct`, no lot opens or closes. */
 const harmless: ReadonlySet<string> = new Set([
@@ -14,7 +14,11 @@ const harmless: ReadonlySet<string> = new Set([
 
 export function refuseWhileReplaced(cluster: Cluster, drill: Drill): Cluster {
   const { groups, presence, survey } = cluster
-  const isRefused = ({ type }: Command): boolean => drill.reason === 'replaced' && !harmless.has(type)
+  function findRefusal({ type }: Command): ClusterErrorCode | undefined {
+    if (harmless.has(type)) return undefined
+    if (drill.reason === 'replaced') return 'replaced'
+    return drill.isInDoubt() ? 'unavailable' : undefined
+  }
   return {
     groups,
     ...(presence && { presence }),
@@ -22,9 +26,11 @@ export function refuseWhileReplaced(cluster: Cluster, drill: Drill): Cluster {
     ...(cluster.readBarrier && { readBarrier: cluster.readBarrier.bind(cluster) }),
     ...(cluster.confirmReads && { confirmReads: cluster.confirmReads.bind(cluster) }),
     add: (groupId, command, followers, lane) =>
-      isRefused(command) ? 'replaced' : cluster.add(groupId, command, followers, lane),
-    propose: (groupId, command) =>
-      isRefused(command) ? replyOf('replaced') : cluster.propose(groupId, command),
+      findRefusal(command) ?? cluster.add(groupId, command, followers, lane),
+    propose(groupId, command) {
+      const refusal = findRefusal(command)
+      return refusal === undefined ? cluster.propose(groupId, command) : replyOf(refusal)
+    },
     read: (read, args) => cluster.read(read, args),
     groupOf: (auctionId) => cluster.groupOf(auctionId),
     subscribe: (groupId, listener, onGap) => cluster.subscribe(groupId, listener, onGap),
