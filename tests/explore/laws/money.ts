@@ -128,7 +128,14 @@ export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
     const isDue = invoice !== undefined && body.amount <= -invoice.balance && body.paymentId === undefined
     const charges = invoice && listReal(listOwn(before, invoice)).filter(({ kind }) => kind === 'payment')
     const isHeld = isDue && charges.length === 1 && body.amount <= sumAtStripe(scene, invoice.bidderId)
-    if (isHeld && actor === 'olga' && body.method === 'card' && hasOnlyCardMoney(before, invoice))
+    const isWellFormed = !code.startsWith('field_invalid')
+    if (
+      isHeld &&
+      isWellFormed &&
+      actor === 'olga' &&
+      body.method === 'card' &&
+      hasOnlyCardMoney(before, invoice)
+    )
       yield [
         'card money can go back to its card',
         `refunding ${body.amount} that is due on ${invoice.id} got ${code}`,

@@ -183,7 +183,8 @@ export class Story {
         : stage.operate(played, this.#view)
     const { fault } = move
     stage.beginMove(move)
-    if (fault === undefined) return await play().then(() => undefined)
+    // Only its response tells the observer which paddles a merge has joined.
+    if (fault === undefined || move.name === 'mergePaddles') return await play().then(() => undefined)
     if (fault.kind === 'backup') return await this.#raceBackup(move, play)
 
     let hasFailed = false
