@@ -650,6 +650,22 @@ it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and 
   expect([ana.subjects().length, listed.subjects()]).toEqual([4, []])
 })
 
+it('UNDO6: both partners hear of a new price', async () => {
+  const [ana, partner] = [await addPerson(), await addPerson()]
+  const { lot, sale } = await openSale([ana, partner])
+  await operate(`${sale}/links`, { bidderId: ana.id, withId: partner.id })
+  await untilOutboxEmpty()
+  await house.ask('/bids', { token: ana.token, body: { auctionId: lot, amount: 1_000 } })
+  await operate(`/auctions/${lot}/close`, {})
+  await ana.next(/^You won/)
+  const { body } = await house.ask(`${sale}/purchases`, { token: house.operatorToken })
+  const [{ id }] = body['purchases'] as [{ id: string }]
+  await operate(`/purchases/${id}/correction`, { bidderId: partner.id, price: 77, reason: 'A slip' })
+  await expect
+    .poll(() => smtp.messages.filter(({ to }) => to === ana.email).at(-1)?.text, { timeout: 60_000 })
+    .toContain('$0.77')
+})
+
 it('RECORD3: both addresses are told when staff join two paddles, or merge two records', async () => {
   const people = []
   for (const buyerId of ['p'.repeat(20), 'q'.repeat(20)])

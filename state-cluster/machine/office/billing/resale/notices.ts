@@ -3,6 +3,7 @@ import { flag, id, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, OutboxKind } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
+import { listPeopleOf } from '../../../engine/auctions/sales/party.ts'
 import type { Book, BookPart, Purchase } from '../book.ts'
 import { bookEvent } from '../events.ts'
 
@@ -68,6 +69,8 @@ export function correctWinNotice(
 ): void {
   const { auctions, group } = context.state
   const auction = group.has('corrections') ? auctions.get(auctionId) : undefined
-  if (auction !== undefined && !isWinHeld(book, { auctionId, bidderId }))
-    queueNotice(context, kind, auction, bidderId, { price })
+  if (auction === undefined || isWinHeld(book, { auctionId, bidderId })) return
+  // Everybody who shares the paddle was told of the win.
+  const told = group.has('own_records') ? listPeopleOf(context.state, auction, bidderId) : [bidderId]
+  for (const recipient of told) queueNotice(context, kind, auction, recipient, { price })
 }

@@ -11,6 +11,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { carryDiscount } from '../invoices/carry.ts'
 import { inheritTerms } from '../invoices/inherit.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
+import { findPayerId } from '../shared-bills.ts'
 import { refuseOffered } from './admission.ts'
 import { correctWinNotice, isWinHeld, sendWinNotice, setWinHeld } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded } from './offers.ts'
@@ -60,7 +61,13 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   if (replaced !== undefined && resale.isMerge) inheritTerms(context, book, replaced, purchase, by)
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
   if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
-  if (keepsLot && replaced.price !== price) correctWinNotice(context, book, 'WIN_REPRICED', purchase)
+  // Somebody whose partner becomes the buyer has still won.
+  const staysWon =
+    keepsLot ||
+    (replaced !== undefined &&
+      context.state.group.has('own_records') &&
+      findPayerId(book, replaced.bidderId) === findPayerId(book, bidderId))
+  if (staysWon && replaced.price !== price) correctWinNotice(context, book, 'WIN_REPRICED', purchase)
   // A hold follows a merged purchase, so that the win is announced when staff confirm it.
   if (replaced && resale.isMerge && context.state.group.has('own_records') && isWinHeld(book, replaced)) {
     setWinHeld(context, book, purchase, true)
