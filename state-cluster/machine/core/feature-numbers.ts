@@ -70,4 +70,6 @@ export const featureNumbers = {
   own_records: 29,
   /** The group decides in its log which command to set aside, and failing background work is parked. */
   agreed_incidents: 30,
+  /** A new date moves a whole sale by local time, and two guests' paddles can be swapped. */
+  moved_dates: 31,
 } as const satisfies Readonly<Record<string, number>>
