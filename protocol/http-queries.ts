@@ -22,6 +22,7 @@ import {
 } from './limits.ts'
 import { cardsMax, readLotRanges } from './lot-ranges.ts'
 import { lotNumberShape } from './lots.ts'
+import { officeSearchQuery } from './office-search.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
@@ -207,6 +208,7 @@ export const httpQueries = {
       .describe('Instead of `q`: this buyer'),
   }),
   door: doorQuery,
+  officeSearch: officeSearchQuery,
   till: z.object({
     day: word(/^[2-8]\d{3}-\d\d-\d\d$/, 'must be a date such as 2027-03-06')
       .exactOptional()

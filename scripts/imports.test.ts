@@ -172,6 +172,7 @@ const practiceExits = {
   ],
   'invoice numbers': [`${machine}/office/billing/invoices/series.ts`],
   'public lists': ['server/engine/auctions/auction-lists.ts', 'server/office/sales/routes.ts'],
+  search: ['server/office/search/routes.ts'],
   'the practice mark': [
     'server/office/billing/documents/print.ts',
     'server/office/billing/letters/routes.ts',

@@ -33,6 +33,7 @@ import { personalDataOperations } from './personal-data.ts'
 import { reportOperations } from './reports.ts'
 import { resaleOperations } from './resale.ts'
 import { saleOperations } from './sales.ts'
+import { searchOperations } from './search.ts'
 import { setupOperations } from './setup.ts'
 import { signInOperations } from './sign-in.ts'
 
@@ -48,6 +49,7 @@ type Groups = {
   readonly consignors: typeof consignorOperations
   readonly invoices: typeof invoiceOperations
   readonly customers: typeof customerOperations
+  readonly search: typeof searchOperations
   readonly cards: typeof cardOperations
   readonly 'payment-problems': typeof paymentProblemOperations
   readonly guests: typeof guestOperations
@@ -87,6 +89,7 @@ export const operationGroups: Groups = {
   consignors: consignorOperations,
   invoices: invoiceOperations,
   customers: customerOperations,
+  search: searchOperations,
   cards: cardOperations,
   'payment-problems': paymentProblemOperations,
   guests: guestOperations,

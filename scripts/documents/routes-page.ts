@@ -15,6 +15,7 @@ const headings: Readonly<Record<keyof typeof operationGroups, string>> = {
   links: 'Linked people',
   marketplace: 'Marketplace',
   customers: 'Customer accounts',
+  search: 'Search',
   'payment-problems': 'Payment problems',
   door: 'Check-in and self-checkout',
   giving: 'Donations, fixed-price items and printed papers',

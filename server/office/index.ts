@@ -25,6 +25,7 @@ import { pictureHandlers } from './pictures/routes.ts'
 import { platformHandlers } from './platforms/routes.ts'
 import { reportHandlers, type SearchLogs } from './reports/routes.ts'
 import { sales } from './sales/feature.ts'
+import { searchHandlers } from './search/routes.ts'
 import { readinessHandlers } from './setup/readiness.ts'
 import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
 import { unfinishedWorkHandlers } from './unfinished-work.ts'
@@ -78,6 +79,7 @@ export const officeFeatures = [
   { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller)] },
   { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
   { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers, unfinishedWorkHandlers] },
+  { routes: [searchHandlers] },
   { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)] },
 ] as const satisfies readonly Feature<OfficeContext>[]
 

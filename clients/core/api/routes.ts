@@ -155,6 +155,7 @@ export const routes: Readonly<Record<string, Route>> = {
   payCustomerAccount: ['POST', '/people/:id/account/payments', 'json'],
   setOff: ['POST', '/people/:id/account/set-offs', 'json'],
   undoCustomerTransfer: ['POST', '/people/:id/account/transfers/:transferId/undo', 'json'],
+  searchOffice: ['GET', '/search', 'json'],
   openCardCheckout: ['POST', '/invoices/:id/card-checkout', 'json'],
   checkCardPayment: ['POST', '/invoices/:id/card-check', 'json'],
   chargeInvoice: ['POST', '/invoices/:id/charge', 'json'],

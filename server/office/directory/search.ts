@@ -37,7 +37,7 @@ export interface Query {
   readonly isPaddleOnly: boolean
 }
 
-function parseQuery(given: string): Query {
+export function parseQuery(given: string): Query {
   const text = given.trim()
   const [, sign, digits] = /^(#\s*)?(\d{1,6})$/.exec(text) ?? []
   if (digits === undefined) return { text, paddle: undefined, isPaddleOnly: false }

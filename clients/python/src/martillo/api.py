@@ -618,6 +618,10 @@ class Api:
         """Takes back a payment or a set-off in all its sales."""
         return cast(models.PayCustomerAccountResponse, await self._house.request("POST", path_of("people", id, "account", "transfers", transfer_id, "undo"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
+    async def search_office(self, *, q: str | None = None, sale_id: str | None = None) -> models.SearchOfficeResponse:
+        """Finds people, paddles, lots and invoices in all sales that the caller works on."""
+        return cast(models.SearchOfficeResponse, await self._house.request("GET", path_of("search"), result="json", query={"q": q, "saleId": sale_id}))
+
     async def open_card_checkout(self, id: str, body: models.OpenCardCheckoutRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CardPageBody:
         """Returns Stripe's page on which the balance of an invoice can be paid."""
         return cast(models.CardPageBody, await self._house.request("POST", path_of("invoices", id, "card-checkout"), result="json", body=body or {}, key=idempotency_key, headers=headers))

@@ -2339,6 +2339,34 @@ UndoCustomerTransferRequest = TypedDict("UndoCustomerTransferRequest", {
     "bounced": "NotRequired[bool]",
 })
 
+_SearchOfficeResponse_people_sale = TypedDict("_SearchOfficeResponse_people_sale", {
+    "id": "str",
+    "title": "str",
+    "permissions": "list[str]",
+})
+
+_SearchOfficeResponse_people = TypedDict("_SearchOfficeResponse_people", {
+    "id": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "paddle": "NotRequired[int]",
+    "sale": "NotRequired[_SearchOfficeResponse_people_sale]",
+})
+
+_SearchOfficeResponse_lots = TypedDict("_SearchOfficeResponse_lots", {
+    "id": "str",
+    "lot": "str",
+    "title": "str",
+    "sale": "_SearchOfficeResponse_people_sale",
+})
+
+SearchOfficeResponse = TypedDict("SearchOfficeResponse", {
+    "invoices": "list[InvoiceBody]",
+    "people": "list[_SearchOfficeResponse_people]",
+    "lots": "list[_SearchOfficeResponse_lots]",
+    "hasMore": "bool",
+})
+
 OpenCardCheckoutRequest = TypedDict("OpenCardCheckoutRequest", {
     "returnTo": "NotRequired[str]",
     "wholeBill": "NotRequired[bool]",

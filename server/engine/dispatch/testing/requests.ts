@@ -164,6 +164,7 @@ const special: Readonly<Record<string, Describe>> = {
   addInvoiceLine: withBody({ kind: 'shipping' }),
   'checkSavedCard of a bidder': withBody({ bidderId: 'buyer' }),
   resolvePaymentProblem: withBody({ action: 'dismiss' }),
+  searchOffice: withQuery('q=1'),
   'listPeople in a sale': async (scene) => ({ query: `saleId=${await scene.sale()}` }),
   chooseAccount: withBody({ proof: 'forged', id: 'buyer' }),
   previewInvitation: withBody({ invitation: 'forged' }),
