@@ -808,9 +808,9 @@ describe('failures behind the edge', () => {
     const answer = await house.ask('/auctions')
     expectProblem(answer, 500, 'internal')
     expect(answer.text).not.toContain('secret')
-    // The look for revoked tokens may meet the same fault.
+    // Background jobs may meet the same fault, and log it under their own names.
     const logged = house.logLines.filter((line) => line.includes('handler_failed'))
-    expect(logged.filter((line) => !line.includes('revocations'))).toHaveLength(1)
+    expect(logged.filter((line) => line.includes('"where":"http"'))).toHaveLength(1)
     house.cluster.readFailure = undefined
     expect((await house.ask('/auctions')).status).toBe(200)
   })
