@@ -12,6 +12,9 @@ export const organisation = signal<Organisation | undefined>(undefined)
 /** An auction house has consignors, and no donors. */
 export const isSaleroom = (): boolean => organisation.value?.kind === 'saleroom'
 
+/** A charity is shown premiums, tax and consignors only when it asks for them. */
+export const isCharity = (): boolean => organisation.value?.kind === 'charity'
+
 /** The address that guests use, if one is configured. The organiser's own browser may be on `localhost`. */
 export const publicUrl = signal<string | undefined>(undefined)
 

@@ -8,8 +8,8 @@ const key = 'martillo.rehearsal'
 /** Call on each navigation. Returns whether the page shows a practice sale. */
 export function followRehearsal(route: Route): boolean {
   if (!['bids', 'account', 'watching'].includes(route.page)) {
-    const { id, saleId = id } = route as { readonly id?: string; readonly saleId?: string }
-    if (isPractice(saleId)) sessionStore.setItem(key, saleId?.split(':')[0] ?? '')
+    const id = 'id' in route ? route.id : undefined
+    if (isPractice(id)) sessionStore.setItem(key, id?.split(':')[0] ?? '')
     else sessionStore.removeItem(key)
   }
   return Boolean(sessionStore.getItem(key))

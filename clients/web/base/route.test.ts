@@ -25,6 +25,11 @@ describe('addresses inside the page', () => {
     ['#/invoice/k7q2.i1', { page: 'invoice', id: 'k7q2.i1' }],
     ['#/manage/k7q2/checkout', { page: 'manage', id: 'k7q2', section: 'checkout' }],
     ['#/manage/k7q2/nonsense', { page: 'manage', id: 'k7q2' }],
+    ['#/office/people/k7q2', { page: 'manage', id: 'k7q2', section: 'guests' }],
+    ['#/office/guests/k7q2', { page: 'manage', id: 'k7q2', section: 'guests' }],
+    ['#/office/lots/k7q2', { page: 'manage', id: 'k7q2', section: 'catalogue' }],
+    ['#/office/publish/k7q2', { page: 'manage', id: 'k7q2' }],
+    ['#/office/lots', { page: 'office' }],
     ['#/office/consignors', { page: 'office', section: 'consignors' }],
     ['#/elsewhere', { page: 'list', filter: { status: 'open' } }],
   ])('%j is %j', (hash, route) => {

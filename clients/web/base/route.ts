@@ -8,15 +8,11 @@
  *   #/markets                   all books      #/book/ID      one book
  *   #/order/ID                  what follows a sale    #/logs, #/reports   for operators
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
- *   #/office, #/house           back office        #/manage/ID    one sale in it
- *   #/office/people[/SALE], #/office/staff, #/office/organisation, #/office/consignors, #/office/setup, #/office/ready, #/office/cluster
- *   #/office/balances[/PERSON]  debtors, or one customer's account
- *   #/manage/SALE/checkout, #/manage/SALE/invoices, #/manage/SALE/settlement
- *   #/manage/SALE/giving, #/manage/SALE/print    #/projector/SALE   the total raised, for the room
- *   #/manage/SALE/jobs, #/manage/SALE/history, #/manage/SALE/evening, #/manage/SALE/door
+ *   #/office                    the office's sales #/manage/SALE  one sale's overview
+ *   #/office/SECTION, #/house   its other pages    #/manage/SALE/SECTION   that sale's other pages
+ *   #/office/balances/PERSON    a customer's account       #/projector/SALE   the total raised, for the room
  *   #/invoice/ID                a buyer's invoice  #/manage/ID/invoice   the same invoice for staff
- *   #/card/SALE                 saves a card       #/office/payments     the payment problems
- *   #/office/welcome, new-sale, lots/SALE, guests/SALE, publish/SALE     the guided first run
+ *   #/card/SALE                 saves a card
  *   #/bids                      the reader's bids
  *   #/watching                  the watch list     #/edit/ID      edits a lot or an auction
  */
@@ -34,7 +30,6 @@ export interface ListFilter {
   readonly currency?: string
 }
 
-export const firstRunSteps = ['welcome', 'new-sale', 'lots', 'guests', 'publish'] as const
 const officeSections = [
   'marketplace',
   'people',
@@ -46,9 +41,14 @@ const officeSections = [
   'consignors',
   'balances',
   'payments',
-  ...firstRunSteps,
+  'exports',
+  'welcome',
+  'new-sale',
 ] as const
 const manageSections = [
+  'catalogue',
+  'guests',
+  'results',
   'checkout',
   'invoices',
   'letters',
@@ -62,6 +62,18 @@ const manageSections = [
   'history',
 ] as const
 
+export type OfficeSection = (typeof officeSections)[number]
+export type SaleSection = (typeof manageSections)[number]
+
+/** Bookmarks may hold `#/office/NAME/SALE`. Each name leads to this section of the sale, or else to its overview. */
+const movedSections = new Map<string | undefined, SaleSection | undefined>([
+  ['people', 'guests'],
+  ['guests', 'guests'],
+  ['lots', 'catalogue'],
+  ['publish', undefined],
+  ['welcome', undefined],
+])
+
 export type Route =
   | { readonly page: 'list'; readonly filter: ListFilter }
   | { readonly page: 'auction'; readonly id: string }
@@ -70,13 +82,8 @@ export type Route =
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room' | 'projector'; readonly id: string }
   | { readonly page: 'sell' | 'watching' | 'house' | 'bids' }
-  | {
-      readonly page: 'office'
-      readonly section?: (typeof officeSections)[number]
-      readonly saleId?: string
-      readonly personId?: string
-    }
-  | { readonly page: 'manage'; readonly id: string; readonly section?: (typeof manageSections)[number] }
+  | { readonly page: 'office'; readonly section?: OfficeSection; readonly personId?: string }
+  | { readonly page: 'manage'; readonly id: string; readonly section?: SaleSection }
   | { readonly page: 'edit' | 'invoice' | 'card'; readonly id: string }
   | { readonly page: 'logs' | 'reports' }
   | { readonly page: 'account' }
@@ -101,17 +108,7 @@ const withId = [
   'invoice',
   'card',
 ] as const
-const withoutId = [
-  'sales',
-  'markets',
-  'sell',
-  'account',
-  'bids',
-  'watching',
-  'office',
-  'house',
-  'verify',
-] as const
+const withoutId = ['sales', 'markets', 'sell', 'account', 'bids', 'watching', 'house', 'verify'] as const
 
 const tagLengthMax = 64
 
@@ -130,11 +127,7 @@ export function routeOf(hash: string): Route {
   const parts = path.split('/').filter((part) => part !== '')
   const [page] = parts
   if (page === 'logs' || page === 'reports') return { page }
-  const section = officeSections.find((one) => one === parts[1])
-  if (page === 'office' && section !== undefined) {
-    const id = decoded(parts[2] ?? '')
-    return { page, section, ...(isId(id) && { [section === 'balances' ? 'personId' : 'saleId']: id }) }
-  }
+  if (page === 'office') return readOfficeRoute(parts[1], decoded(parts[2] ?? ''))
   const named = withId.find((one) => one === page)
   if (named !== undefined) {
     const id = decoded(parts[1] ?? '')
@@ -147,11 +140,24 @@ export function routeOf(hash: string): Route {
   return { page: 'list', filter: filterOf(new URLSearchParams(query)) }
 }
 
+function readOfficeRoute(name: string | undefined, id: string): Route {
+  if (isId(id) && movedSections.has(name)) {
+    const section = movedSections.get(name)
+    return { page: 'manage', id, ...(section && { section }) }
+  }
+  const section = officeSections.find((one) => one === name)
+  return {
+    page: 'office',
+    ...(section && { section }),
+    ...(section === 'balances' && isId(id) && { personId: id }),
+  }
+}
+
 export function hashOf(route: Route): string {
   if ('id' in route)
     return `#/${route.page}/${encodeURIComponent(route.id)}${'section' in route ? `/${route.section}` : ''}`
   if (route.page === 'office' && route.section !== undefined) {
-    const id = route.saleId ?? route.personId
+    const id = route.personId
     return `#/office/${route.section}${id === undefined ? '' : `/${encodeURIComponent(id)}`}`
   }
   if (route.page !== 'list') return `#/${route.page}`

@@ -88,7 +88,10 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
           >
             {t`Saleroom display`}
           </a>
-          <a class="button button-quiet" href={hashOf({ page: 'manage', id: sale.id })}>{t`Catalogue`}</a>
+          <a
+            class="button button-quiet"
+            href={hashOf({ page: 'manage', id: sale.id })}
+          >{t`Manage this sale`}</a>
         </nav>
       </header>
       {tab.value === 'console' && <Console sale={sale} rostrum={rostrum} results={results} clerk={clerk} />}

@@ -4,17 +4,17 @@ import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { usesOffice } from '../base/identity.ts'
-import { firstRunSteps, type Route } from '../base/route.ts'
+import type { Route, SaleSection } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLoad } from '../base/ui/load.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
-import { Link, OfficeTabs, PageHead, useIsOperator } from '../staff/parts.tsx'
+import { Link, PageHead, useIsOperator } from '../staff/parts.tsx'
 import { FeaturesOff, UpgradeNotice } from '../staff/upgrade-notice.tsx'
 import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
 import { CardsOn } from './cards/state.ts'
+import { CataloguePage } from './catalogue/catalogue-page.tsx'
 import { EditPage } from './catalogue/lot-editor.tsx'
-import { SalePage } from './catalogue/sale-page.tsx'
 import { SalesPage } from './catalogue/sales-page.tsx'
 import { CheckoutPage } from './checkout/checkout-page.tsx'
 import { InvoicesPage } from './checkout/invoices-page.tsx'
@@ -24,54 +24,54 @@ import { CustomerPage } from './customers/customer-page.tsx'
 import { DoorPage } from './door/door-page.tsx'
 import { DrillNotice } from './drill-notice.tsx'
 import { EveningPage } from './evening/evening-page.tsx'
+import { OfficeMenu } from './frame/office-menu.tsx'
+import { salePageNames } from './frame/sale-frame.tsx'
 import { GivingPage } from './giving/giving-page.tsx'
 import { PrintPage } from './giving/print-page.tsx'
 import { AdministrationPage } from './house/administration-page.tsx'
 import { ClusterPage } from './house/cluster-page.tsx'
 import { IncidentsNotice } from './incidents-notice.tsx'
 import { HistoryPage } from './jobs/history-page.tsx'
-import { JobsPage } from './jobs/jobs-page.tsx'
 import { SaleAccess } from './jobs/sale-access.tsx'
+import { SaleStaffPage, StaffPage } from './jobs/staff-page.tsx'
 import { LettersPage } from './letters/letters-page.tsx'
 import { LimitsNotice } from './limits-notice.tsx'
 import { MarketplacePage } from './marketplace/marketplace-page.tsx'
 import { OrganisationPage } from './organisation-page.tsx'
+import { OverviewPage } from './overview/overview-page.tsx'
+import { GuestsPage } from './people/guests-page.tsx'
 import { PeoplePage } from './people/people-page.tsx'
+import { OfficeSearch } from './search/office-search.tsx'
+import { ExportsPage } from './settlement/accounts.tsx'
 import { ConsignorsPage } from './settlement/consignors-page.tsx'
+import { ResultsPage } from './settlement/results-page.tsx'
 import { SettlementPage } from './settlement/settlement-page.tsx'
 import { ReadinessNotice, ReadyPage } from './setup/readiness.tsx'
 import { SetupPage } from './setup/setup-page.tsx'
-import { FirstRun } from './site/first-run.tsx'
-import { StaffPage } from './staff-page.tsx'
+import { NewSalePage, WelcomePage } from './site/first-run.tsx'
 import { UnfinishedWorkNotice } from './unfinished-work-notice.tsx'
 
 const titles: Readonly<Record<string, string>> = {
+  ...salePageNames,
+  manage: salePageNames.overview,
   people: t`People`,
   staff: t`Staff`,
-  setup: t`Setup`,
+  setup: t`E-mail, cards and backup`,
   ready: t`Ready for guests?`,
   cluster: t`Cluster`,
   organisation: t`Organisation`,
   consignors: t`Consignors`,
   marketplace: t`Marketplace`,
-  evening: t`Run the sale`,
   balances: t`Balances`,
-  giving: t`Giving`,
-  door: t`Check-in`,
-  print: t`Print`,
-  jobs: t`Jobs`,
-  history: t`History`,
-  checkout: t`Checkout`,
-  invoices: t`Invoices`,
-  letters: t`Letters`,
+  exports: t`Exports`,
   invoice: t`Invoice`,
-  settlement: t`Settlement`,
   payments: t`Payment problems`,
 }
 const featureOfPage: Readonly<Record<string, string>> = {
   people: 'people',
   staff: 'people',
   consignors: 'invoices',
+  exports: 'invoices',
   marketplace: 'customer_accounts',
   evening: 'whole_gala',
   giving: 'sale_day',
@@ -83,22 +83,12 @@ const featureOfPage: Readonly<Record<string, string>> = {
   invoice: 'invoices',
   settlement: 'invoices',
 }
-const operatorPages: readonly string[] = [
-  'house',
-  'staff',
-  'organisation',
-  'welcome',
-  'setup',
-  'ready',
-  'cluster',
-]
-
-const stepOf = (route: Route) => firstRunSteps.find((step) => step === pageName(route))
+const operatorPages: readonly string[] = ['house', 'organisation', 'welcome', 'setup', 'ready', 'cluster']
 
 const pageName = (route: Route): string => ('section' in route && route.section) || route.page
 
 export function Office({ route }: { readonly route: Route }): JSX.Element {
-  useTitle(titles[pageName(route)] ?? t`Back office`)
+  useTitle(titles[pageName(route)] ?? t`Office`)
   const { http, identity } = useApp()
   const methods = useLoad(() => http.signInMethods())
   const featuresOff = methods.data?.featuresOff ?? []
@@ -107,7 +97,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
   if (!(operatorPages.includes(pageName(route)) ? isOperator : usesOffice(identity)))
     return (
       <section class="page stack">
-        <PageHead title={t`Back office`} />
+        <PageHead title={t`Office`} />
         <div class="empty">
           <p>{t`You do not have access to this page. Ask the operator for a sign-in link.`}</p>
           <Link to={{ page: 'account' }} label={t`Sign in`} />
@@ -116,7 +106,13 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
     )
   return (
     <section class="page stack">
-      {stepOf(route) === undefined && <OfficeTabs current={pageName(route)} />}
+      {route.page === 'manage' ? (
+        <div class="office-bar">
+          <OfficeSearch />
+        </div>
+      ) : (
+        <OfficeMenu current={pageName(route)} />
+      )}
       {methods.data?.drill === true && (
         <DrillNotice isReplaced={methods.data.replaced === true} onEnded={methods.reload} />
       )}
@@ -141,18 +137,21 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
   if (route.page === 'manage')
     return (
       <SaleAccess id={route.id} section={route.section}>
-        <ManagePage id={route.id} section={route.section} />
+        {(id, section) => <ManagePage id={id as SaleId} section={section} />}
       </SaleAccess>
     )
   if (route.page === 'edit') return <EditPage id={route.id as AuctionId} />
   if (route.page === 'office' && route.personId)
     return <CustomerPage key={route.personId} personId={route.personId} />
-  const step = stepOf(route)
-  if (step && route.page === 'office')
-    return <FirstRun step={step} saleId={route.saleId as SaleId | undefined} />
   switch (pageName(route)) {
     case 'people':
-      return <PeoplePage saleId={(route.page === 'office' && route.saleId) || ''} />
+      return <PeoplePage />
+    case 'welcome':
+      return <WelcomePage />
+    case 'new-sale':
+      return <NewSalePage />
+    case 'exports':
+      return <ExportsPage />
     case 'consignors':
       return <ConsignorsPage />
     case 'marketplace':
@@ -182,18 +181,24 @@ function ManagePage({
   id,
   section,
 }: {
-  readonly id: string
-  readonly section: string | undefined
+  readonly id: SaleId
+  readonly section: SaleSection | undefined
 }): JSX.Element {
   switch (section) {
     case 'jobs':
-      return <JobsPage saleId={id} />
+      return <SaleStaffPage saleId={id} />
+    case 'catalogue':
+      return <CataloguePage saleId={id} />
+    case 'guests':
+      return <GuestsPage saleId={id} />
+    case 'results':
+      return <ResultsPage saleId={id} />
     case 'history':
       return <HistoryPage saleId={id} />
     case 'door':
-      return <DoorPage saleId={id as SaleId} />
+      return <DoorPage saleId={id} />
     case 'evening':
-      return <EveningPage saleId={id as SaleId} />
+      return <EveningPage saleId={id} />
     case 'giving':
       return <GivingPage saleId={id} />
     case 'print':
@@ -205,10 +210,10 @@ function ManagePage({
     case 'letters':
       return <LettersPage saleId={id} />
     case 'settlement':
-      return <SettlementPage id={id as SaleId} />
+      return <SettlementPage id={id} />
     case 'invoice':
       return <StaffInvoicePage id={id} />
     default:
-      return <SalePage id={id as SaleId} />
+      return <OverviewPage saleId={id} />
   }
 }

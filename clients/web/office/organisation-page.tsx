@@ -3,13 +3,15 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../protocol/http-answers.ts'
 import type { ContactField } from '../../../protocol/organisation.ts'
+import { isCharity } from '../base/organisation.ts'
+import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { PageHead, Panel } from '../staff/parts.tsx'
 import { MailPanel } from './mail-panel.tsx'
-import { SiteFields, useSite } from './site/site-fields.tsx'
+import { LookFields, SiteFields, useSite } from './site/site-fields.tsx'
 
 export function OrganisationPage(): JSX.Element {
   const { http } = useApp()
@@ -17,12 +19,19 @@ export function OrganisationPage(): JSX.Element {
   return (
     <>
       <PageHead title={t`Organisation`} />
-      <Panel title={t`Settings`}>
+      <Panel title={t`Details`}>
         <Loaded from={house}>
           {({ settings }) => <SettingsForm settings={settings} onSaved={house.reload} />}
         </Loaded>
       </Panel>
       <MailPanel />
+      {isCharity() && (
+        <p class="hint">
+          <a
+            href={hashOf({ page: 'office', section: 'consignors' })}
+          >{t`Do you sell lots for others, and pay them a share?`}</a>
+        </p>
+      )}
     </>
   )
 }
@@ -66,6 +75,7 @@ function SettingsForm({
   return (
     <Form submit={t`Save`} onSubmit={save}>
       <SiteFields site={site} />
+      <LookFields site={site} />
       <div class="field-pair">
         <TextField label={t`Address on invoices`} name="address" value={address} rows={4} />
         <TextField

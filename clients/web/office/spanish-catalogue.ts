@@ -75,8 +75,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'No lot matches this search.': 'Ningún lote coincide con esta búsqueda.',
   Notes: 'Notas',
   'One former owner on each line.': 'Un dueño anterior en cada línea.',
-  'Only staff can see this sale. Add the lots, preview them, and then publish.':
-    'Solo el personal puede ver este remate. Añade los lotes, revisa la vista previa y luego publícalo.',
   'Other private fields': 'Otros campos privados',
   'Pictures are still being uploaded. Try again in a moment.':
     'Aún se están subiendo fotos. Inténtalo de nuevo en un momento.',
@@ -145,6 +143,4 @@ export const spanish: Readonly<Record<string, string>> = {
   'The new features are on.': 'Las funciones nuevas están activadas.',
   'Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.':
     'Hasta que termine la actualización, una venta nueva es pública de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
-  'To correct the buyer, the price or the fair market value, press “Change” beside this lot under “Results”.':
-    'Para corregir el comprador, el precio o el valor de mercado, pulsa «Cambiar» junto a este lote en «Resultados».',
 }

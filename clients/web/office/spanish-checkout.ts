@@ -3,7 +3,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Checkout: 'Caja',
   Consignors: 'Consignantes',
   Invoices: 'Facturas',
-  Settlement: 'Liquidación',
   'This sale': 'Este remate',
   'Checkout, invoices and settlement are still off.':
     'La caja, las facturas y la liquidación siguen desactivadas.',

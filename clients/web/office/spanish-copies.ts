@@ -79,6 +79,4 @@ export const spanish: Readonly<Record<string, string>> = {
   'No underbidder is known. Enter the buyer and the price.':
     'No se conoce otro postor. Escribe el comprador y el precio.',
   'Take the rates from': 'Tomar las tarifas de',
-  'Its amounts, increments and conditions are filled in below.':
-    'Sus importes, incrementos y condiciones figuran abajo.',
 }

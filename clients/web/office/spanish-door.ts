@@ -66,8 +66,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'For all of one guest’s pledges together. Default: {0}.':
     'Para la suma de las aportaciones de un invitado. Por defecto: {0}.',
   'Also refuse implausible bids': 'Rechazar también las pujas inverosímiles',
-  'These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list of paddles.':
-    'Son saltos por encima de ese importe y de diez veces la puja inicial. Para permitir uno, fija el límite de ese invitado en la lista de paletas.',
   'Guests who pay on their phones': 'Invitados que pagan desde el teléfono',
   'Enter at most {0}%.': 'Escribe como máximo un {0} %.',
   'Card fee (%)': 'Comisión de la tarjeta (%)',

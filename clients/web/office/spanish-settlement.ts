@@ -82,7 +82,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Para una persona que se registró dos veces. Todas sus compras pasan a una sola paleta.',
   'For a couple, link the two people under Paddles instead.':
     'Si son una pareja, vincula a las dos personas en Paletas.',
-  'Go to results': 'Ir a los resultados',
   'Hammer total': 'Total rematado',
   'Hours of bidding': 'Horas para pujar',
   'Hours to accept': 'Horas para aceptar',
@@ -129,8 +128,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Premium, tax and fees are added.': 'Se suman la comisión, los impuestos y los cargos.',
   Purchases: 'Compras',
   'Purchases moved to paddle {0}: {1}.': 'Compras pasadas a la paleta {0}: {1}.',
-  'Purchases with unknown charges: {0}. Enter their charges under Results, on the Catalogue tab.':
-    'Compras con cargos desconocidos: {0}. Escribe sus cargos en Resultados, en la pestaña Catálogo.',
   Quantity: 'Cantidad',
   'Quantity: {0}': 'Cantidad: {0}',
   Received: 'Cobrado',
@@ -219,7 +216,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Podrás liquidar cuando terminen todos los lotes. Faltan: {0}.',
   'Lots not yet called: {0}. Their absentee bids count, so enter any paper results first.':
     'Lotes que aún no han salido: {0}. Sus pujas anticipadas cuentan, así que introduce antes los resultados en papel.',
-  'Go to paddles': 'Ir a las paletas',
   'This sale has not started. Open its first lot at the desk.':
     'Esta subasta no ha empezado. Abre su primer lote en la mesa.',
   'The lot gets a new number, and waits until you open it at the desk.':

@@ -4,7 +4,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esta versión tiene funciones y correcciones nuevas pendientes de activar.',
   'To create a key, open this page over HTTPS, or at 127.0.0.1 on the server itself.':
     'Para crear una clave, abre esta página por HTTPS, o en 127.0.0.1 en el propio servidor.',
-  Setup: 'Configuración',
   'Ready for guests?': '¿Listo para los invitados?',
   'Set up e-mail': 'Configurar el correo',
   'Send anyway': 'Enviar de todos modos',

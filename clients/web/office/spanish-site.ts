@@ -12,25 +12,12 @@ export const spanish: Readonly<Record<string, string>> = {
     'Se usa en botones y enlaces, más oscuro o más claro donde el texto no se leería bien.',
   'For new sales.': 'Para las subastas nuevas.',
   'Set up your first sale': 'Prepara tu primera subasta',
-  'Five short steps: your organisation, the kind of sale, lots, guests and publishing. You can change everything later.':
-    'Cinco pasos cortos: tu organización, el tipo de subasta, los lotes, los invitados y la publicación. Podrás cambiarlo todo después.',
   'Get started': 'Empezar',
-  'Continue setting up': 'Seguir preparando',
-  '“{0}” is not published yet.': '«{0}» aún no está publicada.',
-  Steps: 'Pasos',
   'Kind of sale': 'Tipo de subasta',
   Guests: 'Invitados',
   'Your organisation': 'Tu organización',
   'Save and continue': 'Guardar y continuar',
-  'Your sale': 'Tu subasta',
-  'This step is optional, because guests can also register on their own phones.':
-    'Este paso es opcional, porque los invitados también pueden registrarse desde su teléfono.',
-  'Ready to publish': 'Lista para publicar',
-  'Your sale is open to guests': 'Tu subasta ya es pública',
   'Guests scan this code, or open the address below.':
     'Los invitados escanean este código o abren la dirección de abajo.',
   'QR code for the sale': 'Código QR de la subasta',
-  'Invite guests': 'Invitar',
-  'Manage the sale': 'Gestionar la subasta',
-  'Our first auction': 'Nuestra primera subasta',
 }

@@ -14,11 +14,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Choose jobs': 'Elegir funciones',
   'Add by account name': 'Añadir por nombre de cuenta',
   'Enter an account name, without spaces.': 'Escribe un nombre de cuenta, sin espacios.',
-  'Everything except reserves and jobs': 'Todo, salvo reservas y funciones',
   'With no job ticked, the person no longer works on this sale.':
     'Sin ninguna función marcada, la persona deja de trabajar en este remate.',
-  'Each person sees only the pages of their jobs. Operators need no job. An operator invites new people under Staff.':
-    'Cada persona ve solo las páginas de sus funciones. Los operadores no necesitan ninguna. Un operador invita a más personas en Personal.',
   'everything, including reserves, consignors and jobs':
     'todo, incluidas las reservas, los consignantes y las funciones',
   'runs the lots from the desk, and enters pledges': 'lleva los lotes desde la mesa y anota compromisos',
@@ -32,8 +29,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sign out every guest who used a QR code from {0}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.':
     '¿Cerrar la sesión de todos los invitados que usaron un código QR de {0}? No se puede deshacer. Quienes hayan pujado necesitarán un código por correo o un código QR de un operador.',
   'Volunteer or clerk': 'Voluntario o asistente',
-  'They can do only the jobs that they get on a sale’s Jobs page.':
-    'Solo puede hacer las funciones que se le asignen en la página Funciones de un remate.',
   'A seller creates and publishes sales of their own, and can have jobs in others.':
     'Un vendedor crea y publica sus propios remates, y puede tener funciones en otros.',
   'An operator can do everything that you can.': 'Un operador puede hacer todo lo que tú puedes.',
@@ -56,8 +51,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The sales that they worked on stay: {0}.': 'Los remates en los que trabajó se conservan: {0}.',
   'A bookkeeper reads all money, and changes nothing.':
     'Un contable consulta todo el dinero y no cambia nada.',
-  'These people can do almost everything. To give somebody one job, such as the door, use the sale’s Jobs page.':
-    'Estas personas pueden hacer casi todo. Para dar a alguien una sola función, como la recepción, usa la página Funciones del remate.',
   Manager: 'Responsable',
   Clerk: 'Secretario',
   Door: 'Recepción',

@@ -141,7 +141,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   )
 }
 
-/** Leads back to where the preview was opened, which may be a step of the guided first run. */
+/** Leads back to where the preview was opened. */
 function DraftNotice({ id }: { readonly id: SaleId }): JSX.Element {
   const { lastOfficePage } = useApp()
   const back = lastOfficePage?.split('/').includes(id) ? lastOfficePage : hashOf({ page: 'manage', id })

@@ -47,6 +47,8 @@ function Logo(): JSX.Element {
 export function Masthead({ app, route }: { readonly app: App; readonly route: Route }): JSX.Element {
   const { http, identity, session } = app
   const isStaff = usesOffice(identity)
+  // The office has menus of its own.
+  const isInOffice = isStaff && ['office', 'house', 'manage', 'edit'].includes(route.page)
   const hasSales = useHas(async () => (await http.sales({ limit: 1 })).sales, route.page)
   const hasMarkets = useHas(async () => (await http.markets()).markets, route.page === 'markets')
   const link = (to: keyof typeof sections, icon: IconName, label: string, more = ''): JSX.Element => (
@@ -68,12 +70,18 @@ export function Masthead({ app, route }: { readonly app: App; readonly route: Ro
       </a>
       <ConnectionSign session={session} />
       <nav class="nav" aria-label={t`Main`}>
-        {link('', 'grid', t`Auctions`, 'nav-home')}
-        {(hasSales || isStaff) && link('sales', 'gavel', t`Sales`)}
-        {hasMarkets && link('markets', 'chart', t`Markets`)}
-        {identity?.roles.includes('bidder') &&
-          !identity.roles.includes('operator') &&
-          link('bids', 'paddle', t`My bids`)}
+        {isInOffice ? (
+          route.page !== 'manage' && link('', 'grid', t`Public site`)
+        ) : (
+          <>
+            {link('', 'grid', t`Auctions`, 'nav-home')}
+            {(hasSales || isStaff) && link('sales', 'gavel', t`Sales`)}
+            {hasMarkets && link('markets', 'chart', t`Markets`)}
+            {identity?.roles.includes('bidder') &&
+              !identity.roles.includes('operator') &&
+              link('bids', 'paddle', t`My bids`)}
+          </>
+        )}
         {isStaff && link('office', 'case', t`Office`)}
         {link('account', 'person', accountLabel, 'account-link')}
       </nav>

@@ -8,6 +8,7 @@ import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
+import { isCharity } from '../base/organisation.ts'
 
 export interface Lot {
   readonly terms: CatalogueEntry
@@ -57,3 +58,9 @@ export const isSellerOrOperator = ({ identity }: App, sellerId: string): boolean
 /** New lots need times of their own, unless the sale has a closing time or an auctioneer closes them. */
 export const needsLotTimes = ({ closesAt, mode }: SaleBody): boolean =>
   closesAt === undefined && mode !== 'live'
+
+/** A charity is shown premiums and tax only in a sale that has some. */
+export const showsTrade = ({ charges }: Pick<SaleBody, 'charges'>): boolean =>
+  !isCharity() ||
+  charges.premium.some(({ basisPoints }) => basisPoints > 0) ||
+  charges.feePerLot + charges.taxBasisPoints + (charges.classes?.length ?? 0) > 0

@@ -1,101 +1,20 @@
 /** The page frame and small components that the office pages share. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { SignInLinkBody } from '../../../protocol/sign-in.ts'
-import { mayCreateSales } from '../base/identity.ts'
 import { hashOf, type Route } from '../base/route.ts'
-import { t } from '../base/text.ts'
+import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { CopyField } from '../base/ui/copy-field.tsx'
-import { useLoad } from '../base/ui/load.tsx'
 import { QrCode } from '../base/ui/qr-code.tsx'
 import { momentInWords } from '../base/words.ts'
-import { loadHeldSales } from './held-sales.ts'
-import { permissionOfSection, useMay } from './permissions.tsx'
 import '../office/office.css'
 
 export { SelectField } from '../base/ui/select-field.tsx'
 
+const currencyNames = new Intl.DisplayNames(language, { type: 'currency' })
+
 export function useIsOperator(): boolean {
   return useApp().identity?.roles.includes('operator') === true
-}
-
-type Tab = readonly [name: string, route: Route, label: string]
-
-interface TabsProps {
-  readonly label: string
-  readonly tabs: readonly Tab[]
-  readonly current: string
-}
-
-function Tabs({ label, tabs, current }: TabsProps): JSX.Element {
-  return (
-    <nav class="office-tabs" aria-label={label}>
-      {tabs.map(([name, route, text]) => (
-        <a key={name} href={hashOf(route)} aria-current={name === current ? 'page' : undefined}>
-          {text}
-        </a>
-      ))}
-    </nav>
-  )
-}
-
-/** Links between the office pages that the reader may use. */
-export function OfficeTabs({ current }: { readonly current: string }): JSX.Element {
-  const tabs: readonly Tab[] = [
-    ['office', { page: 'office' }, t`Sales`],
-    ['people', { page: 'office', section: 'people' }, t`People`],
-    ['consignors', { page: 'office', section: 'consignors' }, t`Consignors`],
-    ['balances', { page: 'office', section: 'balances' }, t`Balances`],
-    ['staff', { page: 'office', section: 'staff' }, t`Staff`],
-    ['organisation', { page: 'office', section: 'organisation' }, t`Organisation`],
-    ['setup', { page: 'office', section: 'setup' }, t`Setup`],
-    ['ready', { page: 'office', section: 'ready' }, t`Ready for guests?`],
-    ['cluster', { page: 'office', section: 'cluster' }, t`Cluster`],
-    ['house', { page: 'house' }, t`Administration`],
-  ]
-  const app = useApp()
-  const isOperator = useIsOperator()
-  const sales = useLoad(async () => (isOperator ? [] : loadHeldSales(app))).data
-  // A seller without a sale is about to create one, and will have every job in it.
-  const holds = (permission: string): boolean =>
-    sales?.length === 0
-      ? mayCreateSales(app.identity)
-      : sales?.some(({ permissions }) => permissions?.includes(permission)) === true
-  const shown: Readonly<Record<string, boolean>> = {
-    office: true,
-    people: holds('paddles.admit'),
-    balances: holds('money.read'),
-    consignors: holds('statements.read'),
-  }
-  return (
-    <Tabs
-      label={t`Back office`}
-      tabs={tabs.filter(([name]) => isOperator || shown[name])}
-      current={current}
-    />
-  )
-}
-
-/** Links between the office pages of one sale. */
-export function SaleTabs({ id, current }: { readonly id: string; readonly current: string }): JSX.Element {
-  const tabs: readonly Tab[] = [
-    ['manage', { page: 'manage', id }, t`Catalogue`],
-    ['evening', { page: 'manage', id, section: 'evening' }, t`Run the sale`],
-    ['print', { page: 'manage', id, section: 'print' }, t`Print`],
-    ['door', { page: 'manage', id, section: 'door' }, t`Check-in`],
-    ['giving', { page: 'manage', id, section: 'giving' }, t`Giving`],
-    ['checkout', { page: 'manage', id, section: 'checkout' }, t`Checkout`],
-    ['invoices', { page: 'manage', id, section: 'invoices' }, t`Invoices`],
-    ['letters', { page: 'manage', id, section: 'letters' }, t`Letters`],
-    ['settlement', { page: 'manage', id, section: 'settlement' }, t`Settlement`],
-    ['jobs', { page: 'manage', id, section: 'jobs' }, t`Jobs`],
-    ['history', { page: 'manage', id, section: 'history' }, t`History`],
-  ]
-  const may = useMay()
-  const shown = tabs.filter(([name]) => may(permissionOfSection(name)))
-  // Readers without Checkout have the till on the sale's first page.
-  if (may('money.read') && !may('payments.record')) shown.unshift(['till', { page: 'manage', id }, t`Till`])
-  return <Tabs label={t`This sale`} tabs={shown} current={current} />
 }
 
 interface Titled {
@@ -129,14 +48,28 @@ export function Panel({ title, children }: Titled): JSX.Element {
   )
 }
 
+/** Folds away what few people need. A form opens it when a field in it is wrong. */
+export function More({ title = t`More options`, children }: Partial<Titled>): JSX.Element {
+  return (
+    <details class="office-more">
+      <summary>{title}</summary>
+      <div class="stack">{children}</div>
+    </details>
+  )
+}
+
 /** Returns the options for choosing a time zone. The browser's list lacks UTC and aliases, so `current` is added. */
 export function listTimeZones(current: string): readonly (readonly [string, string])[] {
   const zones = new Set([current, 'UTC', ...Intl.supportedValuesOf('timeZone')])
   return [...zones].sort().map((zone) => [zone, zone.replaceAll('_', ' ')])
 }
 
+export const nameCurrency = (code: string): string => `${code} · ${currencyNames.of(code)}`
+
 export function listCurrencies(current: string): readonly (readonly [string, string])[] {
-  return [...new Set([current, ...Intl.supportedValuesOf('currency')])].sort().map((code) => [code, code])
+  return [...new Set([current, ...Intl.supportedValuesOf('currency')])]
+    .sort()
+    .map((code) => [code, nameCurrency(code)])
 }
 
 export function CappedWarning({ capped }: { readonly capped?: true }): JSX.Element | undefined {

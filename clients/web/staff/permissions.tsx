@@ -28,6 +28,7 @@ export function Permitted({
 }
 
 const sectionPermissions: Readonly<Record<string, Permission>> = {
+  guests: 'paddles.admit',
   print: 'papers.print',
   door: 'paddles.admit',
   evening: 'lots.call',
@@ -42,5 +43,5 @@ const sectionPermissions: Readonly<Record<string, Permission>> = {
 }
 
 /** A page that is not listed is for those who run the whole sale. */
-export const permissionOfSection = (section = 'manage'): Permission =>
+export const permissionOfSection = (section = 'overview'): Permission =>
   sectionPermissions[section] ?? 'lots.edit'

@@ -5,7 +5,7 @@ import type { SaleId } from '../../../protocol/ids.ts'
 import { reasonLengthMax } from '../../../protocol/limits.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { type Bound, FieldError, TextField } from '../base/ui/form.tsx'
+import { ActionButton, type Bound, FieldError, TextField } from '../base/ui/form.tsx'
 import { type Load, Loaded, useLoad } from '../base/ui/load.tsx'
 import { readAmountField } from './typed-values.ts'
 import '../office/catalogue/catalogue.css'
@@ -48,19 +48,9 @@ export function RowButton(props: {
   readonly label: string
   /** Names the button's row for screen readers. */
   readonly about?: string
-  readonly onPress: () => void
+  readonly onPress: () => unknown
 }): JSX.Element {
-  const { label, about, onPress } = props
-  return (
-    <button
-      type="button"
-      class="button button-small"
-      aria-label={about && `${label} ${about}`}
-      onClick={onPress}
-    >
-      {label}
-    </button>
-  )
+  return <ActionButton {...props} class="button button-small" onPress={async () => await props.onPress()} />
 }
 
 export function LotName({

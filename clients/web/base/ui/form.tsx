@@ -43,7 +43,7 @@ export function Form({ submit, onSubmit, buttons, children }: FormProps): JSX.El
       const control = error instanceof FieldError && form.elements.namedItem(error.fieldName)
       if (error instanceof FieldError && control instanceof HTMLElement) {
         fieldError.value = error
-        control.closest('details')?.setAttribute('open', '')
+        for (const fold of form.querySelectorAll('details')) if (fold.contains(control)) fold.open = true
         control.focus()
       } else
         message.value = { text: error instanceof FieldError ? error.message : messageOf(error), tone: 'bad' }

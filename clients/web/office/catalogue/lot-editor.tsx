@@ -10,6 +10,7 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -38,7 +39,11 @@ export function EditPage({ id }: { readonly id: AuctionId }): JSX.Element {
   const saleId = lotOfId(id)?.saleId
   function finish(saved: AuctionView): void {
     app.go(
-      hashOf(saved.draft && saleId !== undefined ? { page: 'manage', id: saleId } : { page: 'auction', id }),
+      hashOf(
+        saved.draft && saleId !== undefined
+          ? { page: 'manage', id: saleId, section: 'catalogue' }
+          : { page: 'auction', id },
+      ),
     )
   }
   return (
@@ -166,7 +171,7 @@ function EditForm({
     <Form submit={t`Save`} onSubmit={save}>
       {isOver && <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>}
       {isOver && view.status === 'sold' && lotOfId(id) !== undefined && (
-        <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under “Results”.`}</p>
+        <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.`}</p>
       )}
       {!isOver && terms.hasBids && (
         <p class="office-warning">{t`This lot has bids. You can correct its text and pictures, and lower its reserve. The bidders are told about corrections.`}</p>
@@ -243,6 +248,8 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
     onSaved()
   }
 
+  // An auction house names the consignor of nearly every lot.
+  const privateFields = hasCatalogue && <PrivateFields edits={edits} />
   return (
     <Form submit={t`Add lot`} onSubmit={add}>
       {!sale.draft && (
@@ -254,13 +261,15 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
         canRenumber
         showsReserve={isSellerOrOperator(app, sale.sellerId)}
         uploads={uploads}
-      />
-      <SectionField saleId={sale.id} terms={blank} edits={edits} />
-      <ClassChoice charges={sale.charges} value={edits.bind('chargeClass')} />
-      {needsLotTimes(sale) && !edits.values.section && (
-        <ClosingField value={edits.bind('closesAt')} zone={zone} />
-      )}
-      {hasCatalogue && <PrivateFields edits={edits} />}
+        folded={!isSaleroom() && privateFields}
+      >
+        <SectionField saleId={sale.id} terms={blank} edits={edits} />
+        <ClassChoice charges={sale.charges} value={edits.bind('chargeClass')} />
+        {needsLotTimes(sale) && !edits.values.section && (
+          <ClosingField value={edits.bind('closesAt')} zone={zone} />
+        )}
+      </PublicFields>
+      {isSaleroom() && privateFields}
     </Form>
   )
 }

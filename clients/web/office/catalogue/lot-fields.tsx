@@ -1,10 +1,11 @@
 /** The fields of the lot form. */
 
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import type { StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
-import { isSaleroom } from '../../base/organisation.ts'
+import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
@@ -12,6 +13,7 @@ import { useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { languageName } from '../../lot/lot-description.ts'
 import type { Edits } from '../../staff/edits.ts'
+import { More } from '../../staff/parts.tsx'
 import { Section } from './form-parts.tsx'
 import { formatLot, type LotText, type LotValues, lotLabels } from './lot-values.ts'
 import { bindPair, PairList } from './pair-list.tsx'
@@ -23,6 +25,10 @@ interface LotFieldsProps {
   readonly canRenumber: boolean
   readonly showsReserve: boolean
   readonly uploads: Bound<number>
+  /** If given, most fields are folded away, together with these. */
+  readonly folded?: ComponentChildren
+  /** Fields that follow the first ones. */
+  readonly children?: ComponentChildren
 }
 
 export const hasEnded = ({ status }: StaffTermsBody): boolean =>
@@ -42,6 +48,8 @@ export function PublicFields({
   canRenumber,
   showsReserve,
   uploads,
+  folded,
+  children,
 }: LotFieldsProps): JSX.Element {
   const text = bindText(edits)
   const descriptions = edits.bind('descriptions')
@@ -60,6 +68,21 @@ export function PublicFields({
   const reserveHint = terms.hasBids
     ? `${t`This lot has bids, so its reserve can only be lowered.`} ${t`You cannot take that back.`}`
     : t`Hidden from bidders. The item is not sold unless this price is reached.`
+  const estimates = (
+    <div class="field-pair">
+      {showsReserve && text('reserve', { ...amount, hint: reserveHint })}
+      {text('low', amount)}
+      {text('high', amount)}
+      {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
+    </div>
+  )
+  const rest = (
+    <>
+      {!isSaleroom() && estimates}
+      {terms.format === 'english' && text('buyNow', { ...amount, ...lock('buyNow') })}
+      <PublicFacts edits={edits} />
+    </>
+  )
   return (
     <>
       <div class="field-pair">
@@ -79,39 +102,48 @@ export function PublicFields({
       <Section title={t`Amounts in ${terms.currency}`}>
         <div class="field-pair">
           {text('openingBid', { inputMode: 'decimal', ...lock('openingBid') })}
-          {showsReserve && text('reserve', { ...amount, hint: reserveHint })}
-          {terms.format === 'english' && text('buyNow', { ...amount, ...lock('buyNow') })}
-        </div>
-        <div class="field-pair">
-          {text('low', amount)}
-          {text('high', amount)}
-          {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
           {!isSaleroom() &&
             text('value', {
               optional: true,
               hint: t`For a charity sale. The receipt shows any price above it as a gift.`,
             })}
         </div>
+        {isSaleroom() && estimates}
       </Section>
       <Section title={t`Pictures`}>
         <PictureList images={edits.bind('images')} uploads={uploads} />
       </Section>
-      <Section title={t`Public facts`} hint={t`Everyone sees these on the lot’s page.`}>
-        <div class="field-pair">
-          {text('tags', {
-            optional: true,
-            hint: t`Separated by commas. Buyers who follow one of them are notified.`,
-          })}
-          {text('provenance', { optional: true, rows: 2, hint: t`One former owner on each line.` })}
-        </div>
-        <PairList
-          name="facts"
-          pairs={edits.bind('facts')}
-          add={t`Add a fact`}
-          label={(number) => t`Fact ${number}`}
-        />
-      </Section>
+      {children}
+      {folded === undefined ? (
+        rest
+      ) : (
+        <More>
+          {rest}
+          {folded}
+        </More>
+      )}
     </>
+  )
+}
+
+function PublicFacts({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Element {
+  const text = bindText(edits)
+  return (
+    <Section title={t`Public facts`} hint={t`Everyone sees these on the lot’s page.`}>
+      <div class="field-pair">
+        {text('tags', {
+          optional: true,
+          hint: t`Separated by commas. Buyers who follow one of them are notified.`,
+        })}
+        {text('provenance', { optional: true, rows: 2, hint: t`One former owner on each line.` })}
+      </div>
+      <PairList
+        name="facts"
+        pairs={edits.bind('facts')}
+        add={t`Add a fact`}
+        label={(number) => t`Fact ${number}`}
+      />
+    </Section>
   )
 }
 
@@ -139,12 +171,14 @@ export function SectionField({
 
 export function PrivateFields({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Element {
   const text = bindText(edits)
+  const [foldsConsignor] = useState(isCharity() && edits.bind('consignor').value === '')
   return (
     <Section title={t`Staff only`} hint={t`Bidders never see these fields.`} isPrivate>
       <div class="field-pair">
-        {text('consignor')}
+        {!foldsConsignor && text('consignor')}
         {!isSaleroom() && text('donor', { hint: t`The name is public if the sale shows “Donated by”.` })}
       </div>
+      {foldsConsignor && <More title={t`The owner gets a share of the price`}>{text('consignor')}</More>}
       <div class="field-pair">
         {text('cost')}
         {text('location')}

@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import { Fragment, type JSX } from 'preact'
 import type { CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
 import { InputError } from '../../base/errors.ts'
-import { isSaleroom } from '../../base/organisation.ts'
+import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, Form } from '../../base/ui/form.tsx'
@@ -36,8 +36,13 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
   const onlyChanged = useSignal(false)
   const reason = useSignal('')
   useLeaveWarning(edited.value.size > 0)
+  const unused = [
+    !showsReserves && 'reserve',
+    isSaleroom() && 'donor',
+    isCharity() && !lots.some(({ terms }) => terms.private?.['consignor']) && 'consignor',
+  ]
   const columns = ['title' as const, ...amountColumns, ...privateColumns].filter(
-    (name) => (showsReserves || name !== 'reserve') && !(name === 'donor' && isSaleroom()),
+    (name) => !unused.includes(name),
   )
   const shown = onlyChanged.value
     ? [...edited.value.values()].map(({ seen }) => seen)

@@ -14,7 +14,7 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
-import type { Catalogue, Lot } from '../../staff/catalogue.ts'
+import type { Lot } from '../../staff/catalogue.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatMoment } from '../../staff/typed-values.ts'
@@ -22,12 +22,10 @@ import { Downloads } from './downloads.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { LotGrid } from './lot-grid.tsx'
 import { Pager, takePage } from './pager.tsx'
+import { AddLotButton } from './sale-buttons.tsx'
+import type { CatalogueProps } from './with-catalogue.tsx'
 
-interface LotsPanelProps {
-  readonly catalogue: Catalogue
-  readonly zone: string
-  reload(): Promise<void>
-  onAdd(): Promise<void>
+interface LotsPanelProps extends CatalogueProps {
   onEdit(lot: Lot): void
 }
 
@@ -36,7 +34,7 @@ const searchTextFor = ({ terms, view }: Lot): SearchText =>
   searchTextOf({ ...view, tags: [...view.tags, ...Object.values(terms.private ?? {})] })
 
 export function LotsPanel(props: LotsPanelProps): JSX.Element {
-  const { catalogue, reload, onAdd } = props
+  const { catalogue, reload } = props
   const { lots } = catalogue
   const search = useSignal('')
   const page = useSignal(0)
@@ -54,7 +52,7 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
     <Panel title={t`Lots`}>
       {!isGrid.value && (
         <div class="actions">
-          <ActionButton class="button button-primary" label={t`Add a lot`} onPress={onAdd} />
+          <AddLotButton {...props} />
           {lots.length > 0 && <ActionButton label={t`Edit in a table`} onPress={showGrid(true)} />}
         </div>
       )}

@@ -9,8 +9,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
-import type { Catalogue } from '../../staff/catalogue.ts'
+import { type Catalogue, showsTrade } from '../../staff/catalogue.ts'
 import { isConflict } from '../../staff/edits.ts'
+import { nameCurrency } from '../../staff/parts.tsx'
 import { formatMoment, formatZone } from '../../staff/typed-values.ts'
 import { kindNames } from './sale-values.ts'
 
@@ -39,7 +40,8 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
     [t`Lots`, String(listed.length)],
     ...times,
     [t`Time zone`, formatZone(zone)],
-    [t`Premium, fee and tax`, chargesInWords(sale.charges, sale.currency)],
+    [t`Currency`, nameCurrency(sale.currency)],
+    [t`Premium, fee and tax`, showsTrade(sale) ? chargesInWords(sale.charges, sale.currency) : undefined],
   ]
   return (
     <dl class="sale-facts">

@@ -1,7 +1,6 @@
 /** Converts a sale to the text of its fields, and edited fields to a request. */
 import { formatPercent } from '../../../../protocol/charges.ts'
 import type { HttpRequestOf } from '../../../../protocol/http-bodies.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { SaleMode } from '../../../../protocol/sale-modes.ts'
 import { t } from '../../base/text.ts'
@@ -51,7 +50,6 @@ export const saleLabels = {
   taxesFee: t`Tax the fee per lot`,
   classes: t`Charge classes`,
   limit: t`Limit per bidder`,
-  clerks: t`Clerks`,
   needsApproval: t`Approve each bidder`,
   consignorsMayBid: t`Consignors may bid on their own lots`,
   requiresCard: t`Require a saved card`,
@@ -76,8 +74,6 @@ export type SaleTerms = Omit<
   'id' | 'sellerId' | 'version' | 'conditionsVersion' | 'lots' | 'paddles'
 >
 type SaleChanges = HttpRequestOf<'editSale'>
-
-export const splitClerks = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))]
 
 /** `defaultZone` applies to a sale that has no time zone of its own. */
 export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
@@ -107,7 +103,6 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     classes: (charges.classes ?? []).map((one) => formatClass(one, currency)),
     fee: formatAmountField(charges.feePerLot || undefined, currency),
     limit: formatAmountField(sale.limit, currency),
-    clerks: (sale.auctioneers ?? []).join(', '),
     needsApproval: sale.needsApproval,
     consignorsMayBid: sale.consignorsMayBid === true,
     requiresCard: sale.requiresCard === true,
@@ -153,7 +148,6 @@ export function readSaleChanges(
     patch.increments = readIncrements(values.increments, values.currency) as NonNullable<
       SaleChanges['increments']
     > | null
-  if (has('clerks')) patch.auctioneers = splitClerks(values.clerks) as SubjectId[]
   if (has('needsApproval')) patch.needsApproval = values.needsApproval
   if (has('consignorsMayBid')) patch.consignorsMayBid = values.consignorsMayBid || null
   if (has('requiresCard')) patch.requiresCard = values.requiresCard || null

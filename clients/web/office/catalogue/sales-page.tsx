@@ -1,28 +1,19 @@
-/** The office's first page: the list of sales, recent orders, and the form for a new sale. */
+/** The office's first page: the list of sales, and recent orders. */
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import type { App } from '../../base/app.ts'
-import { zoneName } from '../../base/local-moment.ts'
-import { hashOf } from '../../base/route.ts'
+import { organisation } from '../../base/organisation.ts'
+import { hashOf, type Route } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { OrdersPanel } from '../../orders/orders-panel.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
-import { Link, PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
-import { Permitted } from '../../staff/permissions.tsx'
+import { Link, PageHead, useIsOperator } from '../../staff/parts.tsx'
+import { Permitted, permissionOfSection, useMay } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
-import { FirstRunInvitation } from '../site/first-run-invitation.tsx'
-import { NewSaleForm } from './sale-form.tsx'
 
-/** Returns the organisation's time zone, or the browser's if none was chosen. */
-export async function loadDefaultZone({ http, identity }: App): Promise<string> {
-  if (identity?.roles.includes('operator')) return (await http.house()).settings.timeZone ?? zoneName()
-  // Other staff cannot read the settings, and this route reports UTC for a zone that is not set.
-  const { timeZone } = (await http.signInMethods()).organisation
-  return timeZone === 'UTC' ? zoneName() : timeZone
-}
+const newSale: Route = { page: 'office', section: 'new-sale' }
 
 export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
   if (sale.practice)
@@ -35,64 +26,93 @@ export function SalesPage(): JSX.Element {
   const app = useApp()
   const scope = useIsOperator() ? 'all' : 'sold'
   const sales = useReloaded('listings', 'all', () => loadHeldSales(app))
-  const zone = useLoad(() => loadDefaultZone(app))
   return (
     <>
-      <PageHead title={t`Back office`}>
-        <Permitted to="sales.create">
-          <Link to={{ page: 'sell' }} label={t`Sell one item`} />
-        </Permitted>
+      <PageHead title={t`Sales`}>
+        {(sales.data?.length ?? 0) > 0 && (
+          <Permitted to="sales.create">
+            <Link to={{ page: 'sell' }} label={t`Sell one item`} />
+            <a class="button button-primary" href={hashOf(newSale)}>{t`New sale`}</a>
+          </Permitted>
+        )}
       </PageHead>
-      {sales.data && <FirstRunInvitation sales={sales.data} />}
-      <Panel title={t`Sales`}>
-        <Loaded from={sales}>
-          {(rows) => (
-            <Table
-              rows={rows}
-              keyOf={({ id }) => id}
-              empty={
-                app.identity?.jobsOnly
-                  ? t`You have no job yet. Ask a manager to give you one.`
-                  : t`You have no sales yet. Create one below.`
-              }
-              columns={[
-                [
-                  t`Sale`,
-                  ({ id, title }) => (
-                    <a class="office-name" href={hashOf({ page: 'manage', id })}>
-                      {title}
-                    </a>
-                  ),
-                ],
-                [t`Status`, (sale) => <SaleBadge sale={sale} />],
-                [t`Lots`, ({ lots }) => lots, 'end'],
-                [t`Paddles`, ({ paddles }) => paddles, 'end'],
-                [
-                  t`Actions`,
-                  ({ id, draft, mode, permissions }) =>
-                    !draft &&
-                    permissions?.includes('lots.call') &&
-                    (mode === 'silent' ? (
-                      <a
-                        class="button button-small"
-                        href={hashOf({ page: 'manage', id, section: 'evening' })}
-                      >{t`Run the sale`}</a>
-                    ) : (
-                      <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>
-                    )),
-                  'end',
-                ],
-              ]}
-            />
-          )}
-        </Loaded>
-      </Panel>
+      <Loaded from={sales}>{(rows) => (rows.length === 0 ? <NoSales /> : <SaleList sales={rows} />)}</Loaded>
       <Permitted to="sales.create">
         <OrdersPanel side={scope} />
-        <Panel title={t`New sale`}>
-          <Loaded from={zone}>{(name) => <NewSaleForm zone={name} />}</Loaded>
-        </Panel>
       </Permitted>
     </>
+  )
+}
+
+function NoSales(): JSX.Element {
+  const { identity } = useApp()
+  const isFirstRun = useIsOperator() && !organisation.value?.name
+  if (!useMay()('sales.create'))
+    return (
+      <p class="empty">
+        {identity?.jobsOnly
+          ? t`You have no job yet. Ask a manager to give you one.`
+          : t`There are no sales yet.`}
+      </p>
+    )
+  return (
+    <div class="empty">
+      <p class="empty-title">{t`Set up your first sale`}</p>
+      <p>{t`It takes a few minutes, and you can change everything later.`}</p>
+      <a
+        class="button button-primary"
+        href={hashOf(isFirstRun ? { page: 'office', section: 'welcome' } : newSale)}
+      >
+        {isFirstRun ? t`Get started` : t`New sale`}
+      </a>
+    </div>
+  )
+}
+
+function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element {
+  const linkCount = (sale: SaleBody, section: 'catalogue' | 'guests', count: number): JSX.Element | number =>
+    sale.permissions?.includes(permissionOfSection(section)) ? (
+      <a class="office-count" href={hashOf({ page: 'manage', id: sale.id, section })}>
+        {count}
+      </a>
+    ) : (
+      count
+    )
+  return (
+    <section class="panel" aria-label={t`Sales`}>
+      <Table
+        rows={sales}
+        keyOf={({ id }) => id}
+        empty=""
+        columns={[
+          [
+            t`Sale`,
+            ({ id, title }) => (
+              <a class="office-name" href={hashOf({ page: 'manage', id })}>
+                {title}
+              </a>
+            ),
+          ],
+          [t`Status`, (sale) => <SaleBadge sale={sale} />],
+          [t`Lots`, (sale) => linkCount(sale, 'catalogue', sale.lots), 'end'],
+          [t`Guests`, (sale) => linkCount(sale, 'guests', sale.paddles), 'end'],
+          [
+            t`Actions`,
+            ({ id, draft, mode, permissions }) =>
+              !draft &&
+              permissions?.includes('lots.call') &&
+              (mode === 'silent' ? (
+                <a
+                  class="button button-small"
+                  href={hashOf({ page: 'manage', id, section: 'evening' })}
+                >{t`Run the sale`}</a>
+              ) : (
+                <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>
+              )),
+            'end',
+          ],
+        ]}
+      />
+    </section>
   )
 }

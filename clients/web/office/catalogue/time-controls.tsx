@@ -20,6 +20,7 @@ interface TimeProps {
   readonly catalogue: Catalogue
   readonly zone: string
   readonly section?: string
+  readonly onlyExtends?: boolean
   /** More buttons. */
   readonly children?: ComponentChildren
   reload(): Promise<void>
@@ -47,6 +48,15 @@ export function TimeControls(props: TimeProps): JSX.Element {
     void reload()
   }
   const send = (action: 'pause' | 'resume') => () => changeSale(app, sale, action).finally(reload)
+  const extend = (
+    <>
+      {timed.some((view) => !isEnded(view)) && (
+        <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={open('extend')} />
+      )}
+      {opened.value === 'extend' && <ExtendDialog {...props} catalogue={catalogue} onClose={close} />}
+    </>
+  )
+  if (props.onlyExtends) return extend
   return (
     <>
       {isPaused && !section && (
@@ -57,9 +67,7 @@ export function TimeControls(props: TimeProps): JSX.Element {
       )}
       <div class="actions">
         {props.children}
-        {timed.some((view) => !isEnded(view)) && (
-          <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={open('extend')} />
-        )}
+        {extend}
         {isPaused && !section && (
           <ActionButton class="button button-primary" label={t`Resume`} onPress={send('resume')} />
         )}
@@ -73,7 +81,6 @@ export function TimeControls(props: TimeProps): JSX.Element {
           <ActionButton label={t`Undo the close`} onPress={open('reopen')} />
         )}
       </div>
-      {opened.value === 'extend' && <ExtendDialog {...props} catalogue={catalogue} onClose={close} />}
       {opened.value === 'reopen' && <ReopenDialog {...props} onClose={close} />}
     </>
   )

@@ -23,8 +23,8 @@ import { Table } from '../../staff/table.tsx'
 import { ChargeAllPanel } from '../cards/charges.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { problemWords } from '../cards/words.ts'
+import { SaleFrame } from '../frame/sale-frame.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
-import { SaleFrame } from './sale-frame.tsx'
 
 export function InvoicesPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const { http } = useApp()

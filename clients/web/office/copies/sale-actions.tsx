@@ -54,7 +54,7 @@ export function SaleCopyActions({
     app.go(hashOf({ page: 'office' }))
   }
   return (
-    <div class="actions">
+    <>
       {may('sales.create') && <ActionButton label={t`Copy this sale`} onPress={open('copy')} />}
       {may('sales.create') && !sale.practice && (
         <ActionButton label={t`Rehearse`} onPress={open('practice')} />
@@ -77,7 +77,7 @@ export function SaleCopyActions({
           <CopyForm sale={sale} zone={zone} practice={opened.value === 'practice'} />
         </Dialog>
       )}
-    </div>
+    </>
   )
 }
 

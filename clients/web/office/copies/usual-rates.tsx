@@ -1,6 +1,7 @@
 /** Gives the form for a new sale the rates and conditions of an earlier one. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
@@ -25,6 +26,8 @@ const taken: readonly (keyof SaleValues)[] = [
 /** The default is the user's own latest published sale, or else the latest on which they work. */
 export function useUsualRates(zone: string): {
   readonly values: Partial<SaleValues>
+  readonly charges: SaleBody['charges'] | undefined
+  readonly hasEarlierSales: boolean
   readonly field: JSX.Element
 } {
   const app = useApp()
@@ -48,6 +51,8 @@ export function useUsualRates(zone: string): {
   }
   return {
     values: all ? Object.fromEntries(taken.map((name) => [name, all[name]])) : {},
+    charges: source?.charges,
+    hasEarlierSales: sales.length > 0,
     field: (
       <>
         {sales.length > 0 && (
@@ -55,7 +60,7 @@ export function useUsualRates(zone: string): {
             label={t`Take the rates from`}
             name="rates-from"
             value={choice}
-            hint={t`Its amounts, increments and conditions are filled in below.`}
+            hint={t`The new sale gets its currency, rates, increments and conditions.`}
             options={[['', t`None`], ...sales.map(({ id, title }) => [id, title] as const)]}
           />
         )}

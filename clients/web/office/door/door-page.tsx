@@ -12,13 +12,12 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
-import { Name, PageHead, SaleTabs } from '../../staff/parts.tsx'
-import { Permitted } from '../../staff/permissions.tsx'
+import { Name } from '../../staff/parts.tsx'
+import { SaleFrame } from '../frame/sale-frame.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
 import { AddPersonDialog } from '../people/add-person.tsx'
 import { describeSeat, useSettled } from '../people/people-list.tsx'
 import { GuestDialog, Substitution } from './guest-dialog.tsx'
-import { GuestSettings } from './settings.tsx'
 import { describeArrivals, WaitingList } from './summary.tsx'
 
 export function DoorPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
@@ -27,14 +26,9 @@ export function DoorPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   return (
     <Loaded from={load}>
       {(sale) => (
-        <>
-          <PageHead title={sale.title} />
-          <SaleTabs id={saleId} current="door" />
+        <SaleFrame saleId={saleId} sale={sale} current="door">
           <Door sale={sale} />
-          <Permitted to="sale.edit">
-            <GuestSettings sale={sale} onSaved={load.reload} />
-          </Permitted>
-        </>
+        </SaleFrame>
       )}
     </Loaded>
   )

@@ -62,7 +62,7 @@ export function GuestSettings({ sale, onSaved }: SettingsProps): JSX.Element {
           hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
         />
         <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
-        <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list of paddles.`}</p>
+        <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.`}</p>
       </Form>
     </details>
   )

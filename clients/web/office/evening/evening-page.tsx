@@ -1,6 +1,5 @@
 /** One page to run a sale from a phone: its closing times, announcements, the projector, arrivals and lots without bids. */
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../../protocol/auction-view.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { numberOf } from '../../auction/sale-lots.ts'
@@ -8,58 +7,43 @@ import { findSection } from '../../auction/sale-words.ts'
 import { shortMoney } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
-import { useApp } from '../../base/ui/app-context.ts'
 import { Countdown } from '../../base/ui/countdown.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { usePushed } from '../../base/ui/use-pushed.ts'
 import { useWatchedLot } from '../../base/ui/use-watched-lot.ts'
 import { nameSection, SectionTime } from '../../evening/section-list.tsx'
-import { type Catalogue, loadCatalogue } from '../../staff/catalogue.ts'
-import { Link, PageHead, Panel, SaleTabs } from '../../staff/parts.tsx'
-import { loadDefaultZone } from '../catalogue/sales-page.tsx'
+import { Link, Panel } from '../../staff/parts.tsx'
 import { TimeControls } from '../catalogue/time-controls.tsx'
-import { useSaleChanges } from '../catalogue/use-sale-changes.ts'
 import { DoorSummary } from '../door/summary.tsx'
 import { RoomControls } from './room-controls.tsx'
 import './evening-page.css'
+import { type CatalogueProps, WithCatalogue } from '../catalogue/with-catalogue.tsx'
+import { SaleFrame } from '../frame/sale-frame.tsx'
 
 const lotsShown = 5
 
 export function EveningPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const app = useApp()
-  const load = useLoad(() => Promise.all([loadCatalogue(app, saleId), loadDefaultZone(app)]))
-  // A failed reload must not remove an announcement that is being typed.
-  const last = useRef(load.data)
-  last.current = load.data ?? last.current
-  const [catalogue, zone = 'UTC'] = last.current ?? []
-  return (
-    <>
-      <Loaded from={load}>{() => null}</Loaded>
-      {catalogue && (
-        <Evening catalogue={catalogue} zone={catalogue.sale.timeZone ?? zone} reload={load.reload} />
-      )}
-    </>
-  )
+  return <WithCatalogue saleId={saleId}>{(props) => <Evening {...props} />}</WithCatalogue>
 }
 
-interface EveningProps {
-  readonly catalogue: Catalogue
-  readonly zone: string
-  reload(): Promise<void>
-}
-
-function Evening(props: EveningProps): JSX.Element {
+function Evening(props: CatalogueProps): JSX.Element {
   const { lots, sale } = props.catalogue
   const { id } = sale
-  useSaleChanges(sale, props.reload)
   const next = lots
     .map(({ view }) => view)
     .filter(({ live, status }) => !live && status === 'open')
     .sort((one, other) => one.closesAt - other.closesAt)
   return (
-    <>
-      <PageHead title={sale.title} />
-      <SaleTabs id={id} current="evening" />
+    <SaleFrame
+      saleId={id}
+      sale={sale}
+      current="evening"
+      actions={
+        !sale.draft &&
+        !sale.sections?.some(({ mode }) => mode === 'live') && (
+          <Link to={{ page: 'desk', id }} label={t`Desk`} />
+        )
+      }
+    >
       {sale.draft ? (
         <p class="empty">{t`Publish the sale to run it from this page.`}</p>
       ) : (
@@ -68,7 +52,6 @@ function Evening(props: EveningProps): JSX.Element {
             <Panel title={t`Bidding`}>
               {sale.sections && <Sections {...props} />}
               <TimeControls {...props} />
-              {!sale.sections && sale.mode === 'live' && <Link to={{ page: 'desk', id }} label={t`Desk`} />}
             </Panel>
             <RoomControls saleId={id} />
           </div>
@@ -87,11 +70,11 @@ function Evening(props: EveningProps): JSX.Element {
           </div>
         </div>
       )}
-    </>
+    </SaleFrame>
   )
 }
 
-function Sections(props: EveningProps): JSX.Element {
+function Sections(props: CatalogueProps): JSX.Element {
   const { sale } = props.catalogue
   return (
     <>

@@ -4,16 +4,16 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PaperKind } from '../../../../protocol/billing/giving-terms.ts'
 import { getPapers, paperPath } from '../../../core/billing/giving.ts'
-import { organisation } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { LocalLinkWarning, Panel } from '../../staff/parts.tsx'
-import { SaleFrame } from '../checkout/sale-frame.tsx'
+import { SaleFrame } from '../frame/sale-frame.tsx'
 import { DonorCredit } from '../letters/donor-credit.tsx'
 import '../../giving/office.css'
+import { isCharity } from '../../base/organisation.ts'
 
 export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const { http } = useApp()
@@ -45,7 +45,7 @@ export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element 
       <Panel title={t`For the storeroom`}>
         <ul class="papers">
           {offer('lot-labels', t`Lot labels`, t`Each lot’s number, title and QR code, 14 to a page.`)}
-          {organisation.value?.kind !== 'charity' &&
+          {!isCharity() &&
             offer(
               'consignment-receipts',
               t`Consignment receipts`,

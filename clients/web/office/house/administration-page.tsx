@@ -8,8 +8,6 @@ import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { isEmpty, useEdits } from '../../staff/edits.ts'
 import { PageHead, Panel } from '../../staff/parts.tsx'
-import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
-import { MonthAccounts } from '../settlement/accounts.tsx'
 import { BlocksPanel, LinkPanel, RevokePanel } from './access.tsx'
 import { BackupPanel } from './backup.tsx'
 import { DeadLettersPanel, WebhooksPanel } from './notifications.tsx'
@@ -27,13 +25,12 @@ export function AdministrationPage(): JSX.Element {
     <>
       <PageHead title={t`Administration`} />
       <BackupPanel />
-      {useIsFeatureOn('invoices') && <MonthAccounts />}
       <BlocksPanel />
       <LinkPanel />
       <RevokePanel />
       <DeadLettersPanel />
       <WebhooksPanel />
-      <Panel title={t`Settings`}>
+      <Panel title={t`Outages and archive`}>
         <Loaded from={house}>{({ settings }) => <SettingsForm first={settings} />}</Loaded>
       </Panel>
     </>

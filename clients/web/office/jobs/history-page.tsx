@@ -12,7 +12,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { SaleFrame } from '../checkout/sale-frame.tsx'
+import { SaleFrame } from '../frame/sale-frame.tsx'
 import { describeAct, describeAmount, describeJobs } from './words.ts'
 
 function toRow(entry: HistoryEntry, currency: string) {

@@ -1,24 +1,25 @@
-/** Shows a sale's page only to staff whose jobs include it. The others get the pages that they can use. */
+/** Shows a sale's page only to staff whose jobs include it. The others get the first page of their own job. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { Link, PageHead, SaleTabs, useIsOperator } from '../../staff/parts.tsx'
-import { Permitted, permissionOfSection, SalePermissions } from '../../staff/permissions.tsx'
-import { TillPanel } from '../checkout/till.tsx'
-import { PaddlesPanel } from '../paddles.tsx'
+import { useIsOperator } from '../../staff/parts.tsx'
+import { permissionOfSection, SalePermissions } from '../../staff/permissions.tsx'
+
+/** Where a cashier, a clerk, a door volunteer and a bookkeeper begin. */
+const homeSections: readonly SaleSection[] = ['checkout', 'evening', 'door', 'settlement', 'invoices']
 
 interface SaleAccessProps {
   /** The id of the sale, or of one of its invoices. */
   readonly id: string
-  readonly section: string | undefined
-  readonly children: ComponentChildren
+  readonly section: SaleSection | undefined
+  readonly children: (id: string, section: SaleSection | undefined) => ComponentChildren
 }
 
 export function SaleAccess(props: SaleAccessProps): ComponentChildren {
-  return useIsOperator() ? props.children : <JobAccess {...props} />
+  return useIsOperator() ? props.children(props.id, props.section) : <JobAccess {...props} />
 }
 
 function JobAccess({ id, section, children }: SaleAccessProps): JSX.Element {
@@ -30,39 +31,19 @@ function JobAccess({ id, section, children }: SaleAccessProps): JSX.Element {
   )
   return (
     <Loaded from={load}>
-      {({ sale }) => (
-        <SalePermissions.Provider value={sale?.permissions}>
-          {sale?.permissions?.includes(permissionOfSection(section)) === false ? (
-            <JobHome sale={sale} isRefused={section !== undefined} />
-          ) : (
-            children
-          )}
-        </SalePermissions.Provider>
-      )}
+      {({ sale }) => {
+        const mayOpen = (one: SaleSection | undefined): boolean =>
+          sale?.permissions?.includes(permissionOfSection(one)) !== false
+        const isRefused = section !== undefined && !mayOpen(section)
+        return (
+          <SalePermissions.Provider value={sale?.permissions}>
+            {isRefused && (
+              <p class="office-warning">{t`That page is not part of your job in this sale. Ask its manager.`}</p>
+            )}
+            {children(isRefused && sale ? sale.id : id, [section, undefined, ...homeSections].find(mayOpen))}
+          </SalePermissions.Provider>
+        )
+      }}
     </Loaded>
-  )
-}
-
-function JobHome({ sale, isRefused }: { readonly sale: SaleBody; readonly isRefused: boolean }): JSX.Element {
-  const { draft, id, title } = sale
-  return (
-    <>
-      <PageHead title={title}>
-        <Permitted to="lots.call">{!draft && <Link to={{ page: 'desk', id }} label={t`Desk`} />}</Permitted>
-        <Permitted to="paddles.admit">
-          <Link to={{ page: 'office', section: 'people', saleId: id }} label={t`Guests and bidders`} />
-        </Permitted>
-      </PageHead>
-      <SaleTabs id={id} current="till" />
-      {isRefused && (
-        <p class="office-warning">{t`That page is not part of your job in this sale. Ask its manager.`}</p>
-      )}
-      <Permitted to="money.read">
-        <TillPanel saleId={id} />
-      </Permitted>
-      <Permitted to="paddles.admit">
-        <PaddlesPanel sale={sale} />
-      </Permitted>
-    </>
   )
 }

@@ -19,6 +19,9 @@ export interface People extends Load<PeopleBody> {
   loadMore(): void
 }
 
+/** A link may fill in a page's search, as `?q=TEXT` after its address. */
+export const readWantedText = (): string => new URLSearchParams(location.hash.split('?')[1]).get('q') ?? ''
+
 /** The search as it was when the reader last paused in typing. */
 export function useSettled(search: string): string {
   const words = useSignal('')
@@ -58,7 +61,7 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }
 }
 
-function describeStatus({
+export function describeStatus({
   bouncedAt,
   invitedAt,
   blocked,
@@ -86,12 +89,11 @@ export function describeSeat({
 
 interface PeopleListProps {
   readonly list: People
-  readonly hasPaddles: boolean
   readonly isSearching: boolean
   readonly actions: (person: PersonBody) => JSX.Element
 }
 
-export function PeopleList({ list, hasPaddles, isSearching, actions }: PeopleListProps): JSX.Element {
+export function PeopleList({ list, isSearching, actions }: PeopleListProps): JSX.Element {
   return (
     <Loaded from={list}>
       {({ people, next }) => (
@@ -112,7 +114,6 @@ export function PeopleList({ list, hasPaddles, isSearching, actions }: PeopleLis
             }
             loadMore={next === undefined ? undefined : list.loadMore}
             columns={[
-              hasPaddles && [t`Paddle`, ({ paddle }) => paddle],
               [
                 t`Name`,
                 ({ id, name }) => (

@@ -21,22 +21,33 @@ function describeWarnings({ estimate, images, number, title }: PlatformCatalogue
   return causes.flatMap(([cause, lots]) => (lots.length === 0 ? [] : `${cause}: ${lots.join(', ')}`))
 }
 
-export function PlatformsPanel({
-  sale,
-  onImported,
-}: {
-  readonly sale: SaleBody
-  readonly onImported: () => void
-}): JSX.Element {
+export function PlatformExport({ sale }: { readonly sale: SaleBody }): JSX.Element {
   const { http } = useApp()
   const warnings = useSignal<readonly string[]>([])
-  const dialog = useSignal<JSX.Element | undefined>(undefined)
   async function save(): Promise<void> {
     const { writeLiveAuctioneers } = await import('../../../core/platforms/live-auctioneers.ts')
     const file = writeLiveAuctioneers(await readSaleLots(http, sale.id), sale.currency, location.origin)
     warnings.value = describeWarnings(file.warnings)
     download(`${sale.title} LiveAuctioneers.csv`, [new Blob([file.csv])])
   }
+  return (
+    <Panel title={t`Outside platforms`}>
+      <div class="actions">
+        <ActionButton label={t`Export for LiveAuctioneers`} onPress={save} />
+      </div>
+      <Findings title={t`Please check`} lines={warnings.value} />
+    </Panel>
+  )
+}
+
+export function PlatformImport({
+  sale,
+  onImported,
+}: {
+  readonly sale: SaleBody
+  readonly onImported: () => void
+}): JSX.Element {
+  const dialog = useSignal<JSX.Element | undefined>(undefined)
   function close(): void {
     dialog.value = undefined
     onImported()
@@ -46,13 +57,9 @@ export function PlatformsPanel({
     dialog.value = <ResultsImportDialog sale={sale} onClose={close} />
   }
   return (
-    <Panel title={t`Outside platforms`}>
-      <div class="actions">
-        <ActionButton label={t`Export for LiveAuctioneers`} onPress={save} />
-        {!sale.draft && <ActionButton label={t`Import a platform’s results`} onPress={open} />}
-      </div>
-      <Findings title={t`Please check`} lines={warnings.value} />
+    <>
+      <ActionButton label={t`Import a platform’s results`} onPress={open} />
       {dialog.value}
-    </Panel>
+    </>
   )
 }

@@ -10,7 +10,7 @@ import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
-import { Panel, SelectField } from '../../staff/parts.tsx'
+import { PageHead, Panel, SelectField } from '../../staff/parts.tsx'
 import { formatZone } from '../../staff/typed-values.ts'
 import { TaxReportPanel } from './tax-report.tsx'
 
@@ -51,12 +51,13 @@ export function SaleAccounts({ saleId }: { readonly saleId: string }): JSX.Eleme
   )
 }
 
-/** Only an operator may export all sales. */
-export function MonthAccounts(): JSX.Element {
+/** Only an operator or a bookkeeper may export all sales. */
+export function ExportsPage(): JSX.Element {
   const { http } = useApp()
   const zone = useLoad(async () => (await http.signInMethods()).organisation.timeZone)
   return (
     <>
+      <PageHead title={t`Exports`} />
       <Panel title={t`Export a month`}>
         <Loaded from={zone}>{(name) => <MonthFields zone={name} />}</Loaded>
       </Panel>

@@ -9,24 +9,28 @@ import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'
+import { isCharity } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
 import { formatSigned } from '../../invoices/words.ts'
-import { CappedWarning, Name, PageHead, Panel, SaleTabs, useIsOperator } from '../../staff/parts.tsx'
-import { Permitted } from '../../staff/permissions.tsx'
+import { CappedWarning, Name, Panel } from '../../staff/parts.tsx'
+import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { Figures, Kept, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { CloseLotsButton } from '../catalogue/close-lots.tsx'
+import { TillPanel } from '../checkout/till.tsx'
+import { SaleFrame } from '../frame/sale-frame.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
-import { MonthAccounts, SaleAccounts } from './accounts.tsx'
+import { SaleAccounts } from './accounts.tsx'
 import { formatPercent } from './consignors-page.tsx'
 import { isSettled, SettledBadge, StatementDialog } from './statement-dialog.tsx'
 import { UnmatchedNames } from './unmatched-names.tsx'
 
 export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
-  const { http, identity } = useApp()
+  const { http } = useApp()
+  const may = useMay()
   const totals = useLoad(() => fetchSaleTotals(http, id))
   const statements = useLoad(() => apiOf(http).listStatements({ id }))
   const invoices = useLoad(() => listAllInvoices(http, id))
@@ -34,15 +38,21 @@ export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
     payments.some(({ provider }) => provider === 'simulated'),
   )
   const canMail = useLoad(() => http.signInMethods()).data?.email === true
+  const showsStatements =
+    !isCharity() ||
+    statements.error !== undefined ||
+    (statements.data !== undefined &&
+      statements.data.statements.length + statements.data.unmatched.length > 0)
   async function reload(): Promise<void> {
     await Promise.all([totals.reload(), statements.reload(), invoices.reload()])
   }
   return (
-    <>
-      <PageHead title={totals.data?.title ?? t`Settlement`}>
-        <ActionButton label={t`Refresh`} onPress={reload} />
-      </PageHead>
-      <SaleTabs id={id} current="settlement" />
+    <SaleFrame
+      saleId={id}
+      current="settlement"
+      title={totals.data?.title}
+      actions={<ActionButton label={t`Refresh`} onPress={reload} />}
+    >
       {isSimulated && (
         <p class="office-warning">{t`Some payments below were simulated. No money has moved for them.`}</p>
       )}
@@ -56,34 +66,37 @@ export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
           </div>
         )}
       </Panel>
-      <Panel title={t`Statements`}>
-        <Kept from={statements}>
-          {(data) => (
-            <>
-              {totals.data && (
-                <UnmatchedNames
-                  saleId={id}
-                  currency={totals.data.currency}
-                  unmatched={data.unmatched}
-                  onChanged={reload}
-                />
-              )}
-              {data.withoutConsignor && (
-                <p class="office-warning">{t`Sold lots without a consignor: ${data.withoutConsignor.join(', ')}. Their whole price counts as your income. If they are not your own, enter their consignors in the catalogue.`}</p>
-              )}
-              {data.statements.length > 0 && (
-                <Statements saleId={id} body={data} canMail={canMail} onChanged={reload} />
-              )}
-              {data.statements.length + data.unmatched.length === 0 && (
-                <p class="hint">{t`No lot in this sale belongs to a consignor.`}</p>
-              )}
-            </>
-          )}
-        </Kept>
-      </Panel>
+      {showsStatements && (
+        <Panel title={t`Statements`}>
+          <Kept from={statements}>
+            {(data) => (
+              <>
+                {totals.data && (
+                  <UnmatchedNames
+                    saleId={id}
+                    currency={totals.data.currency}
+                    unmatched={data.unmatched}
+                    onChanged={reload}
+                  />
+                )}
+                {data.withoutConsignor && (
+                  <p class="office-warning">{t`Sold lots without a consignor: ${data.withoutConsignor.join(', ')}. Their whole price counts as your income. If they are not your own, enter their consignors in the catalogue.`}</p>
+                )}
+                {data.statements.length > 0 && (
+                  <Statements saleId={id} body={data} canMail={canMail} onChanged={reload} />
+                )}
+                {data.statements.length + data.unmatched.length === 0 && (
+                  <p class="hint">{t`No lot in this sale belongs to a consignor.`}</p>
+                )}
+              </>
+            )}
+          </Kept>
+        </Panel>
+      )}
+      {/* Those who take payments have the till under Checkout. */}
+      {!may('payments.record') && <TillPanel saleId={id} />}
       <SaleAccounts saleId={id} />
-      {(useIsOperator() || identity?.roles.includes('bookkeeper')) && <MonthAccounts />}
-    </>
+    </SaleFrame>
   )
 }
 
@@ -132,7 +145,7 @@ function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
         <p class="office-warning">{t`Test payments: ${formatSigned(totals.testPayments, currency)}. No money has moved for them, so they count as outstanding.`}</p>
       )}
       {totals.incomplete > 0 && (
-        <p class="office-warning">{t`Purchases with unknown charges: ${totals.incomplete}. Enter their charges under Results, on the Catalogue tab.`}</p>
+        <p class="office-warning">{t`Purchases with unknown charges: ${totals.incomplete}. Enter their charges under Results.`}</p>
       )}
     </>
   )

@@ -11,6 +11,7 @@ import { momentInWords } from '../../base/words.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { usePolled } from '../use-polled.ts'
 import './setup.css'
+import type { HouseHttp } from '../../../core/index.ts'
 
 const bannerPollMs = 30_000
 const deviceToleranceMs = 60_000
@@ -84,9 +85,7 @@ export function ReadyPage(): JSX.Element {
   const { data: checks, error } = usePolled(() => apiOf(http).showReadiness().then(compareWithDevice))
   return (
     <>
-      <PageHead title={t`Ready for guests?`}>
-        <Link to={{ page: 'office', section: 'setup' }} label={t`Setup`} />
-      </PageHead>
+      <PageHead title={t`Ready for guests?`} />
       {error !== undefined && (
         <p class="fault" role="alert">
           {error}
@@ -107,6 +106,12 @@ export function ReadyPage(): JSX.Element {
       )}
     </>
   )
+}
+
+/** Describes the services that are not set up. Only an operator may ask. */
+export async function listMissingServices(http: HouseHttp): Promise<readonly string[]> {
+  const { checks } = await apiOf(http).showReadiness()
+  return checks.filter(({ code }) => ['mail_off', 'cards_off', 'backup_off'].includes(code)).map(describe)
 }
 
 /** A service that was left out on purpose gets no banner. */

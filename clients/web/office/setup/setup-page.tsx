@@ -5,7 +5,7 @@ import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { Link, PageHead } from '../../staff/parts.tsx'
+import { PageHead } from '../../staff/parts.tsx'
 import { BackupSetup } from './backup-setup.tsx'
 import { MailSetup } from './mail-setup.tsx'
 import { type PartProps, SetupPanel, useFields } from './setup-panel.tsx'
@@ -15,9 +15,7 @@ export function SetupPage(): JSX.Element {
   const setup = useLoad(() => apiOf(http).showSetup())
   return (
     <>
-      <PageHead title={t`Setup`}>
-        <Link to={{ page: 'office', section: 'ready' }} label={t`Ready for guests?`} />
-      </PageHead>
+      <PageHead title={t`E-mail, cards and backup`} />
       <Loaded from={setup}>
         {({ backup, cards, mail }) => (
           <>

@@ -1,4 +1,4 @@
-/** The fields that make the site the organisation's own. The Organisation page and the guided first run share them. */
+/** The fields that make the site the organisation's own. The Organisation page and the welcome page share them. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http-answers.ts'
@@ -7,10 +7,10 @@ import { messageOf } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
 import { loadOrganisation, organisation } from '../../base/organisation.ts'
 import { pictureAddress } from '../../base/picture-address.ts'
-import { language, t } from '../../base/text.ts'
+import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Field, TextField } from '../../base/ui/form.tsx'
-import { listTimeZones, SelectField } from '../../staff/parts.tsx'
+import { listCurrencies, listTimeZones, SelectField } from '../../staff/parts.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { uploadLogo } from './logo-upload.ts'
 import './site.css'
@@ -63,12 +63,6 @@ export function useSite(settings: HouseSettings): Site {
   return site
 }
 
-function listCurrencies(current: string): readonly (readonly [string, string])[] {
-  const names = new Intl.DisplayNames(language, { type: 'currency' })
-  const codes = new Set([current, ...Intl.supportedValuesOf('currency')])
-  return [...codes].sort().map((code) => [code, `${code} · ${names.of(code)}`])
-}
-
 export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
   const hasLook = useIsFeatureOn('sale_day')
   return (
@@ -80,6 +74,37 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
         maxLength={120}
         hint={t`Bidders see it on every page and in every e-mail.`}
       />
+      {hasLook && (
+        <div class="field-pair">
+          <SelectField
+            label={t`We are`}
+            name="organisationKind"
+            value={site.kind}
+            options={[
+              ['charity', t`A charity`],
+              ['saleroom', t`An auction house`],
+              ['', t`Something else, or both`],
+            ]}
+            hint={t`The office shows what your kind of organisation uses.`}
+          />
+          <SelectField
+            label={t`Currency`}
+            name="currency"
+            value={site.currency}
+            options={listCurrencies(site.currency.value)}
+            hint={t`For new sales.`}
+          />
+        </div>
+      )}
+    </>
+  )
+}
+
+/** The fields that have good defaults. */
+export function LookFields({ site }: { readonly site: Site }): JSX.Element {
+  const hasLook = useIsFeatureOn('sale_day')
+  return (
+    <>
       {hasLook && (
         <div class="field-pair">
           <LogoField site={site} />
@@ -103,15 +128,6 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
         </div>
       )}
       <div class="field-pair">
-        {hasLook && (
-          <SelectField
-            label={t`Currency`}
-            name="currency"
-            value={site.currency}
-            options={listCurrencies(site.currency.value)}
-            hint={t`For new sales.`}
-          />
-        )}
         <SelectField
           label={t`Time zone`}
           name="timeZone"
@@ -123,35 +139,19 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
               : t`Suggested by your browser. E-mail uses UTC until you save.`
           }
         />
+        {hasLook && (
+          <SelectField
+            label={t`Paper size`}
+            name="paperSize"
+            value={site.paperSize}
+            options={[
+              ['a4', 'A4'],
+              ['letter', t`US Letter`],
+            ]}
+          />
+        )}
       </div>
-      {hasLook && <StationeryFields site={site} />}
     </>
-  )
-}
-
-function StationeryFields({ site }: { readonly site: Site }): JSX.Element {
-  return (
-    <div class="field-pair">
-      <SelectField
-        label={t`We are`}
-        name="organisationKind"
-        value={site.kind}
-        options={[
-          ['charity', t`A charity`],
-          ['saleroom', t`An auction house`],
-          ['', t`Something else, or both`],
-        ]}
-      />
-      <SelectField
-        label={t`Paper size`}
-        name="paperSize"
-        value={site.paperSize}
-        options={[
-          ['a4', 'A4'],
-          ['letter', t`US Letter`],
-        ]}
-      />
-    </div>
   )
 }
 

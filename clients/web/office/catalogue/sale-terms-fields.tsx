@@ -1,0 +1,273 @@
+/** The fields of a sale's terms. The form for a new sale asks for a few of them first, and folds away the rest. */
+
+import type { JSX } from 'preact'
+import {
+  conditionsLengthMax,
+  endpointLengthMax,
+  saleDescriptionLengthMax,
+  titleLengthMax,
+} from '../../../../protocol/limits.ts'
+import { t } from '../../base/text.ts'
+import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
+import { showsTrade } from '../../staff/catalogue.ts'
+import type { Edits } from '../../staff/edits.ts'
+import { listCurrencies, listTimeZones, More, SelectField } from '../../staff/parts.tsx'
+import { formatZone } from '../../staff/typed-values.ts'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
+import { VideoTest } from '../../video/video-test.tsx'
+import { useAreCardsOn } from '../cards/state.ts'
+import { TierList } from './bands.tsx'
+import { TaxFields } from './class-fields.tsx'
+import { Section } from './form-parts.tsx'
+import { CoverField, IncrementsEditor } from './sale-fields.tsx'
+import { type SaleTerms, type SaleText, type SaleValues, saleLabels } from './sale-values.ts'
+
+export type Upload = Bound<Promise<void> | undefined>
+
+interface FieldProps {
+  readonly sale: SaleTerms
+  readonly edits: Edits<SaleValues>
+  readonly hasBids: boolean
+  /** The fields that the form shows elsewhere. */
+  readonly askedFirst?: readonly SaleText[]
+}
+
+const bindField = ({ edits }: FieldProps, name: SaleText) => ({
+  label: saleLabels[name],
+  name,
+  value: edits.bind(name),
+})
+
+const isLeft = ({ askedFirst = [] }: FieldProps, name: SaleText): boolean => !askedFirst.includes(name)
+
+function useIsLocked({ hasBids }: FieldProps): boolean {
+  return !useIsFeatureOn('corrections') && hasBids
+}
+
+export function TitleField(props: FieldProps): JSX.Element {
+  return <TextField {...bindField(props, 'title')} maxLength={titleLengthMax} />
+}
+
+export function CurrencyField(props: FieldProps): JSX.Element {
+  return (
+    <SelectField
+      {...bindField(props, 'currency')}
+      disabled={props.hasBids}
+      options={listCurrencies(props.edits.values.currency)}
+    />
+  )
+}
+
+export function PremiumField(props: FieldProps): JSX.Element {
+  return (
+    <TextField
+      {...bindField(props, 'premium')}
+      inputMode="decimal"
+      readOnly={useIsLocked(props)}
+      hint={t`Added to the winning bid.`}
+    />
+  )
+}
+
+/** The one time that a sale needs: when a live sale starts, or when any other closes. */
+export function DateField(props: FieldProps): JSX.Element {
+  const { sale, edits, hasBids } = props
+  const { every, kind, timeZone } = edits.values
+  const zone = props.askedFirst ? ` ${t`Time zone: ${formatZone(timeZone)}.`}` : ''
+  return kind === 'live' ? (
+    <TextField
+      {...bindField(props, 'opensAt')}
+      type="datetime-local"
+      readOnly={hasBids}
+      label={t`Sale starts`}
+      optional
+      hint={
+        t`Bidders can leave absentee bids from when you publish. Each lot opens when the auctioneer calls it.` +
+        zone
+      }
+    />
+  ) : (
+    <TextField
+      {...bindField(props, 'closesAt')}
+      type="datetime-local"
+      readOnly={hasBids && sale.closesAt === undefined}
+      hint={
+        (Number(every) > 0 ? t`The other lots follow in catalogue order.` : t`All lots close at this time.`) +
+        zone
+      }
+    />
+  )
+}
+
+export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX.Element {
+  const { sale, edits, upload, hasBids } = props
+  const field = (name: SaleText) => bindField(props, name)
+  const isLocked = useIsLocked(props)
+  const hasCatalogue = useIsFeatureOn('catalogue')
+  const hasKinds = useIsFeatureOn('sale_day')
+  const { kind, currency, videoUrl } = edits.values
+  return (
+    <>
+      <div class="field-pair">
+        {isLeft(props, 'title') && <TitleField {...props} />}
+        <TextField {...field('place')} maxLength={titleLengthMax} optional />
+      </div>
+      {hasCatalogue && (
+        <>
+          <TextField {...field('description')} maxLength={saleDescriptionLengthMax} rows={2} optional />
+          <TextField
+            {...field('conditions')}
+            maxLength={conditionsLengthMax}
+            rows={4}
+            optional
+            hint={t`For example, when to pay and how to collect.`}
+          />
+        </>
+      )}
+      {hasKinds && <CoverField cover={edits.bind('coverPicture')} upload={upload} />}
+      {(kind === 'live' || videoUrl !== '' || sale.videoUrl !== undefined) && (
+        <TextField
+          {...field('videoUrl')}
+          maxLength={endpointLengthMax}
+          optional
+          hint={t`The WHEP or HLS (.m3u8) address from your streaming service. Online bidders see the video beside the bid button.`}
+        />
+      )}
+      <VideoTest address={videoUrl.trim()} />
+      <Section
+        title={t`Schedule`}
+        hint={
+          hasBids && kind !== 'live'
+            ? t`After a bid, the close can only be postponed. To end early, use “Close now”.`
+            : undefined
+        }
+      >
+        <ScheduleFields {...props} />
+      </Section>
+      <Section title={t`Amounts`} hint={isLocked ? t`Locked, because there are bids.` : undefined}>
+        <div class="field-pair">
+          {isLeft(props, 'currency') && <CurrencyField {...props} />}
+          <TextField {...field('limit')} inputMode="decimal" readOnly={isLocked} optional />
+        </div>
+      </Section>
+      {showsTrade(sale) ? (
+        <TradeFields {...props} />
+      ) : (
+        <More title={t`Add a buyer’s premium, a fee or tax`}>
+          <TradeFields {...props} />
+        </More>
+      )}
+      {hasKinds && (
+        <IncrementsEditor rows={edits.bind('increments')} kind={kind} currency={currency} hasBids={hasBids} />
+      )}
+      <AdmissionFields {...props} />
+    </>
+  )
+}
+
+/** What an auction house needs, and most charities do not. */
+function TradeFields(props: FieldProps): JSX.Element {
+  const { edits, hasBids } = props
+  const isLocked = useIsLocked(props)
+  const number = (name: SaleText) =>
+    ({ ...bindField(props, name), inputMode: 'decimal', readOnly: isLocked }) as const
+  return (
+    <>
+      {isLeft(props, 'premium') && <PremiumField {...props} />}
+      <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} readOnly={isLocked} />
+      <div class="field-pair">
+        <TextField {...number('fee')} optional />
+        <TextField {...number('tax')} />
+        <SelectField
+          {...bindField(props, 'taxOn')}
+          disabled={isLocked}
+          options={[
+            ['both', t`Both`],
+            ['premium', t`Premium only`],
+            ['hammer', t`Hammer price only`],
+          ]}
+        />
+      </div>
+      <TaxFields edits={edits} />
+      <Checkbox
+        label={saleLabels.consignorsMayBid}
+        checked={edits.bind('consignorsMayBid')}
+        disabled={hasBids}
+      />
+    </>
+  )
+}
+
+function AdmissionFields(props: FieldProps): JSX.Element {
+  const { sale, edits, hasBids } = props
+  const isLocked = useIsLocked(props)
+  const hasCards = useAreCardsOn()
+  return (
+    <Section
+      title={t`Guests`}
+      hint={
+        hasBids && !isLocked
+          ? t`A change applies to new paddles. Existing paddles and bids stay valid.`
+          : undefined
+      }
+    >
+      <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} disabled={isLocked} />
+      {(hasCards || sale.requiresCard) && (
+        <>
+          <Checkbox
+            label={saleLabels.requiresCard}
+            checked={edits.bind('requiresCard')}
+            disabled={isLocked}
+          />
+          <p class="hint">{t`A bidder’s paddle then waits until they have saved a card, or you approve it. After the sale you can charge all saved cards.`}</p>
+        </>
+      )}
+    </Section>
+  )
+}
+
+function ScheduleFields(props: FieldProps): JSX.Element {
+  const { edits, hasBids } = props
+  const field = (name: SaleText) => ({ ...bindField(props, name), readOnly: hasBids })
+  const hasCatalogue = useIsFeatureOn('catalogue')
+  const zone = (
+    <SelectField
+      {...bindField(props, 'timeZone')}
+      disabled={hasBids}
+      options={listTimeZones(edits.values.timeZone)}
+    />
+  )
+  if (edits.values.kind === 'live')
+    return (
+      <div class="field-pair">
+        {isLeft(props, 'opensAt') && <DateField {...props} />}
+        {zone}
+      </div>
+    )
+  return (
+    <>
+      {hasCatalogue && (
+        <div class="field-pair">
+          <TextField
+            {...field('opensAt')}
+            type="datetime-local"
+            optional
+            hint={t`Leave it empty to open when you publish.`}
+          />
+          {isLeft(props, 'closesAt') && <DateField {...props} />}
+          {zone}
+        </div>
+      )}
+      <div class="field-pair">
+        <TextField {...field('every')} inputMode="numeric" hint={t`With 0, all lots close together.`} />
+        {hasCatalogue && (
+          <TextField
+            {...field('softClose')}
+            inputMode="numeric"
+            hint={t`A late bid leaves the others this long to respond. 0 turns it off.`}
+          />
+        )}
+      </div>
+    </>
+  )
+}

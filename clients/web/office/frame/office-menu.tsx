@@ -1,0 +1,102 @@
+/** The office's menu outside a sale. It lists only what this reader and this organisation use. */
+import type { JSX } from 'preact'
+import type { Permission } from '../../../../protocol/permissions.ts'
+import { apiOf } from '../../../core/api/index.ts'
+import { mayCreateSales } from '../../base/identity.ts'
+import { isCharity } from '../../base/organisation.ts'
+import type { OfficeSection, Route } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { useLoad } from '../../base/ui/load.tsx'
+import { loadHeldSales } from '../../staff/held-sales.ts'
+import { useIsOperator } from '../../staff/parts.tsx'
+import { OfficeSearch } from '../search/office-search.tsx'
+import { type Tab, TabLinks, Views } from './tabs.tsx'
+
+type PageName = OfficeSection | 'office' | 'house'
+
+/** An entry leads to the first of its pages that the reader may use. A page without a label is reached from another. */
+const entries: readonly (readonly [label: string, pages: readonly (readonly [PageName, string?])[]])[] = [
+  [t`Sales`, [['office', t`Sales`], ['new-sale'], ['welcome']]],
+  [t`People`, [['people', t`People`]]],
+  [
+    t`Money`,
+    [
+      ['balances', t`Balances`],
+      ['consignors', t`Consignors`],
+      ['exports', t`Exports`],
+      ['payments'],
+      ['marketplace'],
+    ],
+  ],
+  [t`Staff`, [['staff', t`Staff`]]],
+  [
+    t`Settings`,
+    [
+      ['organisation', t`Organisation`],
+      ['setup', t`E-mail, cards and backup`],
+      ['ready', t`Ready for guests?`],
+      ['cluster', t`Cluster`],
+      ['house', t`Administration`],
+    ],
+  ],
+]
+
+const routeTo = (name: PageName): Route =>
+  name === 'office' || name === 'house' ? { page: name } : { page: 'office', section: name }
+
+function useIsOffered(current: string): (name: PageName) => boolean {
+  const app = useApp()
+  const { identity } = app
+  const isOperator = useIsOperator()
+  const sales = useLoad(async () => (isOperator ? [] : loadHeldSales(app))).data
+  // A seller without a sale is about to create one, and will have every job in it.
+  const holds = (permission: Permission): boolean =>
+    sales?.length === 0
+      ? mayCreateSales(identity)
+      : sales?.some(({ permissions }) => permissions?.includes(permission)) === true
+  const asksForConsignors = isCharity() && ['balances', 'exports'].includes(current)
+  const hasConsignors = useLoad(
+    async () => asksForConsignors && (await apiOf(app.http).listConsignors()).consignors.length > 0,
+    [asksForConsignors],
+  ).data
+  const offered: Partial<Record<PageName, boolean | undefined>> = {
+    office: true,
+    people: !identity?.jobsOnly && holds('paddles.admit'),
+    balances: holds('money.read'),
+    consignors: holds('statements.read'),
+    exports: identity?.roles.includes('bookkeeper'),
+    staff: holds('sale.staff'),
+  }
+  return (name) => {
+    if (name === 'consignors' && isCharity() && !hasConsignors && name !== current) return false
+    return isOperator || offered[name] === true
+  }
+}
+
+export function OfficeMenu({ current }: { readonly current: string }): JSX.Element {
+  const isOffered = useIsOffered(current)
+  const shown = entries.flatMap(([label, pages]) => {
+    const views = pages.flatMap(([name, text]): Tab[] =>
+      text !== undefined && isOffered(name)
+        ? [{ label: text, to: routeTo(name), isCurrent: name === current }]
+        : [],
+    )
+    const isCurrent = pages.some(([name]) => name === current)
+    return views[0] ? [{ label, to: views[0].to, isCurrent, views }] : []
+  })
+  const entry = shown.find(({ isCurrent }) => isCurrent)
+  return (
+    <>
+      <div class="office-bar">
+        {shown.length > 1 && (
+          <nav class="office-tabs" aria-label={t`Office`}>
+            <TabLinks tabs={shown} />
+          </nav>
+        )}
+        <OfficeSearch />
+      </div>
+      {entry && <Views label={entry.label} tabs={entry.views} />}
+    </>
+  )
+}

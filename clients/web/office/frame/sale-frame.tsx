@@ -1,0 +1,118 @@
+/** The heading and menu around a sale's pages, grouped by stage. They also work after the sale has been removed. */
+import type { ComponentChildren, JSX } from 'preact'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { isSaleroom } from '../../base/organisation.ts'
+import type { Route, SaleSection } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { useLoad } from '../../base/ui/load.tsx'
+import { PageHead } from '../../staff/parts.tsx'
+import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
+import { type Tab, TabLinks, Views } from './tabs.tsx'
+
+export const stageNames = { prepare: t`Prepare`, run: t`Run`, settle: t`Settle` } as const
+export type Stage = keyof typeof stageNames
+
+export type SalePageName = Exclude<SaleSection, 'invoice'> | 'overview'
+
+export const salePageNames: Readonly<Record<SalePageName, string>> = {
+  overview: t`Overview`,
+  catalogue: t`Catalogue`,
+  guests: t`Guests`,
+  print: t`Print`,
+  door: t`Check-in`,
+  evening: t`Run the sale`,
+  giving: t`Giving`,
+  checkout: t`Checkout`,
+  settlement: t`Totals`,
+  results: t`Results`,
+  invoices: t`Invoices`,
+  letters: t`Letters`,
+  history: t`History`,
+  jobs: t`Staff`,
+}
+
+const pagesOfStage: Readonly<Record<Stage, readonly SalePageName[]>> = {
+  prepare: ['catalogue', 'guests', 'print'],
+  run: ['door', 'evening', 'giving'],
+  settle: ['checkout'],
+}
+
+/** The views of the page "Money". */
+const moneyViews: readonly SalePageName[] = ['settlement', 'results', 'invoices', 'letters', 'history']
+
+export const routeToSalePage = (id: string, name: SalePageName): Route =>
+  name === 'overview' ? { page: 'manage', id } : { page: 'manage', id, section: name }
+
+interface SaleFrameProps {
+  readonly saleId: string
+  readonly current: SalePageName
+  /** Spares a request if the page has read the sale. */
+  readonly sale?: SaleBody
+  /** For a sale that has been removed. */
+  readonly title?: string | undefined
+  readonly actions?: ComponentChildren
+  readonly children: ComponentChildren
+}
+
+export function SaleFrame({ saleId, current, sale, title, actions, children }: SaleFrameProps): JSX.Element {
+  const { http } = useApp()
+  const loaded = useLoad(async () => sale ?? http.sale(saleId as SaleId)).data
+  const shown = sale ?? loaded
+  return (
+    <>
+      <PageHead title={shown?.title ?? title ?? salePageNames[current]}>{actions}</PageHead>
+      <SaleMenu saleId={saleId} current={current} isDraft={shown?.draft === true} />
+      {children}
+    </>
+  )
+}
+
+function SaleMenu({
+  saleId,
+  current,
+  isDraft,
+}: Pick<SaleFrameProps, 'saleId' | 'current'> & { readonly isDraft: boolean }): JSX.Element {
+  const may = useMay()
+  const listTabs = (names: readonly SalePageName[]): Tab[] =>
+    names
+      .filter(
+        (name) => may(permissionOfSection(name)) && (name !== 'giving' || name === current || !isSaleroom()),
+      )
+      .map((name) => ({
+        label: salePageNames[name],
+        to: routeToSalePage(saleId, name),
+        isCurrent: name === current,
+      }))
+  const money = listTabs(moneyViews)
+  const isInMoney = moneyViews.includes(current)
+  const moneyTab = money.slice(0, 1).map(({ to }) => ({ label: t`Money`, to, isCurrent: isInMoney }))
+  // A draft has only its first stage, in which its appeals are prepared too.
+  const groups: readonly (readonly [string, readonly Tab[]])[] = isDraft
+    ? [['', listTabs(['overview', ...pagesOfStage.prepare, 'giving'])]]
+    : [
+        ['', listTabs(['overview'])],
+        [stageNames.prepare, listTabs(pagesOfStage.prepare)],
+        [stageNames.run, listTabs(pagesOfStage.run)],
+        [stageNames.settle, [...listTabs(pagesOfStage.settle), ...moneyTab]],
+      ]
+  return (
+    <>
+      <nav class="sale-menu" aria-label={t`This sale`}>
+        {groups.map(
+          ([stage, tabs]) =>
+            tabs.length > 0 && (
+              <div key={stage}>
+                {stage !== '' && <span class="sale-menu-stage">{stage}</span>}
+                <div class="office-tabs">
+                  <TabLinks tabs={tabs} />
+                </div>
+              </div>
+            ),
+        )}
+      </nav>
+      {isInMoney && <Views label={t`Money`} tabs={money} />}
+    </>
+  )
+}

@@ -1,0 +1,215 @@
+/** What is left to do in each stage of a sale. The first open step has the primary button. */
+import type { ComponentChildren, JSX } from 'preact'
+import { apiOf } from '../../../core/api/index.ts'
+import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
+import { money } from '../../base/money-text.ts'
+import { hashOf, type Route } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
+import { useIsOperator } from '../../staff/parts.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
+import { hasEnded } from '../catalogue/lot-fields.tsx'
+import { AddLotButton, PublishButton } from '../catalogue/sale-buttons.tsx'
+import { TimeControls } from '../catalogue/time-controls.tsx'
+import type { CatalogueProps } from '../catalogue/with-catalogue.tsx'
+import { routeToSalePage, type Stage } from '../frame/sale-frame.tsx'
+import { isSettled } from '../settlement/statement-dialog.tsx'
+import { listMissingServices } from '../setup/readiness.tsx'
+
+/** The stage "settle" lists no more than these, so that the most urgent stand out. */
+const settleStepsMax = 3
+
+export function NextSteps(props: CatalogueProps & { readonly stage: Stage }): JSX.Element {
+  const { stage } = props
+  return (
+    <ul class="overview-steps">
+      {stage === 'prepare' && <PrepareSteps {...props} />}
+      {stage === 'run' && <RunSteps {...props} />}
+      {stage === 'settle' && <SettleSteps {...props} />}
+      {stage !== 'prepare' && <SetupStep />}
+    </ul>
+  )
+}
+
+interface StepProps {
+  readonly title: string
+  readonly text: string
+  readonly isDone?: boolean
+  /** The step's buttons. */
+  readonly children?: ComponentChildren
+}
+
+function Step({ title, text, isDone = false, children }: StepProps): JSX.Element {
+  return (
+    <li data-done={isDone || undefined}>
+      <div>
+        <h3>{title}</h3>
+        <p class="hint">{text}</p>
+      </div>
+      <div class="actions">{children}</div>
+    </li>
+  )
+}
+
+function Go({
+  to,
+  label,
+  isPrimary,
+}: {
+  readonly to: Route
+  readonly label: string
+  readonly isPrimary?: boolean
+}): JSX.Element {
+  return (
+    <a class={isPrimary ? 'button button-primary' : 'button'} href={hashOf(to)}>
+      {label}
+    </a>
+  )
+}
+
+function SetupStep(): JSX.Element | false {
+  const { http } = useApp()
+  const isOperator = useIsOperator()
+  const missing = useLoad(async () => (isOperator ? listMissingServices(http) : [])).data ?? []
+  return (
+    missing.length > 0 && (
+      <Step title={t`E-mail, cards and backup`} text={missing.join(' ')}>
+        <Go to={{ page: 'office', section: 'setup' }} label={t`Set up`} />
+      </Step>
+    )
+  )
+}
+
+function PrepareSteps(props: CatalogueProps): JSX.Element {
+  const { sale, lots } = props.catalogue
+  const { id, draft, paddles } = sale
+  const hasLots = lots.length > 0
+  const isUnpublished = draft || sale.unpublishedLots !== undefined
+  return (
+    <>
+      <Step
+        title={t`Add the lots`}
+        text={hasLots ? t`Lots so far: ${lots.length}.` : t`Type them in, or import your own spreadsheet.`}
+        isDone={hasLots}
+      >
+        {(draft || !hasLots) && <AddLotButton {...props} isPrimary={!hasLots} />}
+        {draft && <Go to={routeToSalePage(id, 'catalogue')} label={t`Import`} />}
+      </Step>
+      <Step
+        title={t`Add and invite guests`}
+        text={
+          paddles > 0
+            ? t`Guests so far: ${paddles}.`
+            : t`Import a list, or let guests register on their own phones.`
+        }
+        isDone={paddles > 0}
+      >
+        <Go to={routeToSalePage(id, 'guests')} label={t`Add guests`} isPrimary={!isUnpublished && hasLots} />
+      </Step>
+      <Permitted to="sale.staff">
+        <Step title={t`Give your staff their jobs`} text={t`Each person sees only the pages of their job.`}>
+          <Go to={routeToSalePage(id, 'jobs')} label={t`Choose staff`} />
+        </Step>
+      </Permitted>
+      <SetupStep />
+      {isUnpublished && (
+        <Step title={t`Publish the sale`} text={t`Until then, only staff can see it.`}>
+          <PublishButton {...props} isPrimary={hasLots} />
+        </Step>
+      )}
+    </>
+  )
+}
+
+function RunSteps(props: CatalogueProps): JSX.Element {
+  const { http } = useApp()
+  const { sale, lots } = props.catalogue
+  const { id } = sale
+  const progress = usePushed('progress', id)
+  const hasDoor = useIsFeatureOn('one_account')
+  const door = useReloaded('office', id, async () => (hasDoor ? apiOf(http).showDoor({ id }) : null)).data
+  const ended = lots.filter(({ terms }) => hasEnded(terms)).length
+  const text = [
+    t`Lots closed: ${ended} of ${lots.length}.`,
+    progress && t`Total so far: ${money(progress.raised, progress.currency)}.`,
+    sale.pausedAt !== undefined && t`Bidding is paused. Each lot keeps the time that it had left.`,
+  ]
+  const waiting = (door?.waitingPaddles.length ?? 0) + (door?.waitingPledges.length ?? 0)
+  return (
+    <>
+      <Step title={t`Follow the bidding`} text={text.filter(Boolean).join(' ')}>
+        {sale.mode === 'live' ? (
+          <Go to={{ page: 'desk', id }} label={t`Desk`} isPrimary />
+        ) : (
+          <Go to={routeToSalePage(id, 'evening')} label={t`Run the sale`} isPrimary />
+        )}
+        <TimeControls {...props} onlyExtends />
+      </Step>
+      {waiting > 0 && (
+        <Step
+          title={t`Answer those who wait`}
+          text={t`Paddles and pledges that wait for approval: ${waiting}.`}
+        >
+          <Go to={routeToSalePage(id, 'door')} label={t`Review`} />
+        </Step>
+      )}
+    </>
+  )
+}
+
+function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
+  const { http } = useApp()
+  const { currency, id } = sale
+  const hasInvoices = useIsFeatureOn('invoices')
+  const load = useReloaded('office', id, async () =>
+    hasInvoices ? Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]) : null,
+  )
+  const step = (title: string, text: string, page: Parameters<typeof routeToSalePage>[1], label: string) => ({
+    title,
+    text,
+    to: routeToSalePage(id, page),
+    label,
+  })
+  return (
+    <Loaded from={load}>
+      {(data) => {
+        const [totals, consignors] = data ?? []
+        const { outstanding = 0, uninvoiced = 0, unsold = 0 } = totals ?? {}
+        const owed = consignors?.statements.filter((one) => !isSettled(one) || one.balance > 0).length ?? 0
+        const steps = [
+          outstanding > 0 &&
+            step(
+              t`Take the payments`,
+              t`Still to pay: ${money(outstanding, currency)}.`,
+              'checkout',
+              t`Open the checkout`,
+            ),
+          uninvoiced > 0 &&
+            step(
+              t`Send the invoices`,
+              t`Not invoiced yet: ${money(uninvoiced, currency)}.`,
+              'invoices',
+              t`Issue invoices`,
+            ),
+          owed > 0 && step(t`Pay the consignors`, t`Open statements: ${owed}.`, 'settlement', t`Statements`),
+          unsold > 0 && step(t`Offer the unsold lots`, t`Unsold lots: ${unsold}.`, 'results', t`Results`),
+          outstanding + uninvoiced <= 0 &&
+            step(
+              t`Finish the sale`,
+              t`Nobody owes anything. Send your thanks, and export the accounts.`,
+              'settlement',
+              t`Totals`,
+            ),
+        ].filter((one) => one !== false)
+        return steps.slice(0, settleStepsMax).map(({ title, text, to, label }, at) => (
+          <Step key={title} title={title} text={text}>
+            <Go to={to} label={label} isPrimary={at === 0} />
+          </Step>
+        ))
+      }}
+    </Loaded>
+  )
+}

@@ -1,0 +1,107 @@
+/** The page on which a sale opens: its stage, what to do next, and its schedule. */
+import type { JSX } from 'preact'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { isSaleroom, publicUrl } from '../../base/organisation.ts'
+import { hashOf, houseUrlOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { QrCode } from '../../base/ui/qr-code.tsx'
+import { unsavedForms } from '../../base/unsaved.ts'
+import type { Catalogue } from '../../staff/catalogue.ts'
+import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
+import { Permitted } from '../../staff/permissions.tsx'
+import { hasEnded } from '../catalogue/lot-fields.tsx'
+import { Schedule } from '../catalogue/publish.tsx'
+import { DetailsButtons } from '../catalogue/sale-buttons.tsx'
+import { SaleBadge } from '../catalogue/sales-page.tsx'
+import { type CatalogueProps, WithCatalogue } from '../catalogue/with-catalogue.tsx'
+import { SaleCopyActions } from '../copies/sale-actions.tsx'
+import { routeToSalePage, SaleFrame, type Stage, salePageNames, stageNames } from '../frame/sale-frame.tsx'
+import { NextSteps } from './next-steps.tsx'
+import './overview.css'
+
+export function OverviewPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  return <WithCatalogue saleId={saleId}>{(props) => <Overview {...props} />}</WithCatalogue>
+}
+
+function findStage({ sale, lots }: Catalogue, nowMs: number): Stage {
+  if (sale.draft || sale.unpublishedLots !== undefined || lots.length === 0) return 'prepare'
+  if (lots.every(({ terms }) => hasEnded(terms))) return 'settle'
+  const hasBegun = lots.some(({ view }) => view.status === 'open' || view.status === 'sold')
+  return !hasBegun && (sale.opensAt ?? 0) > nowMs ? 'prepare' : 'run'
+}
+
+function Overview(props: CatalogueProps): JSX.Element {
+  const { sale } = props.catalogue
+  const stage = findStage(props.catalogue, useApp().session.serverNowMs())
+  return (
+    <SaleFrame saleId={sale.id} sale={sale} current="overview" actions={<DetailsButtons {...props} />}>
+      <div class="overview">
+        <Panel title={t`What to do next`}>
+          <ol class="overview-stages" aria-label={t`Stage`}>
+            {Object.entries(stageNames).map(([one, name]) => (
+              <li key={one} aria-current={one === stage ? 'step' : undefined}>
+                {name}
+              </li>
+            ))}
+          </ol>
+          <NextSteps {...props} stage={stage} />
+        </Panel>
+        <Panel title={t`This sale`}>
+          <p>
+            <SaleBadge sale={sale} />
+          </p>
+          <Schedule {...props} />
+          {!sale.draft && stage !== 'settle' && <GuestAddress sale={sale} />}
+        </Panel>
+      </div>
+      <More title={t`Change the date, copy, rehearse and more`}>
+        <OtherActions {...props} />
+      </More>
+    </SaleFrame>
+  )
+}
+
+function GuestAddress({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  const address = `${publicUrl.value ?? houseUrlOf(location.href)}/${hashOf({ page: 'sale', id: sale.id })}`
+  return (
+    <>
+      <div class="overview-address">
+        <QrCode text={address} label={t`QR code for the sale`} />
+        <p>
+          {t`Guests scan this code, or open the address below.`} <code>{address}</code>
+        </p>
+      </div>
+      <LocalLinkWarning url={address} />
+    </>
+  )
+}
+
+function OtherActions(props: CatalogueProps): JSX.Element {
+  const app = useApp()
+  const { draft, id } = props.catalogue.sale
+  async function deleteDraft(): Promise<void> {
+    if (!(await app.ask(t`Delete this draft and all its lots? This cannot be undone.`, t`Delete`))) return
+    await app.http.removeSale(id)
+    unsavedForms.clear()
+    app.go(hashOf({ page: 'office' }))
+  }
+  const link = (name: 'jobs' | 'history' | 'giving'): JSX.Element => (
+    <Link to={routeToSalePage(id, name)} label={salePageNames[name]} />
+  )
+  return (
+    <div class="actions">
+      <SaleCopyActions {...props} />
+      <Permitted to="sale.staff">{link('jobs')}</Permitted>
+      {link('history')}
+      {isSaleroom() && link('giving')}
+      <Permitted to="sale.remove">
+        {draft && (
+          <ActionButton class="button button-danger" label={t`Delete this draft`} onPress={deleteDraft} />
+        )}
+      </Permitted>
+    </div>
+  )
+}

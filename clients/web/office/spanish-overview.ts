@@ -1,0 +1,76 @@
+/** Spanish for the office's menus, a sale's overview, and the pages for guests and staff. */
+export const spanish: Readonly<Record<string, string>> = {
+  'E-mail, cards and backup': 'Correo, tarjetas y copia de seguridad',
+  Exports: 'Exportaciones',
+  'Do you sell lots for others, and pay them a share?': '¿Vendes lotes de otros y les pagas una parte?',
+  'Public site': 'Sitio público',
+  'To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.':
+    'Para corregir el comprador, el precio o el valor de mercado, pulsa «Cambiar» junto a este lote en Dinero, Resultados.',
+  'The owner gets a share of the price': 'El dueño recibe una parte del precio',
+  'Add a buyer’s premium, a fee or tax': 'Añadir una comisión del comprador, un cargo o un impuesto',
+  'There are no sales yet.': 'Todavía no hay remates.',
+  'It takes a few minutes, and you can change everything later.':
+    'Toma unos minutos, y después puedes cambiarlo todo.',
+  'The new sale gets its currency, rates, increments and conditions.':
+    'El nuevo remate recibe su moneda, tarifas, incrementos y condiciones.',
+  'These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.':
+    'Son saltos por encima de ese importe y de diez veces la puja inicial. Para permitir uno, fija el límite de ese invitado en la lista de arriba.',
+  Money: 'Dinero',
+  Prepare: 'Preparar',
+  Run: 'Dirigir',
+  Overview: 'Resumen',
+  'Outages and archive': 'Interrupciones y archivo',
+  'They can do only the jobs that you give them in a sale.':
+    'Solo puede hacer las funciones que le asignes en un remate.',
+  'Job in {0}': 'Función en {0}',
+  'Auctioneer: everything except reserves and jobs': 'Subastador: todo, salvo reservas y funciones',
+  'Show the jobs in': 'Mostrar las funciones en',
+  'Each person sees only the pages of their jobs. Operators need no job.':
+    'Cada persona ve solo las páginas de sus funciones. Los operadores no necesitan ninguna.',
+  'Each person sees only the pages of their jobs. An operator invites new people.':
+    'Cada persona ve solo las páginas de sus funciones. Un operador invita a las personas nuevas.',
+  Auctioneer: 'Subastador',
+  'Set up': 'Configurar',
+  'Add the lots': 'Añade los lotes',
+  'Lots so far: {0}.': 'Lotes hasta ahora: {0}.',
+  'Type them in, or import your own spreadsheet.': 'Escríbelos o importa tu propia hoja de cálculo.',
+  'Add and invite guests': 'Añade a los invitados e invítalos',
+  'Guests so far: {0}.': 'Invitados hasta ahora: {0}.',
+  'Import a list, or let guests register on their own phones.':
+    'Importa una lista, o deja que se registren desde su teléfono.',
+  'Add guests': 'Añadir invitados',
+  'Give your staff their jobs': 'Asigna funciones al personal',
+  'Each person sees only the pages of their job.': 'Cada persona ve solo las páginas de su función.',
+  'Choose staff': 'Elegir al personal',
+  'Publish the sale': 'Publica el remate',
+  'Until then, only staff can see it.': 'Hasta entonces, solo el personal puede verlo.',
+  'Lots closed: {0} of {1}.': 'Lotes cerrados: {0} de {1}.',
+  'Total so far: {0}.': 'Total hasta ahora: {0}.',
+  'Follow the bidding': 'Sigue las pujas',
+  'Answer those who wait': 'Responde a quienes esperan',
+  'Paddles and pledges that wait for approval: {0}.': 'Paletas y aportaciones que esperan aprobación: {0}.',
+  Review: 'Revisar',
+  'Take the payments': 'Cobra los pagos',
+  'Still to pay: {0}.': 'Queda por pagar: {0}.',
+  'Open the checkout': 'Abrir la caja',
+  'Send the invoices': 'Envía las facturas',
+  'Not invoiced yet: {0}.': 'Aún sin facturar: {0}.',
+  'Pay the consignors': 'Paga a los consignantes',
+  'Open statements: {0}.': 'Estados de cuenta abiertos: {0}.',
+  'Offer the unsold lots': 'Ofrece los lotes sin vender',
+  'Unsold lots: {0}.': 'Lotes sin vender: {0}.',
+  'Finish the sale': 'Termina el remate',
+  'Nobody owes anything. Send your thanks, and export the accounts.':
+    'Nadie debe nada. Envía tus agradecimientos y exporta las cuentas.',
+  'What to do next': 'Qué hacer ahora',
+  Stage: 'Etapa',
+  'Change the date, copy, rehearse and more': 'Cambiar la fecha, copiar, ensayar y más',
+  'Everyone, in all sales': 'Todos, en todos los remates',
+  'By name, e-mail or phone. Paddles and tables are on each sale’s Guests page.':
+    'Por nombre, correo o teléfono. Las paletas y las mesas están en la página Invitados de cada remate.',
+  'Purchases with unknown charges: {0}. Enter their charges under Results.':
+    'Compras con cargos desconocidos: {0}. Escribe sus cargos en Resultados.',
+  'Is it only one thing?': '¿Es una sola cosa?',
+  'The office shows what your kind of organisation uses.':
+    'La gestión muestra lo que usa tu tipo de organización.',
+}
