@@ -38,9 +38,38 @@ export const waitForText = (within: Page | Locator, text: string | RegExp): Prom
 export const findRow = (within: Page | Locator, text: string): Locator =>
   within.getByRole('row').filter({ hasText: text })
 
+/** The pages that a menu lists under one entry. */
+type MenuGroups = Readonly<Record<string, readonly string[]>>
+
+const officeGroups: MenuGroups = {
+  Money: ['Balances', 'Consignors', 'Exports'],
+  Settings: ['Organisation', 'E-mail, cards and backup', 'Ready for guests?', 'Cluster', 'Administration'],
+}
+const saleGroups: MenuGroups = { Money: ['Totals', 'Results', 'Invoices', 'Letters', 'History'] }
+
+async function followMenu(page: Page, menu: string, groups: MenuGroups, tab: string): Promise<void> {
+  const follow = (name: string, link: string): Promise<void> =>
+    findLink(page.getByRole('navigation', { name, exact: true }), link).click()
+  const group = Object.keys(groups).find((name) => groups[name]?.includes(tab))
+  await follow(menu, group ?? tab)
+  if (group !== undefined) await follow(group, tab)
+}
+
+/** Goes to the office from any page, and opens an entry of its menu, or a page under Money or Settings. */
 export async function openOfficeTab(page: Page, tab: string): Promise<void> {
   await findLink(page, 'Office').click()
-  await findLink(page.getByRole('navigation', { name: 'Back office' }), tab).click()
+  await followMenu(page, 'Office', officeGroups, tab)
+}
+
+/** Inside a sale, opens an entry of its menu, or a page under Money. */
+export const openSaleTab = (page: Page, tab: string): Promise<void> =>
+  followMenu(page, 'This sale', saleGroups, tab)
+
+/** Opens a fold, unless it is open already. */
+export async function openFold(within: Page | Locator, title = 'More options'): Promise<void> {
+  const summary = within.getByText(title, { exact: true }).filter({ visible: true }).first()
+  if ((await summary.locator('xpath=ancestor::details[1]').getAttribute('open')) === null)
+    await summary.click()
 }
 
 /** A file for a file input. The cells must not contain commas. */
