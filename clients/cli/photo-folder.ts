@@ -49,7 +49,7 @@ export function listPhotos(folder: string): PhotoFile[] {
 export function checkPhoto({ name, path, size }: PhotoFile): string | undefined {
   if (types[extname(name).toLowerCase()] === undefined) return `${path}: save it as JPEG, PNG or WebP`
   if (size <= pictureBytesMax) return undefined
-  return `${path}: larger than ${pictureBytesMax / 2 ** 20} MB: scale it down, or import in the back office, which scales photos`
+  return `${path}: larger than ${pictureBytesMax / 2 ** 20} MB: scale it down, or import in the office, which scales photos`
 }
 
 export async function uploadPhoto(http: HouseHttp, photo: PhotoFile): Promise<LotImage> {

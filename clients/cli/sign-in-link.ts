@@ -15,13 +15,13 @@ export function registerSignInVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('sign-in')
-      .description('print a one-time link that signs you in to the back office as the operator'),
+      .description('print a one-time link that signs you in to the office as the operator'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo sign-in --data data')
     .action((options: TargetOptions) => printOperatorLink(new Target(options, io), io))
 }
 
-/** The operator's token in the data folder lacks the seller role, which the back office needs. */
+/** The operator's token in the data folder lacks the seller role, which the office needs. */
 async function connectAsOperator(
   target: Target,
   options: Partial<HouseHttpOptions> = {},

@@ -22,7 +22,7 @@ export function s3Store(location: string, endpoint: string | undefined, access?:
   function fail(cause: Error): never {
     if (cause.name === 'AbortError' || cause instanceof BackupError) throw cause
     const advice = access
-      ? 'check Setup in the office'
+      ? 'check Settings in the office'
       : 'check the bucket, MARTILLO_BACKUP_S3_ENDPOINT and the AWS_* variables'
     throw new StoreUnavailableError(`${location}: ${describeError(cause)} (${advice})`, { cause })
   }

@@ -44,7 +44,7 @@ export const backupSection = configSection('backup', {
   },
   backupDownloads: {
     is: flag().default(true),
-    doc: 'Whether operators may download a backup through the API, the back office and `martillo backup`',
+    doc: 'Whether operators may download a backup through the API, the office and `martillo backup`',
   },
   backupNodes: {
     is: list(isHttpUrl, 'must be addresses such as http://10.0.0.1:9090').default([]),
@@ -100,7 +100,7 @@ export function describeDeployment(
       ...(defaultPictures === undefined
         ? ["the cluster secret, and other processes' keys and dead letters"]
         : []),
-      'settings (environment variables, the --config file, Setup in the office, certificates) and logs',
+      'settings (environment variables, the --config file, Settings in the office, certificates) and logs',
     ],
   }
 }

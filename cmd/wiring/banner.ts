@@ -24,10 +24,10 @@ export function formatBanner({
     signIn === undefined
       ? `
   run it  ${martillo} sign-in${target}
-          prints a link that opens the back office`
+          prints a link that opens the office`
       : `
   run it  ${signIn}
-          opens the back office; works once, on ${publicUrl === undefined ? 'this machine' : 'any computer'}, within 10 minutes
+          opens the office; works once, on ${publicUrl === undefined ? 'this machine' : 'any computer'}, within 10 minutes
           for a new link, run ${martillo} sign-in${target}`
   const orders = providers === undefined ? '' : `Orders: ${describeProviders(providers as Providers)}.\n`
   const endDrill = `run ${martillo} house end-drill${target}`

@@ -64,7 +64,7 @@ const start: RoleEntry = {
       doc: "serve https://NAME with a certificate from Let's Encrypt, whose terms you accept",
       setting: 'domain',
     },
-    { flags: '--open', doc: 'open the back office in a browser' },
+    { flags: '--open', doc: 'open the office in a browser' },
     { flags: '--lan', doc: 'serve phones on the local network, and print their address and a QR code' },
     port,
     data,

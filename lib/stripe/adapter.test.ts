@@ -135,7 +135,7 @@ it('never takes 500, a lost response or a reused key for a refusal, and charges 
 it('gives up on a request that hangs, and reports a wrong key without quoting it', async () => {
   const wrong = new StripeAdapter({ url: fake.url, key: 'sk_test_wrong' })
   await expect(wrong.readPayment('pi_1')).rejects.toThrow(
-    /^Stripe refused the secret key\. Check \w+, or Setup in the office\.$/,
+    /^Stripe refused the secret key\. Check \w+, or Settings in the office\.$/,
   )
   fake.before = () => new Promise(() => {})
   const impatient = new StripeAdapter({ url: fake.url, key: fake.key, timeoutMs: 20 })

@@ -412,7 +412,7 @@ function toCallError(cause: unknown): StripeCallError {
     return new StripeCallError(
       {
         code: 'key_refused',
-        message: 'Stripe refused the secret key. Check MARTILLO_STRIPE_KEY, or Setup in the office.',
+        message: 'Stripe refused the secret key. Check MARTILLO_STRIPE_KEY, or Settings in the office.',
       },
       { retryable: true, status },
     )

@@ -43,7 +43,7 @@ async function refuseMail(): Promise<PostResult> {
   return {
     ok: false,
     failure: 'network',
-    detail: 'retry e-mail in the back office, or with POST /dead-letters',
+    detail: 'retry e-mail in the office, or with POST /dead-letters',
   }
 }
 

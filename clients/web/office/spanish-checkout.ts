@@ -15,8 +15,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Open the invoice to record the refund.': 'Abre la factura para registrar el reembolso.',
   'Charge tax': 'Cobrar impuestos',
   'Exempt from tax': 'Eximir de impuestos',
-  'Margin-scheme lots keep their tax. To exempt one, press Change beside it under Results, and choose a charge class outside the scheme.':
-    'Los lotes en régimen especial conservan su impuesto. Para eximir uno, pulsa Cambiar junto a él en Resultados y elige una clase ajena a ese régimen.',
+  'Margin-scheme lots keep their tax. To exempt one, press Change beside it under Money, Results, and choose a charge class outside the scheme.':
+    'Los lotes en régimen especial conservan su impuesto. Para eximir uno, pulsa Cambiar junto a él en Dinero, Resultados, y elige una clase ajena a ese régimen.',
   'This changes the tax on this buyer’s lots in the sale. Lots already invoiced are credited and invoiced again.':
     'Esto cambia el impuesto de los lotes de este comprador en el remate. Los ya facturados se anulan con una nota de crédito y se facturan de nuevo.',
   'The corrected lot goes on a new invoice at once, with anything else of its buyer that is not invoiced yet.':

@@ -1,4 +1,4 @@
-/** Spanish for the Setup page and "Ready for guests?". */
+/** Spanish for "E-mail, cards and backup" and "Ready for guests?". */
 export const spanish: Readonly<Record<string, string>> = {
   'This version has new features and fixes that wait to be switched on.':
     'Esta versión tiene funciones y correcciones nuevas pendientes de activar.',

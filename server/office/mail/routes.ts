@@ -23,7 +23,7 @@ import type { RetryAllMail } from './retry-all.ts'
 
 const failuresListed = 100
 export const mailNotSetUp =
-  'E-mail is not set up. Open Setup in the office, or set MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM.'
+  'E-mail is not set up. Open Settings in the office, or set MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM.'
 
 interface MailContext {
   readonly config: ServerConfig

@@ -66,7 +66,7 @@ const results = {
   mail_off: [
     'mail',
     'warning',
-    'not set up, so guests get no invitations or notices: open Setup in the office',
+    'not set up, so guests get no invitations or notices: open Settings in the office',
   ],
   mail_delayed: ['mail', 'warning', 'some messages are delayed and will be tried again: {}'],
   mail_refusals: ['mail', 'warning', 'some recent messages were refused: {}'],
@@ -78,7 +78,7 @@ const results = {
   mail_failing: ['mail', 'fault', 'not being sent: {}'],
   cards_live: ['Stripe', 'well', 'live mode: cards are charged'],
   cards_test: ['Stripe', 'warning', 'it is a test key, so no money moves'],
-  cards_off: ['Stripe', 'warning', 'not set up, so guests cannot pay by card: open Setup in the office'],
+  cards_off: ['Stripe', 'warning', 'not set up, so guests cannot pay by card: open Settings in the office'],
   cards_refused: ['Stripe', 'fault', 'Stripe refuses payments or refunds: {}'],
   cards_failing: ['Stripe', 'fault', 'payments cannot be read: {}'],
   backup_good: ['backup', 'well', 'whole; last good check: {}'],
@@ -87,7 +87,7 @@ const results = {
     'warning',
     '{} is on the same disk as the data, so one failure would lose both: connect the backup drive, or choose another place',
   ],
-  backup_off: ['backup', 'warning', 'there is no continuous backup: open Setup in the office'],
+  backup_off: ['backup', 'warning', 'there is no continuous backup: open Settings in the office'],
   backup_starting: ['backup', 'warning', 'not ready yet'],
   backup_unknown: [
     'backup',

@@ -1,5 +1,5 @@
 /**
- * Handlers of the office's Setup page. Only `martillo start` supplies an `OfficeSetup`. Every other server shows its settings as
+ * Handlers of "E-mail, cards and backup". Only `martillo start` supplies an `OfficeSetup`. Every other server shows its settings as
  * fixed, and connects to nothing that a request names.
  */
 import { parseSmtpUrl } from '../../../lib/mail/smtp-url.ts'

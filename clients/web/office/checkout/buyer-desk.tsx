@@ -245,7 +245,7 @@ function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.El
     const question = t`This changes the tax on this buyer’s lots in the sale. Lots already invoiced are credited and invoiced again.`
     const lines = [...uninvoiced.purchases, ...buyer.invoices.flatMap((invoice) => invoice.lines)]
     const keepsTax = !taxExempt && lines.some((line) => line.chargeClass?.marginScheme && !line.credited)
-    const exception = t`Margin-scheme lots keep their tax. To exempt one, press Change beside it under Results, and choose a charge class outside the scheme.`
+    const exception = t`Margin-scheme lots keep their tax. To exempt one, press Change beside it under Money, Results, and choose a charge class outside the scheme.`
     if (!(await app.ask(keepsTax ? `${question} ${exception}` : question, label))) return
     await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(reload)
   }
