@@ -254,7 +254,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await submitDialog(office, { Reason: 'Never heard of again' }, 'Write off the debt')
     await findButton(office, 'Take back the write-off').waitFor()
     await inspect(office, 'written-off')
-    await office.goto(`${house.url}/#/manage/${id}`)
+    await office.goto(`${house.url}/#/manage/${id}/results`)
     await waitForText(findRow(office, 'Cleo'), /written off/i)
     const phone = await open(house.operatorToken(), `manage/${invoiceId}/invoice`, 'phone', 'es-ES')
     await findButton(phone, 'Reclamar la deuda de nuevo').click()

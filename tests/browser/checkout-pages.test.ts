@@ -148,7 +148,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     const buyer = await sell(id, '1', 10_000, 'Ann Lee')
     const invoiceId = (await issueInvoices(http, id)).invoices[0]?.id ?? ''
     await recordPayment(http, invoiceId, { amount: 11_000, method: 'cash' })
-    const page = await open(house.operatorToken(), `manage/${id}`, 'desktop')
+    const page = await open(house.operatorToken(), `manage/${id}/results`, 'desktop')
     await findButton(page, 'Change lot 1').click()
     await submitDialog(page, { 'Hammer price': '80', Reason: 'Misheard' }, 'Save correction')
     await waitForText(page, 'Lot 1 is corrected.')

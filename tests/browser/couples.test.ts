@@ -59,7 +59,7 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
     return open(token, `auction/${auctionId}`, screens.phone)
   }
   const [ann, bob] = [await join('Ann Lee', 9_000), await join('Bob Lee', 6_000)]
-  const office = await open(house.operatorToken(), `manage/${id}`, screens.desktop)
+  const office = await open(house.operatorToken(), `manage/${id}/guests`, screens.desktop)
   await link(office)
   await waitForText(bob, 'You are in the lead')
   await waitForText(bob, 'maximum bids with Ann Lee')

@@ -266,7 +266,7 @@ test.runIf(here)(
     await page.locator('.history-row[data-retracted]').nth(1).waitFor()
     expect(await seller.auction(idOf(1))).toMatchObject({ price: 12_000, highBidder: 'paddle-2' })
 
-    await page.goto(`${house.url}/#/manage/${saleId}`)
+    await page.goto(`${house.url}/#/manage/${saleId}/guests`)
     for (const name of ['Block', 'Remove bids…'])
       await findRow(page, 'bob').getByRole('button', { name }).click()
     await remove()

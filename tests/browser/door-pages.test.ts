@@ -139,6 +139,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
   })
 
   test('a large gift is approved, and two taps undo a prankster', async () => {
+    await go(office, `manage/${saleId}/guests`)
     await office.getByText('Numbers and limits for guests').click()
     await office.getByLabel('First number').fill('500')
     await office.getByLabel('Pledges wait for staff above').fill('1000')

@@ -1,6 +1,6 @@
-/** The guided first run with its defaults, and the organiser's own site as a guest then sees it. */
+/** The first run with its defaults, how much it asks and shows, and the organiser's own site as a guest then sees it. */
 import { afterAll, expect, test } from 'vitest'
-import { hasChromium } from '../support/browser.ts'
+import { hasChromium, type Page } from '../support/browser.ts'
 import {
   findButton,
   findLink,
@@ -13,6 +13,21 @@ import { builtMain } from '../support/processes.ts'
 
 const logo =
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9"><circle cx="4.5" cy="4.5" r="4" fill="#9c2450"/></svg>'
+
+/** Names the fields that are shown. A group of radio buttons is one field. */
+const listFields = (page: Page): Promise<string[]> =>
+  page
+    .locator(':is(input, select, textarea):not([type=search])')
+    .filter({ visible: true })
+    .evaluateAll((fields) => [...new Set(fields.map((field) => field.getAttribute('name') ?? ''))])
+
+/** Counts the links, buttons and folds that are on the screen before any scrolling. */
+async function countControls(page: Page): Promise<number> {
+  const controls = await page.locator('a, button, summary').filter({ visible: true }).all()
+  const boxes = await Promise.all(controls.map((control) => control.boundingBox()))
+  return boxes.filter((box) => box !== null && box.y + box.height > 0 && box.y < 800).length
+}
+
 let journey: Journey | undefined
 afterAll(() => journey?.close())
 
@@ -29,6 +44,9 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
   await journey.screenshot(page, 'office')
   await findLink(page, 'Get started').click()
   await page.getByLabel('Organisation name').fill('Friends of the <Harbour>')
+  await page.getByLabel('We are').selectOption('charity')
+  const asked = await listFields(page)
+  await page.getByText('More options').click()
   await page
     .getByLabel('Logo')
     .setInputFiles({ name: 'logo.png', mimeType: 'image/png', buffer: Buffer.from('none') })
@@ -43,17 +61,26 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
 
   await findButton(page, 'Create sale').waitFor()
   await journey.screenshot(page, 'sale')
+  asked.push(...(await listFields(page)))
+  await page.getByLabel('Title').fill('Our first auction')
   await findButton(page, 'Create sale').click()
+  await waitForText(page, 'Guests cannot pay by card. There is no continuous backup.')
+  await journey.screenshot(page, 'draft')
+  expect(await countControls(page)).toBeLessThanOrEqual(18)
   await findButton(page, 'Add a lot').click()
+  await findButton(page, 'Add lot').waitFor()
+  await journey.screenshot(page, 'lot')
+  asked.push(...(await listFields(page)))
+  expect(asked.length, asked.join()).toBeLessThanOrEqual(12)
   await submitDialog(page, { Title: 'A rowing boat', 'Opening bid': '50' }, 'Add lot')
-  await journey.screenshot(page, 'lots')
-  await findLink(page, 'Continue').click()
-  await waitForText(page, 'This step is optional')
-  await journey.screenshot(page, 'guests')
-  await findLink(page, 'Continue').click()
   await findButton(page, 'Publish').click()
+  await waitForText(page.getByRole('dialog'), 'EUR · Euro')
   await findButton(page, 'Publish now').click()
-  const address = String(await findLink(page, /#\/sale\//).textContent())
+  await findButton(page, 'Extend everything').waitFor()
+  await waitForText(page, 'There is no continuous backup.')
+  expect(await countControls(page)).toBeLessThanOrEqual(18)
+  expect(await page.locator('main').textContent()).not.toMatch(/premium|consignor/i)
+  const address = String(await page.getByText(/#\/sale\//).textContent())
   expect(address).toContain(journey.url)
   await journey.screenshot(page, 'published')
 

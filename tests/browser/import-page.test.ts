@@ -45,7 +45,7 @@ async function openSale(id: SaleId, options: Parameters<Browser['newPage']>[0] =
   page.on('pageerror', (error) => complaints.push(String(error)))
   await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
   await page.locator('.account-link', { hasNotText: /Sign in|Entrar/ }).waitFor()
-  await page.goto(`${house.url}/#/manage/${id}`)
+  await page.goto(`${house.url}/#/manage/${id}/catalogue`)
   return page
 }
 
@@ -221,7 +221,7 @@ test.runIf(here)('leaving the page during an import asks first, and staying fini
       .then(() => press(page, 'Import'))
   })
   const release = await held
-  await page.getByRole('link', { name: 'Sales', exact: true }).first().click()
+  await page.getByRole('link', { name: 'Office', exact: true }).first().click()
   await sees(page, 'You have changes that are not saved.')
   await page.keyboard.press('Escape')
   await release()
@@ -344,7 +344,7 @@ test.runIf(here)('a later guest list is mapped, corrected and previewed', async 
   const { id: saleId } = await http.createSale({ title: 'Dinner' })
   await http.importPeople({ saleId, people: [{ name: 'Ola Paz' }] })
   const page = await openSale(saleId)
-  await page.getByRole('link', { name: 'People', exact: true }).first().click()
+  await page.getByRole('link', { name: 'Guests', exact: true }).first().click()
   await press(page, 'Import a guest list')
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('Sale').selectOption('Dinner')

@@ -134,14 +134,18 @@ const tokenIn = (page: Page) =>
 
 test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', async () => {
   const phone = { locale: 'es-PE', viewport: screens.phone, isMobile: true, hasTouch: true }
-  const page = await open('#/office', await tokenFor(house, 'sara', 'seller'), phone)
+  const page = await open('#/office/new-sale', await tokenFor(house, 'sara', 'seller'), phone)
   await page.getByLabel('Título').fill('Relojes')
+  await page.getByText('Más opciones').tap()
   await page.getByLabel('Comisión del comprador').fill('20')
   await page.getByLabel('Aprobar a cada postor').check()
   await buttonOf(page, 'Crear remate').tap()
   await buttonOf(page, 'Publicar').tap()
   await buttonOf(page, 'Publicar ahora').tap()
   await page.getByRole('link', { name: 'Página pública' }).waitFor()
+  const id = page.url().split('/').at(-1) as SaleId
+  const openPage = (name: string) => page.getByRole('link', { name, exact: true }).tap()
+  await openPage('Catálogo')
   const photo = (name: string, side: number) => ({
     name,
     mimeType: 'image/png',
@@ -155,22 +159,23 @@ test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', a
   await buttonOf(page, 'Revisar los cambios').tap()
   await buttonOf(page, 'Importar').tap()
   await sees(page, 'Añadidos: 3.')
-  const id = page.url().split('/').at(-1) as SaleId
   const auctionId = lotIdOf(id, '1')
 
   const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
   const { bidderId } = await ann.enterSale(id)
   await http.admitBidder(id, { bidderId, status: 'waiting', limit: 50_000 })
-  await page.reload()
+  await openPage('Invitados')
   await buttonOf(page, 'Aprobar ann').tap()
   await sees(page, 'Aprobada')
   expect(await ann.paddle(id)).toMatchObject({ status: 'approved', limit: 50_000 })
+  await openPage('Catálogo')
   await buttonOf(page, 'Retirar 3').tap()
   await buttonOf(page, 'Retirar').tap()
   await page.locator('[data-status=cancelled]').waitFor()
   await ann.placeBid({ auctionId, amount: 10_000 })
   await http.manage(auctionId, 'close')
-  await page.reload()
+  await openPage('Dinero')
+  await openPage('Resultados')
   await sees(panelOf(page, 'Resultados'), '120.00')
 
   await page.goto(`${url}/share/${auctionId}`)
@@ -248,7 +253,7 @@ test.runIf(here)(
     await sees(page, 'Valid until')
     await other.goto(await page.getByLabel('Link', { exact: true }).inputValue())
     await other.getByRole('link', { name: 'Office' }).click()
-    await sees(other, 'You have no sales yet')
+    await sees(other, 'Set up your first sale')
     await page.getByRole('region', { name: 'Revoke access' }).getByLabel('Account name').fill('clerk')
     await page.keyboard.press('Enter')
     await buttonOf(page.getByRole('dialog'), 'Revoke').click()

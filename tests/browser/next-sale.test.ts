@@ -4,7 +4,7 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findPanel, submitDialog, waitForText } from '../support/journey.ts'
+import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
@@ -71,8 +71,11 @@ afterAll(async () => {
   removeFolder(dataDir)
 })
 
+const openMore = () => page.getByText('copy, rehearse and more').click()
+
 test.runIf(here)('a rehearsal is marked, and nothing of it shows beside the real sale', async () => {
   await page.goto(`${house.url}/#/manage/${id}`)
+  await openMore()
   await findButton(page, 'Rehearse').click()
   await submitDialog(page, {}, 'Create the practice sale')
   await findButton(page, 'Publish').click()
@@ -92,6 +95,7 @@ test.runIf(here)('a rehearsal is marked, and nothing of it shows beside the real
   await waitForText(phone, 'Holiday 1')
   await waitForText(phone, 'Your bill')
   expect(await phone.locator('main').innerHTML()).not.toMatch(/practice/i)
+  await openMore()
   await findButton(page, 'Delete this practice sale').click()
   await findButton(page, 'Delete').click()
   await waitForText(findPanel(page, 'Sales'), 'Spring')
@@ -105,7 +109,7 @@ test.runIf(here)('the desk sells a second one, and the ranking offers another', 
   await findButton(page, 'Sell a second one of lot 1').click()
   await submitDialog(page, {}, 'Record the sale')
   await waitForText(page, 'Sold a second one to bob for $150.00')
-  await page.goto(`${house.url}/#/manage/${id}`)
+  await page.goto(`${house.url}/#/manage/${id}/results`)
   await findButton(page, 'Sell a second one').click()
   await waitForText(page.getByRole('dialog'), '$110.00')
   await inspect('ranking')
@@ -119,6 +123,8 @@ test.runIf(here)('unsold lots go home or into the next sale, and the old sale is
   await waitForText(findPanel(page, 'Moved and returned lots'), 'Its owner')
   await findPanel(page, 'Moved and returned lots').scrollIntoViewIfNeeded()
   await inspect('unsold')
+  await findLink(page, 'Overview').click()
+  await openMore()
   await findButton(page, 'Copy this sale').click()
   await page.getByLabel('Lots to take along').selectOption('unsold')
   await page.getByLabel('Keep approved bidders').check()
@@ -126,17 +132,19 @@ test.runIf(here)('unsold lots go home or into the next sale, and the old sale is
   await submitDialog(page, { Title: 'Summer', 'Lower estimates by': '20' }, 'Create the copy')
   const next = readShownId()
   await findButton(page, 'Publish').waitFor()
-  await page.goto(`${house.url}/#/manage/${id}`)
+  await page.goto(`${house.url}/#/manage/${id}/results`)
   await findButton(page, 'Bring back lot 4').click()
   await findButton(page, 'Move lot 4').click()
   await page.getByLabel('Move to', { exact: true }).selectOption(next)
   await submitDialog(page, {}, 'Move the lots')
   expect((await http.lots(next)).lots.map(({ openingBid }) => openingBid)).toEqual([8_000, 8_000, 10_000])
   expect((await http.sale(next)).paddles).toBe(3)
+  await findLink(page, 'Overview').click()
+  await openMore()
   await findButton(page, 'Hide this sale').click()
   await findButton(page, 'List this sale again').waitFor()
 
-  await page.goto(`${house.url}/#/office`)
+  await page.goto(`${house.url}/#/office/new-sale`)
   await expect
     .poll(() => page.locator('[name=conditions]').inputValue(), { timeout: 10_000 })
     .toBe('Pay on the day')

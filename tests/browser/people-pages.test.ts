@@ -52,10 +52,9 @@ const follow = (within: Within, name: string) =>
 const sees = (within: Within, text: string | RegExp) => within.getByText(text).first().waitFor()
 const rowOf = (within: Within, text: string) => within.getByRole('row').filter({ hasText: text })
 
-async function openOffice(tab: string): Promise<Page> {
+async function openOffice(...links: readonly string[]): Promise<Page> {
   const page = await signIn(`${house.url}/#/sign-in/${house.operatorToken()}`)
-  await follow(page, 'Office')
-  await follow(page.getByRole('navigation', { name: 'Back office' }), tab)
+  for (const name of ['Office', ...links]) await follow(page, name)
   return page
 }
 
@@ -72,7 +71,7 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   const http = houseHttp(house.url, house.operatorToken())
   const { id } = await http.createSale({ title: 'Gala' })
   await addLots(http, id, 1)
-  const page = await openOffice('People')
+  const page = await openOffice('Gala', 'Guests')
   const dialog = page.getByRole('dialog')
 
   await press(page, 'Import a guest list')
@@ -87,7 +86,6 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await press(dialog, 'Import guests')
   await sees(dialog, 'Imported: 2.')
   await press(dialog, 'Close')
-  await page.getByLabel('Show').selectOption('Gala')
   await rowOf(page, '<b>李</b> Wei').getByText('Approved').waitFor()
 
   await press(page, 'Add a person')
@@ -100,6 +98,7 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await press(dialog, 'Add')
   await rowOf(page, 'Walter Walker').getByText('214').waitFor()
 
+  await press(page, 'More Ann Lee')
   await press(page, 'Paddle Ann Lee')
   await dialog.getByLabel('Paddle number').fill('214')
   await page.keyboard.press('Enter')
@@ -108,6 +107,7 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await page.keyboard.press('Enter')
   await rowOf(page, 'Ann Lee').getByText('77', { exact: true }).waitFor()
 
+  await press(page, 'More Walter Walker')
   await press(page, 'Block Walter Walker')
   await press(dialog, 'Block')
   await press(page, 'Unblock Walter Walker')
@@ -152,14 +152,14 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await page.getByText('Paddle 77', { exact: true }).waitFor()
   await expect.poll(() => page.getByText('Ann Lee').allTextContents()).toEqual([])
   await http.manage(auctionId, 'close')
-  await page.goto(`${house.url}/#/manage/${id}`)
+  await page.goto(`${house.url}/#/manage/${id}/results`)
   await expect
     .poll(() => rowOf(page.getByRole('region', { name: 'Results' }), 'Ann Lee').textContent())
     .toMatch(/77Ann Leeann@example.org\s+\+1 202 555 0143\s+1 Main Street/)
 })
 
 test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invites a clerk', async () => {
-  const page = await openOffice('Organisation')
+  const page = await openOffice('Settings')
   await page.getByLabel('Organisation name').fill('Friends of the Museum')
   await page.getByLabel('Phone').check()
   await press(page, 'Save')
@@ -178,22 +178,23 @@ test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invit
   await sees(page, 'The mail server accepted the message.')
   await mail.next('olga@example.org')
 
+  await houseHttp(house.url, house.operatorToken()).createSale({ title: 'Spring sale' })
   await follow(page, 'Staff')
   await page.getByLabel('Name', { exact: true }).fill('Clara')
-  await expect.poll(() => page.getByLabel('Role').inputValue()).toBe('seller')
+  await expect.poll(() => page.getByLabel('Role').inputValue()).toBe('volunteer')
+  await page.getByLabel('Job in Spring sale').selectOption('door')
   await press(page, 'Invite')
   const clerk = await signIn(await page.getByRole('dialog').getByLabel('Link').inputValue())
   await page.keyboard.press('Escape')
-  await follow(page, 'Sales')
-  await page.getByLabel('Title').fill('Spring sale')
-  await page.getByLabel('Clara').check()
-  await press(page, 'Create sale')
-  await page.getByRole('heading', { name: 'Spring sale' }).waitFor()
-  await follow(clerk, 'Office')
+  for (const name of ['Office', 'Spring sale']) await follow(clerk, name)
+  await clerk.getByLabel('Find a guest').waitFor()
+  await press(page, 'Choose jobs Clara')
+  await page.getByLabel('Auctioneer:').check()
+  await press(page.getByRole('dialog'), 'Save')
+  await rowOf(page, 'Clara').getByText('Auctioneer').waitFor()
   await clerk.reload()
-  await clerk.getByRole('link', { name: 'Spring sale' }).waitFor()
+  await sees(clerk, 'What to do next')
 
-  await follow(page, 'Staff')
   await press(page, 'Remove Clara')
   await press(page.getByRole('dialog'), 'Remove')
   await sees(page, 'You have not invited anyone yet.')

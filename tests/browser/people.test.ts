@@ -332,6 +332,7 @@ test.runIf(here)(
     await go(office, `#/office/people/${saleId}`)
     await sees(office, 'Invited by e-mail')
     await inspect(office, 'invited')
+    await office.getByRole('button', { name: /^More.*Una/ }).click()
     await office.getByRole('button', { name: /^Merge.*Una/ }).click()
     await office.getByLabel('Find the second record').fill('nobody')
     await sees(office, 'Nobody matches')

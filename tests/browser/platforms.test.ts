@@ -184,7 +184,7 @@ test.runIf(hasChromium())(
     const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce' })
     await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
     await page.locator('a[href="#/office"]').waitFor({ state: 'attached' })
-    await page.goto(`${house.url}/#/manage/${id}`)
+    await page.goto(`${house.url}/#/manage/${id}/catalogue`)
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       findButton(page, 'Export for LiveAuctioneers').click(),
@@ -192,6 +192,7 @@ test.runIf(hasChromium())(
     expect(download.suggestedFilename()).toBe('Antiques LiveAuctioneers.csv')
     await waitForText(page, 'a high estimate for these lots: 1, 2, 3, 4, 5')
 
+    await page.goto(`${house.url}/#/manage/${id}/results`)
     await findButton(page, 'Import a platform’s results').click()
     const buffer = Buffer.from(
       [

@@ -83,7 +83,7 @@ test.runIf(here)(
   async () => {
     const { id, bob } = await sellLots(1)
     await issueInvoices(http, id)
-    const page = await open(`manage/${id}`)
+    const page = await open(`manage/${id}/results`)
     await waitForText(findPanel(page, 'Results'), 'Not paid')
     await choose(page, 1, 'Offer it to the underbidder')
     await waitForText(page.getByRole('dialog'), 'Paddle 2')
@@ -124,8 +124,8 @@ test.runIf(here)('staff close the remaining lots, and are told of one that has n
 
   await http.manage(lotIdOf(id, '5'), 'cancel')
   await http.createLot(id, { ...terms, lot: '6' })
-  await page.goto(`${house.url}/#/manage/${id}`)
-  await findPanel(page, 'Lots').waitFor()
+  await page.goto(`${house.url}/#/manage/${id}/evening`)
+  await findPanel(page, 'Bidding').waitFor()
   await findButton(page, 'Close now').click()
   await findButton(page, 'Close the lots').click()
   await waitForText(page, 'Bidding has ended.')
@@ -160,7 +160,7 @@ test.runIf(here)('a standalone purchase is corrected, cancelled and sold to the 
 
 test.runIf(here)('staff cancel a purchase, relist its lot, and join two paddles', async () => {
   const { id } = await sellLots(3)
-  const page = await open(`manage/${id}`)
+  const page = await open(`manage/${id}/results`)
   await choose(page, 1, 'Cancel the purchase')
   await findButton(page, 'Cancel the purchase').click()
   await waitForText(page, 'Enter a reason.')
@@ -170,8 +170,8 @@ test.runIf(here)('staff cancel a purchase, relist its lot, and join two paddles'
   await page.keyboard.press('Escape')
   await findButton(page, 'Relist lot 1').click()
   await submitDialog(page, { 'Opening bid': '5' }, 'Relist')
-  await findRow(findPanel(page, 'Lots'), '1A').waitFor()
   await findPanel(page, 'Unsold lots').waitFor({ state: 'detached' })
+  expect(await http.auction(lotIdOf(id, '1A'))).toMatchObject({ openingBid: 500 })
 
   await choose(page, 2, 'Correct the fair market value')
   await submitDialog(page, { 'Fair market value': '15', Reason: 'Appraised' }, 'Save correction')
@@ -220,7 +220,7 @@ test.runIf(here)(
       paidOut: balance / 2,
     })
 
-    await page.goto(`${house.url}/#/manage/${id}`)
+    await page.goto(`${house.url}/#/manage/${id}/results`)
     await findPanel(page, 'Lotes sin vender').waitFor()
     await expectAccessible(page, 'results-es')
 

@@ -47,7 +47,7 @@ test.runIf(hasChromium())(
     await page.getByLabel('Consignors may bid on their own lots').check()
     await page.getByRole('dialog').getByRole('button', { name: /^Save/ }).click()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
-    await page.getByRole('link', { name: 'Jobs' }).click()
+    await go(`#/manage/${id}/jobs`)
     for (const [name, job] of [
       ['Cas', 'Cashier'],
       ['Dora', 'Door'],
@@ -66,10 +66,10 @@ test.runIf(hasChromium())(
     })
     await openSaleAs(door)
     await page.getByText('Ann Example').first().waitFor()
-    expect(await listTabs('This sale')).toEqual(['Check-in'])
+    expect(await listTabs('This sale')).toEqual(['Guests', 'Check-in'])
     await go(`#/manage/${id}/settlement`)
     await page.getByText('That page is not part of your job').waitFor()
-    await page.getByRole('link', { name: 'Guests and bidders' }).click()
+    await page.getByRole('link', { name: 'Guests' }).click()
     await press(/QR code/)
     const link = await page.getByLabel('Link', { exact: true }).inputValue()
     const { token } = await anonymous.redeemSignInCode(link.split('/').at(-1) ?? '')
@@ -82,16 +82,14 @@ test.runIf(hasChromium())(
     const { invoices } = await till.send<InvoicesBody>('POST', `/sales/${id}/invoices`, {})
     await till.send('POST', `/invoices/${invoices[0]?.id}/payments`, { amount: 50, method: 'cash' })
     await openSaleAs(cashier)
-    expect(await listTabs('This sale')).toEqual(['Giving', 'Checkout', 'Invoices', 'Letters'])
+    expect(await listTabs('This sale')).toEqual(['Giving', 'Checkout', 'Money'])
 
     const consigned = { lot: '2', title: 'Jug', openingBid: 100, durationMs: 600_000 }
     await http.send('POST', `/sales/${id}/lots`, { ...consigned, private: { consignor: 'A stranger' } })
     await openSaleAs(bookkeeper)
-    expect(await listTabs('This sale')).toEqual(['Till', 'Invoices', 'Settlement', 'History'])
-    await page.getByRole('link', { name: 'Settlement' }).click()
+    expect(await listTabs('Money')).toEqual(['Totals', 'Invoices', 'History'])
     await page.getByRole('row', { name: /A stranger.*Ask a manager/ }).waitFor()
     await expect.poll(() => page.getByText('No lot in this sale belongs').count()).toBe(0)
-    await page.getByRole('link', { name: 'Till', exact: true }).click()
     await page.getByRole('row', { name: /Cas.*\$0\.50/ }).waitFor()
     await page.getByRole('link', { name: 'Invoices' }).click()
     await page.getByRole('link', { name: /^INV/ }).click()

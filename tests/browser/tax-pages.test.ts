@@ -110,7 +110,7 @@ test.runIf(here)('one invoice has three classes, and the bidder saw the royalty 
     await houseHttp(house.url, token).placeBid({ auctionId: lotIdOf(id, lot), amount: 100_000 })
     await http.manage(lotIdOf(id, lot), 'close')
   }
-  await page.goto(`${house.url}/#/manage/${id}`)
+  await page.goto(`${house.url}/#/manage/${id}/results`)
   await findButton(page, 'Change lot 2').click()
   await page.getByLabel('Charge class').selectOption('Book')
   await submitDialog(page, { Reason: 'It is a book' }, 'Save correction')
@@ -132,6 +132,7 @@ test.runIf(here)('the quarter’s tax includes margins, commission and expenses'
   expect(await download('Consignment receipt')).toMatch(/^consignment-receipt.*pdf$/i)
   await page.keyboard.press('Escape')
 
+  await page.goto(`${house.url}/#/office/exports`)
   await findButton(page, 'Show the tax').click()
   // 70 in the margin, 80 on premium, 60 on commission and 5 on the expense.
   await waitForText(findPanel(page, 'Tax report'), '£215.00')

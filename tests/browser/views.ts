@@ -93,8 +93,9 @@ async function formatViews(seller: HouseHttp): Promise<readonly View[]> {
 async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<readonly View[]> {
   const { id } = await seller.createSale({ title: 'Autumn sale', draft: true })
   await addLots(seller, id, 2)
-  const [draft, live] = [`manage/${id}`, `manage/${published}`]
+  const [draft, live] = [`manage/${id}/catalogue`, `manage/${published}/catalogue`]
   return [
+    ['draft', `manage/${id}`, 'Publish the sale', 'Publica el remate'],
     ['publish', draft, 'Publish now', 'Publicar ahora', '.page-head .button-primary'],
     ['edit-lot', `edit/${lotIdOf(published, '1')}`, 'This lot has bids', 'Este lote tiene pujas'],
     ['lot-table', live, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
@@ -103,8 +104,8 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
   ]
 }
 
-const listOperatorViews = (saleId: string, soldLotId: string): readonly View[] => [
-  ['people', `office/people/${saleId}`, 'People found', 'Personas encontradas'],
+const listOperatorViews = (soldLotId: string): readonly View[] => [
+  ['people', 'office/people', 'People found', 'Personas encontradas'],
   ['staff', 'office/staff', 'You have not invited', 'Aún no has invitado'],
   ['organisation', 'office/organisation', 'Set up e-mail', 'Configurar el correo'],
   ['setup', 'office/setup', 'Mail provider', 'Proveedor de correo'],
@@ -168,14 +169,16 @@ export async function furnish(house: House): Promise<Views> {
     ['projector', `projector/${id}`, 'Total raised', 'Total recaudado'],
     ['sell', 'sell', 'Title', 'Título'],
     ['office', 'office', 'Your sold items', 'Nuevo remate'],
-    ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
+    ['new-sale', 'office/new-sale', 'More options', 'Más opciones'],
+    ['overview', `manage/${id}`, 'Answer those who wait', 'Responde a quienes esperan'],
+    ['guests', `manage/${id}/guests`, 'Pending', 'Pendiente'],
     ...(await catalogueViews(abe, id)),
   ]
   return new Map([
     ['', [['sign-in', 'account', 'Your name', 'Tu nombre']]],
     [buyerToken, ofBuyer],
     [sellerToken, ofSeller],
-    [house.operatorToken(), listOperatorViews(id, second)],
+    [house.operatorToken(), listOperatorViews(second)],
   ])
 }
 

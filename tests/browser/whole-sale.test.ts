@@ -5,7 +5,7 @@ import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findPanel, submitDialog, waitForText } from '../support/journey.ts'
+import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
@@ -65,6 +65,7 @@ test.runIf(here)(
     await submitDialog(page, { 'Minutes to add': '20' }, 'Extend the lots')
     expect((await http.lots(id)).lots.map((lot) => (lot.closesAt - closesAt) / 60_000)).toEqual([21, 20])
 
+    await findLink(page, 'Run the sale').click()
     await findButton(page, 'Pause').click()
     await waitForText(phone.locator('.sale-cover'), 'Paused')
     await waitForText(page, 'Bidding is paused.')
@@ -83,6 +84,7 @@ test.runIf(here)(
     expect((await http.lots(id)).lots).toMatchObject(Array(2).fill({ status: 'open', price: 10_000 }))
 
     const later = new Date(closesAt + 7_200_000).toISOString().slice(0, 16)
+    await findLink(page, 'Overview').click()
     await findButton(page, 'Edit details').click()
     await page.getByLabel('Approve each bidder').check()
     await submitDialog(page, { 'First lot closes': later, 'Reason for the change': 'Speeches' }, 'Save')
@@ -93,7 +95,7 @@ test.runIf(here)(
 test.runIf(here)('a premium is lowered when half the invoices are paid', async () => {
   const { id, page } = await openGala()
   await http.send('POST', `/sales/${id}/close`)
-  await findButton(page, 'Undo the close').waitFor()
+  await waitForText(page, 'Take the payments')
   const [paid] = (await issueInvoices(http, id)).invoices
   await http.send('POST', `/invoices/${paid?.id}/payments`, { amount: 12_500, method: 'cash' })
   await findButton(page, 'Edit details').click()
@@ -101,6 +103,7 @@ test.runIf(here)('a premium is lowered when half the invoices are paid', async (
   await page.getByLabel('Reason for the change').fill('Mistyped')
   await expectAccessible(page, 'rates')
   await submitDialog(page, {}, 'Save')
+  await page.goto(`${house.url}/#/manage/${id}/results`)
   await waitForText(findPanel(page, 'Results'), '120.00')
   const { invoices } = await http.get<InvoicesBody>(`/sales/${id}/invoices`)
   expect(invoices.map(({ balance }) => balance)).toEqual([-500, 0, 0, 12_000])

@@ -29,21 +29,23 @@ interface LotGridProps {
   onDone(): Promise<void>
 }
 
-export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps): JSX.Element {
-  const app = useApp()
-  const { sale, lots, showsReserves } = catalogue
-  const edited = useSignal<ReadonlyMap<string, EditedRow>>(new Map())
-  const onlyChanged = useSignal(false)
-  const reason = useSignal('')
-  useLeaveWarning(edited.value.size > 0)
+function listColumns({ lots, showsReserves }: Catalogue): LotText[] {
   const unused = [
     !showsReserves && 'reserve',
     isSaleroom() && 'donor',
     isCharity() && !lots.some(({ terms }) => terms.private?.['consignor']) && 'consignor',
   ]
-  const columns = ['title' as const, ...amountColumns, ...privateColumns].filter(
-    (name) => !unused.includes(name),
-  )
+  return ['title' as const, ...amountColumns, ...privateColumns].filter((name) => !unused.includes(name))
+}
+
+export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps): JSX.Element {
+  const app = useApp()
+  const { sale, lots } = catalogue
+  const edited = useSignal<ReadonlyMap<string, EditedRow>>(new Map())
+  const onlyChanged = useSignal(false)
+  const reason = useSignal('')
+  useLeaveWarning(edited.value.size > 0)
+  const columns = listColumns(catalogue)
   const shown = onlyChanged.value
     ? [...edited.value.values()].map(({ seen }) => seen)
     : found.map(({ terms }) => terms)
