@@ -61,7 +61,7 @@ export function GuestActions({ sale, guest, dialogs }: GuestActionsProps): JSX.E
     status !== 'blocked' &&
     button(t`Set limit`, () => dialogs.open(<LimitDialog sale={sale} paddle={guest} onClose={onClose} />))
   return person ? (
-    <PersonActions dialogs={dialogs} person={person} more={setLimit}>
+    <PersonActions dialogs={dialogs} person={person} debts={guest.otherDebts} more={setLimit}>
       {decisions}
     </PersonActions>
   ) : (

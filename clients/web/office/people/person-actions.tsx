@@ -3,11 +3,13 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { PersonBody } from '../../../../protocol/guests.ts'
+import type { PaddleBody } from '../../../../protocol/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { confirmDespiteDebts } from '../../staff/debt-warning.tsx'
 import { SignInLink, useIsOperator } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { confirmLocalLinks } from '../mail-sending.tsx'
@@ -121,13 +123,15 @@ export function DuplicatesButton({ dialogs }: { readonly dialogs: Dialogs }): JS
 interface PersonActionsProps {
   readonly dialogs: Dialogs
   readonly person: PersonBody
+  /** Unblocking approves the paddle, so it warns of these first. */
+  readonly debts?: PaddleBody['otherDebts']
   /** Buttons that come first. */
   readonly children?: ComponentChildren
   /** Buttons that "More" shows too. */
   readonly more?: ComponentChildren
 }
 
-export function PersonActions({ dialogs, person, children, more }: PersonActionsProps): JSX.Element {
+export function PersonActions({ dialogs, person, debts, children, more }: PersonActionsProps): JSX.Element {
   const app = useApp()
   const { http } = app
   const isOperator = useIsOperator()
@@ -150,6 +154,7 @@ export function PersonActions({ dialogs, person, children, more }: PersonActions
     dialogs.onDone(t`The invitation to ${name} is queued for sending.`)
   }
   async function lift(): Promise<void> {
+    if (!(await confirmDespiteDebts(app, debts, t`Approve anyway`))) return
     await unblock(http, person, dialogs.sale, isOperator)
     dialogs.onDone(t`${name} is no longer blocked.`)
   }
