@@ -13,7 +13,9 @@ import {
   installMartillo,
   Journey,
   nextWeek,
-  openOfficeTab,
+  openFold,
+  openSaleTab,
+  readSaleAddress,
   submitDialog,
   toCsvFile,
   waitForText,
@@ -63,8 +65,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
     await mail?.close()
   })
 
-  const openTab = (tab: string): Promise<void> =>
-    findLink(organiser.getByRole('navigation', { name: 'This sale' }), tab).click()
+  const openTab = (tab: string): Promise<void> => openSaleTab(organiser, tab)
   const findFilter = (page: Page, title: string) =>
     page.getByRole('group', { name: 'Sections' }).getByRole('button', { name: title })
 
@@ -109,11 +110,13 @@ describe.runIf(hasChromium())('gala-evening', () => {
     await findLink(organiser, 'Get started').click()
     await organiser.getByLabel('Organisation name').fill('Friends of the Museum')
     await organiser.getByLabel('Currency').selectOption('USD')
+    await openFold(organiser)
     await organiser.getByLabel('Time zone').selectOption(timeZone)
     await findButton(organiser, 'Save and continue').click()
     await organiser.getByLabel('Title').fill(saleTitle)
     await organiser.getByLabel('First lot closes').fill(`${nextWeek()}T21:00`)
     await findButton(organiser, 'Create sale').click()
+    await openTab('Catalogue')
     await addSection({ Title: 'Wine table', 'Bidding closes': `${nextWeek()}T20:00` }, async () => {
       await organiser.getByLabel('A late bid extends all lots').check()
       await journey.screenshot(organiser, 'new-section')
@@ -136,31 +139,31 @@ describe.runIf(hasChromium())('gala-evening', () => {
     await findButton(organiser, 'Remove').click()
     await findButton(organiser, 'Remove Spare').waitFor({ state: 'detached' })
 
-    await openOfficeTab(organiser, 'Sales')
-    await findLink(organiser, saleTitle).click()
     await findButton(organiser, 'Publish').click()
     await submitDialog(organiser, {}, 'Publish now')
-    saleAddress = `${journey.url}/${await findLink(organiser, 'Public page').getAttribute('href')}`
     await waitForText(findRow(findPanel(organiser, 'Lots'), 'Magnum'), /8:00/)
     await waitForText(findRow(findPanel(organiser, 'Lots'), 'football'), /9:00/)
     await journey.screenshot(organiser, 'sections')
+    await openTab('Overview')
+    saleAddress = await readSaleAddress(organiser)
     await openTab('Print')
     for (const paper of [/^Poster/, /^Table cards/])
       await journey.download(organiser, findButton(organiser, paper).first())
-    await openTab('Catalogue')
   })
 
   step('2. a couple bids from two phones, and is linked', async () => {
     ana = await registerAndBid('Ana', 'Wine table', 'Case of Rioja')
     ben = await registerAndBid('Ben', 'Main hall', 'Spa day')
-    await organiser.reload()
+    await openTab('Guests')
     await findButton(organiser, 'Link two people').click()
     await organiser.getByLabel('Person who joins').selectOption('Ben Rivera (1001)')
     await organiser.getByLabel('Shares the paddle and bill of').selectOption('Ana Rivera (1000)')
     await submitDialog(organiser, {}, 'Link them')
+    await journey.screenshot(organiser, 'guests')
   })
 
   step('an open section stays, and a lot with a bid does not close earlier', async () => {
+    await openTab('Catalogue')
     await findButton(organiser, 'Remove Wine table').click()
     await waitForText(organiser, 'This section still has lots on sale.')
     await findButton(organiser, 'Edit Wine table').click()

@@ -24,7 +24,10 @@ import {
   Journey,
   localNetworkHost,
   nextWeek,
+  openFold,
   openOfficeTab,
+  openSaleTab,
+  readSaleAddress,
   submitDialog,
   toCsvFile,
   toPhotoFile,
@@ -138,7 +141,7 @@ describe.runIf(canRun).each([
   /** The organiser shows a person's QR code, and a new phone opens it. */
   async function signInByQrCode(person: string): Promise<Page> {
     await openOfficeTab(organiser, 'People')
-    await organiser.getByLabel('Search').fill(person)
+    await findPanel(organiser, 'Everyone, in all sales').getByLabel('Search').fill(person)
     await findButton(organiser, `QR code ${person}`).click()
     const code = organiser.getByRole('img', { name: `Sign-in code for ${person}` })
     const [link = ''] = await readQrCodes(await code.screenshot())
@@ -183,7 +186,7 @@ describe.runIf(canRun).each([
   async function openSale(page: Page, tab: string): Promise<void> {
     await openOfficeTab(page, 'Sales')
     await findLink(page, saleTitle).click()
-    await findLink(page.getByRole('navigation', { name: 'This sale' }), tab).click()
+    await openSaleTab(page, tab)
   }
 
   /** Finds a buyer by keyboard alone: the search must have the focus, and must pass it on to the payment. */
@@ -213,6 +216,8 @@ describe.runIf(canRun).each([
     organiser = await journey.visit('laptop', await journey.startServer())
     await findLink(organiser, 'Get started').click()
     await organiser.getByLabel('Organisation name').fill(organisation)
+    await organiser.getByLabel('We are').selectOption('A charity')
+    await openFold(organiser)
     await organiser
       .getByLabel('Logo')
       .setInputFiles({ name: 'logo.svg', mimeType: 'image/svg+xml', buffer: Buffer.from(logo) })
@@ -227,10 +232,12 @@ describe.runIf(canRun).each([
     await organiser.getByRole('radio', { name: /^Silent auction/ }).check()
     await organiser.getByLabel('Title').fill(saleTitle)
     await organiser.getByLabel('First lot closes').fill(`${nextWeek()}T21:30`)
+    await openFold(organiser)
     await organiser.getByLabel('Conditions of sale').fill('Pay and collect before you leave.')
     await journey.screenshot(organiser, 'new-sale')
     await findButton(organiser, 'Create sale').click()
-    await waitForText(organiser, 'Only staff can see this sale.')
+    await waitForText(organiser, 'Until then, only staff can see it.')
+    await journey.screenshot(organiser, 'overview')
   })
 
   step('3. import the working spreadsheet, with photos', async () => {
@@ -241,6 +248,7 @@ describe.runIf(canRun).each([
     const buffer = Buffer.from(
       buildWorkbook({ Items: [textRow(1, 'Gala items'), headings, ...rows].join('') }),
     )
+    await findLink(organiser, 'Import').click()
     await organiser
       .getByLabel('Catalogue file')
       .setInputFiles({ name: 'items.xlsx', mimeType: 'application/octet-stream', buffer })
@@ -277,14 +285,13 @@ describe.runIf(canRun).each([
     const visitor = await journey.visit('phone', journey.url)
     await waitForText(visitor, 'New auctions will appear here')
     await expect.poll(() => visitor.getByText(saleTitle).count()).toBe(0)
-    await findLink(organiser, 'Continue').click()
-    await waitForText(organiser, 'This step is optional')
-    await findLink(organiser, 'Continue').click()
+    await openSaleTab(organiser, 'Overview')
+    await waitForText(organiser, `Lots so far: ${lots.length + 1}.`)
     await findButton(organiser, 'Publish').click()
     await findButton(organiser, 'Publish now').waitFor()
     await journey.screenshot(organiser, 'publish')
     await submitDialog(organiser, {}, 'Publish now')
-    saleAddress = String(await findLink(organiser, /^http/).textContent())
+    saleAddress = await readSaleAddress(organiser)
     await journey.screenshot(organiser, 'published')
 
     await visitor.goto(saleAddress)
@@ -334,7 +341,7 @@ describe.runIf(canRun).each([
 
   step('5. import the guest list and invite it', async () => {
     const dialog = organiser.getByRole('dialog')
-    await openOfficeTab(organiser, 'People')
+    await openSaleTab(organiser, 'Guests')
     await findButton(organiser, 'Import a guest list').click()
     const rows = guests.map((guest) => [guest.name, guest.email])
     await dialog
@@ -345,8 +352,8 @@ describe.runIf(canRun).each([
     await findButton(dialog, 'Import guests').click()
     await waitForText(dialog, 'Imported: 150.')
     await findButton(dialog, 'Close').click()
+    await waitForText(organiser, 'People found: 150')
     if (mail === undefined) return
-    await organiser.getByLabel('Show').selectOption(saleTitle)
     await findButton(organiser, 'Invite everyone').click()
     await findButton(dialog, 'Send invitations').click()
     await waitForText(dialog, 'Invitations queued for sending: 150.')
@@ -446,6 +453,7 @@ describe.runIf(canRun).each([
     await openOfficeTab(organiser, 'Staff')
     await organiser.getByLabel('Name', { exact: true }).fill(volunteer)
     await organiser.getByLabel('Role').selectOption('Volunteer or clerk')
+    await organiser.getByLabel(`Job in ${saleTitle}`).selectOption('cashier')
     await findButton(organiser, 'Invite').click()
     cashier = await journey.visit(
       'laptop',
@@ -453,10 +461,8 @@ describe.runIf(canRun).each([
     )
     await findLink(cashier, new RegExp(volunteer)).waitFor()
     await organiser.keyboard.press('Escape')
-    await openSale(organiser, 'Catalogue')
-    await findButton(organiser, 'Edit details').click()
-    await organiser.getByLabel(volunteer).check()
-    await submitDialog(organiser, {}, 'Save')
+    await waitForText(findRow(organiser, volunteer), /^Cashier$/)
+    await journey.screenshot(organiser, 'staff')
   })
 
   step('9. guests pledge, and the projector shows the total and the lots without a bid', async () => {
@@ -495,14 +501,14 @@ describe.runIf(canRun).each([
 
   step('10. the lots close, and each winner gets one invoice', async () => {
     await openLot(phone, 'Spa day')
-    await openSale(organiser, 'Catalogue')
+    await openSale(organiser, 'Run the sale')
     await findButton(organiser, 'Close now').click()
     await findButton(organiser, 'Close the lots').click()
     await waitForText(organiser, 'Bidding has ended.')
     await waitForText(phone, /You won/)
     await journey.screenshot(phone, 'won')
     if (mail !== undefined) expect((await mail.next(maya.email, /won/i)).text).toContain('$45.00')
-    await openSale(organiser, 'Catalogue')
+    await openSale(organiser, 'Results')
     const result = await findRow(findPanel(organiser, 'Results'), maya.name)
       .filter({ hasText: 'Spa day' })
       .textContent()
@@ -532,7 +538,6 @@ describe.runIf(canRun).each([
       const payUrl = /http\S+\/pay\/\S+/.exec(
         (await mail?.next('guest149@example.org', /invoice/i))?.text ?? '',
       )?.[0]
-      await cashier.reload()
       await openSale(cashier, 'Checkout')
       await callUp(cashier, 'Guest 149')
       await findButton(cashier, 'Show a code to pay by card').click()
@@ -559,8 +564,6 @@ describe.runIf(canRun).each([
 
   step('11. one winner pays cash, and a second desk cannot take the money again', async () => {
     await openSale(organiser, 'Checkout')
-    // The volunteer's list of sales was loaded before the organiser added them to this one.
-    await cashier.reload()
     await openSale(cashier, 'Checkout')
     await callUp(organiser, paddle)
     await callUp(cashier, 'okafor')
@@ -619,7 +622,7 @@ describe.runIf(canRun).each([
   })
 
   step('12. a winner does not pay, and the underbidder buys the lot at a fair price', async () => {
-    await openSale(organiser, 'Catalogue')
+    await openSale(organiser, 'Results')
     await findButton(organiser, 'Change lot 59').click()
     const dialog = organiser.getByRole('dialog')
     await dialog.getByLabel('What do you want to do?').selectOption('Offer it to the underbidder')
@@ -672,7 +675,7 @@ describe.runIf(canRun).each([
     ])
     await journey.screenshot(cashier, 'till')
 
-    await openSale(organiser, 'Settlement')
+    await openSale(organiser, 'Totals')
     await waitForText(findPanel(organiser, 'Totals'), usd(mayaOwes + weiOwes + fairDollars + cardDollars))
     await journey.screenshot(organiser, 'totals')
     const workbook = unzipSync(

@@ -17,6 +17,8 @@ import {
   Journey,
   nextWeek,
   openOfficeTab,
+  openSaleTab,
+  readSaleAddress,
   submitDialog,
   waitForText,
 } from '../support/journey.ts'
@@ -102,7 +104,7 @@ describe.runIf(process.platform === 'linux' && hasChromium() && hasPebble() && h
     async function openSale(tab: string): Promise<void> {
       await openOfficeTab(operator, 'Sales')
       await findLink(operator, 'Spring gala').click()
-      await findLink(operator.getByRole('navigation', { name: 'This sale' }), tab).click()
+      await openSaleTab(operator, tab)
     }
 
     step(
@@ -120,21 +122,18 @@ describe.runIf(process.platform === 'linux' && hasChromium() && hasPebble() && h
         await operator.getByLabel('Title').fill('Spring gala')
         await operator.getByLabel('First lot closes').fill(`${nextWeek()}T21:30`)
         await findButton(operator, 'Create sale').click()
-        await waitForText(operator, 'Only staff can see this sale.')
+        await waitForText(operator, 'Until then, only staff can see it.')
 
         await findButton(operator, 'Add a lot').click()
         await submitDialog(operator, { Title: 'Sailing day', 'Opening bid': '10' }, 'Add lot')
-        await findLink(operator, 'Continue').click()
-        await waitForText(operator, 'This step is optional')
-        await findLink(operator, 'Continue').click()
         await findButton(operator, 'Publish').click()
         await submitDialog(operator, {}, 'Publish now')
-        saleAddress = String(await findLink(operator, /^http/).textContent())
+        saleAddress = await readSaleAddress(operator)
       },
     )
 
     step('2. mail, cards and the backup are tested and saved', async () => {
-      await openOfficeTab(operator, 'Setup')
+      await findLink(findPanel(operator, 'What to do next'), 'Set up').click()
       const mail = {
         'Mail server': '127.0.0.1',
         Port: String(outside.mailPort),
@@ -243,7 +242,7 @@ describe.runIf(process.platform === 'linux' && hasChromium() && hasPebble() && h
     })
 
     step('5. the winner pays from the mailed link', async () => {
-      await openSale('Catalogue')
+      await openSale('Run the sale')
       await findButton(operator, 'Close now').click()
       await findButton(operator, 'Close the lots').click()
       await waitForText(guest, /You won/)

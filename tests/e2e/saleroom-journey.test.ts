@@ -17,7 +17,9 @@ import {
   installMartillo,
   Journey,
   nextWeek,
+  openFold,
   openOfficeTab,
+  openSaleTab,
   submitDialog,
   toCsvFile,
   toStripeSettings,
@@ -129,10 +131,6 @@ describe.runIf(hasChromium())('saleroom', () => {
     await page.getByRole('heading', { name: saleTitle }).waitFor()
   }
 
-  async function openSaleTab(page: Page, tab: string): Promise<void> {
-    await findLink(page.getByRole('navigation', { name: 'This sale' }), tab).click()
-  }
-
   async function readFigure(page: Page, label: string): Promise<string | null> {
     return await findPanel(page, 'Totals').locator(`dt:text-is("${label}") + dd`).textContent()
   }
@@ -163,6 +161,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     manager = await journey.visit('laptop', await journey.startServer())
     await openOfficeTab(manager, 'Organisation')
     await manager.getByLabel('Organisation name').fill('Example Salerooms')
+    await manager.getByLabel('We are').selectOption('An auction house')
     await manager.getByLabel('Currency').selectOption('GBP')
     await manager.getByLabel('Address on invoices').fill('1 Market Street\nYork')
     await manager.getByLabel('How to pay').fill('By transfer within seven days, or at the cashier’s desk.')
@@ -201,9 +200,11 @@ describe.runIf(hasChromium())('saleroom', () => {
     '2. create a live sale, with a tiered premium, tax, saleroom increments and paddle approval',
     async () => {
       await openOfficeTab(manager, 'Sales')
+      await findLink(manager, 'New sale').click()
       await manager.getByLabel('Title').fill(saleTitle)
       await manager.getByLabel('Live sale').check()
       await manager.getByLabel('Sale starts').fill(`${nextWeek()}T10:00`)
+      await openFold(manager)
       await manager.getByLabel('Video address').fill(video.url)
       await waitForText(manager, 'from £200')
       await manager.getByLabel('Buyer’s premium (%)').fill('25')
@@ -212,13 +213,22 @@ describe.runIf(hasChromium())('saleroom', () => {
       await manager.getByLabel('Tier 2: rate (%)').fill('20')
       await manager.getByLabel('Tax (%)').fill('20')
       await manager.getByLabel('Tax applies to').selectOption('Premium only')
-      await manager.getByLabel('Clara Clerk').check()
-      await manager.getByLabel('Cass Cashier').check()
       await manager.getByLabel('Approve each bidder').check()
       await manager.getByLabel('Require a saved card').check()
       await journey.screenshot(manager, 'new-sale')
       await findButton(manager, 'Create sale').click()
       await manager.getByRole('heading', { name: saleTitle }).waitFor()
+      await findLink(manager, 'Choose staff').click()
+      for (const [name, job] of [
+        ['Clara Clerk', 'Auctioneer'],
+        ['Cass Cashier', 'Cashier'],
+      ] as const) {
+        await findButton(manager, `Choose jobs ${name}`).click()
+        await manager.getByRole('dialog').getByLabel(`${job}:`).check()
+        await submitDialog(manager, {}, 'Save')
+        await findRow(manager, name).getByText(job, { exact: true }).waitFor()
+      }
+      await journey.screenshot(manager, 'jobs')
     },
   )
 
@@ -237,6 +247,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       const [low, high, reserve] = [2 * opening, 3 * opening, number === 1 ? opening : 2 * opening]
       return [number, title, 'Made about 1780.', opening, low, high, reserve, consignor]
     })
+    await openSaleTab(manager, 'Catalogue')
     await manager.getByLabel('Catalogue file').setInputFiles(toCsvFile(headings, rows))
     await manager.getByLabel('Photos', { exact: true }).setInputFiles(photos)
     await waitForText(manager, `Lots with matching photos: ${photos.length}.`)
@@ -259,6 +270,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       .poll(() => findPanel(manager, 'Lots').textContent())
       .toMatch(/chair 12.*12A.*carriage clock.*chair 13/s)
     await journey.screenshot(manager, 'late-lot')
+    await openSaleTab(manager, 'Run the sale')
     await findButton(manager, 'Close the remaining lots').click()
     await waitForText(manager, 'This sale has not started.')
   })
@@ -291,12 +303,13 @@ describe.runIf(hasChromium())('saleroom', () => {
     await journey.screenshot(bidder, 'waiting-for-approval')
 
     await openSaleInOffice(clerk)
-    await waitForText(findRow(findPanel(clerk, 'Paddles'), online.name), '4242')
+    await journey.screenshot(clerk, 'overview')
+    await openSaleTab(clerk, 'Guests')
+    await waitForText(findRow(findPanel(clerk, 'Guests'), online.name), '4242')
     await journey.screenshot(clerk, 'paddles')
-    await findButton(findRow(findPanel(clerk, 'Paddles'), online.name), /^Approve/).click()
+    await findButton(findRow(findPanel(clerk, 'Guests'), online.name), /^Approve/).click()
     expect((await mail.next(online.email, /paddle/i)).text).toContain(saleAddress)
 
-    await findLink(clerk, 'Add or invite people').click()
     for (const person of [walkIn, dealer, absentee]) {
       await findButton(clerk, 'Add a person').click()
       await clerk.getByRole('dialog').getByLabel('Name').fill(person.name)
@@ -352,6 +365,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       'Reason for the change': 'Dated wrongly',
     }
     await submitDialog(manager, correction, 'Save')
+    await openSaleTab(manager, 'Results')
     await waitForText(bidder, 'A lot was corrected after you bid')
     expect((await mail.next(online.email, /correct/i)).text).toContain('A mantel clock')
     await findLink(findPanel(bidder, 'Notices'), /A mantel clock/).click()
@@ -472,10 +486,12 @@ describe.runIf(hasChromium())('saleroom', () => {
     await waitForText(clerk, '8 sold for a total of £2,920')
     await journey.screenshot(clerk, 'paper-results')
     await clerk.close()
+    await openSaleTab(manager, 'Run the sale')
     await findButton(manager, 'Close the remaining lots').click()
     await waitForText(manager, 'Lots not yet called: 186.')
     await findButton(manager, 'Close the lots').click()
     await manager.getByText('Close the remaining lots').waitFor({ state: 'detached' })
+    await openSaleTab(manager, 'Results')
     await waitForText(findRow(findPanel(manager, 'Results'), 'Dining chair 14'), 'From paper')
   })
 
@@ -546,7 +562,7 @@ describe.runIf(hasChromium())('saleroom', () => {
   )
 
   step('10. settle, send the statements and record the payouts; a consignor verifies offline', async () => {
-    await openSaleTab(manager, 'Settlement')
+    await openSaleTab(manager, 'Totals')
     await findButton(manager, 'Add as new Consignor 20').waitFor()
     await journey.screenshot(manager, 'unmatched')
     await findButton(manager, 'Add as new Consignor 20').click()
@@ -658,8 +674,9 @@ describe.runIf(hasChromium())('saleroom', () => {
     ])
       expect(balance(account), account).toBe(0)
     expect(await save(panel, 'Accounts as CSV')).toContain('BACS 3')
-    for (const label of ['Accounts as Excel', 'Winners, donors and totals'])
+    for (const label of ['Accounts as Excel', 'Winners and totals'])
       expect(await save(panel, label)).toMatch(/^PK/)
+    await openOfficeTab(manager, 'Exports')
     expect(await save(findPanel(manager, 'Export a month'), 'Accounts as CSV')).toContain('BACS 4')
   })
 
@@ -680,6 +697,8 @@ describe.runIf(hasChromium())('saleroom', () => {
     await findButton(manager, 'Save').click()
     await waitForText(manager, 'Saved.')
     await openSaleInOffice(manager)
+    await journey.screenshot(manager, 'overview')
+    await openFold(manager, 'Change the date, copy, rehearse and more')
     await findButton(manager, 'Copy this sale').click()
     await manager.getByLabel('Lots to take along').selectOption('unsold')
     await manager.getByLabel('Keep approved bidders').check()
@@ -691,11 +710,13 @@ describe.runIf(hasChromium())('saleroom', () => {
     await manager.getByRole('heading', { name: nextTitle }).waitFor()
     await findButton(manager, 'Publish').click()
     await submitDialog(manager, {}, 'Publish now')
-    const row = findRow(findPanel(manager, 'Paddles'), dealer.name)
+    await openSaleTab(manager, 'Guests')
+    const row = findRow(findPanel(manager, 'Guests'), dealer.name)
     await waitForText(row, `Also owes ${pounds(owedFor(3, 4, 6))}`)
-    // The paddle already waits for approval if midnight has made the invoice overdue.
-    if (await findButton(row, /^Block/).isVisible()) await findButton(row, /^Block/).click()
-    await findButton(row, /^Approve/).click()
+    await findButton(row, /^More/).click()
+    await findButton(row, /^Block/).click()
+    await submitDialog(manager, {}, 'Block')
+    await findButton(row, /^Unblock/).click()
     await submitDialog(manager, {}, 'Approve anyway')
     await waitForText(row, 'Approved')
     await journey.screenshot(manager, 'debtor-with-a-paddle')
@@ -709,6 +730,7 @@ describe.runIf(hasChromium())('saleroom', () => {
 
   step('13. the debtor and a consignor buy in the second sale', async () => {
     await openOfficeTab(manager, 'People')
+    await findButton(manager, 'More Consignor 8').click()
     await findButton(manager, 'Paddle Consignor 8').click()
     await manager.getByRole('dialog').getByLabel('Sale').selectOption(nextTitle)
     await submitDialog(manager, { 'Paddle number': '408' }, 'Approve')
@@ -757,7 +779,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       await submitDialog(manager, {}, `Set off ${pounds(owed)}`)
       await findButton(manager, /^Undo Set-off/).waitFor()
     }
-    await openNextSale('Settlement')
+    await openNextSale('Totals')
     await findButton(manager, 'Statement Consignor 8').click()
     await waitForText(manager, `Also owes ${pounds(owed)}`)
     await journey.screenshot(manager, 'debt-on-a-statement')

@@ -58,12 +58,17 @@ async function followMenu(page: Page, menu: string, groups: MenuGroups, tab: str
 /** Goes to the office from any page, and opens an entry of its menu, or a page under Money or Settings. */
 export async function openOfficeTab(page: Page, tab: string): Promise<void> {
   await findLink(page, 'Office').click()
-  await followMenu(page, 'Office', officeGroups, tab)
+  // The office opens on Sales, and has no menu for someone who can use nothing else.
+  if (tab !== 'Sales') await followMenu(page, 'Office', officeGroups, tab)
 }
 
 /** Inside a sale, opens an entry of its menu, or a page under Money. */
 export const openSaleTab = (page: Page, tab: string): Promise<void> =>
   followMenu(page, 'This sale', saleGroups, tab)
+
+/** Reads the address for guests from a published sale's overview. */
+export const readSaleAddress = async (page: Page): Promise<string> =>
+  String(await findPanel(page, 'This sale').getByText(/^http/).textContent())
 
 /** Opens a fold, unless it is open already. */
 export async function openFold(within: Page | Locator, title = 'More options'): Promise<void> {
