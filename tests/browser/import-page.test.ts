@@ -111,7 +111,7 @@ test.runIf(here)(
     expect(Object.values(quilt?.item ?? {}).sort()).toEqual(['Queen', 'Sewn by hand.'])
 
     const photos = [photo('1_2.png', 192), photo('1.png', 512), photo('Spa day.png', 192)]
-    await page.getByLabel('Photos', { exact: true }).setInputFiles([...photos, photo('IMG_7.png', 192)])
+    await page.getByLabel('Pictures', { exact: true }).setInputFiles([...photos, photo('IMG_7.png', 192)])
     await sees(page.getByRole('listitem'), 'IMG_7.png')
     await press(page, 'Review changes')
     await press(page, 'Import')
@@ -121,7 +121,7 @@ test.runIf(here)(
     expect(stored.description).toBe('Sewn by hand.')
     expect(await (await fetch(house.url + stored.images?.[0]?.url)).text()).not.toContain(location)
 
-    await page.getByLabel('Photos', { exact: true }).setInputFiles(photos)
+    await page.getByLabel('Pictures', { exact: true }).setInputFiles(photos)
     await press(page, 'Review changes')
     await sees(page, 'To add: 0. To change: 0. Unchanged: 2.')
   },

@@ -124,7 +124,7 @@ describe.runIf(hasChromium())('in a browser', () => {
       await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
       await page.getByText('You are signed in.').waitFor()
       await page.evaluate("location.hash = '#/office/new-sale'")
-      await page.getByLabel('Live sale').check()
+      await page.getByLabel('Live auction').check()
       await page.getByText('More options').click()
       await page.getByLabel('Video address').fill('https://www.youtube.com/watch?v=abc')
       await page.getByText('This is the address of a web page').waitFor()

@@ -153,7 +153,7 @@ test.runIf(here)(
     await tab.clock.runFor(1_000)
     await stale.waitFor()
     await rival.placeBid({ auctionId: id, amount: 3_000 })
-    await expect.poll(() => tab.getByText(/You are in the lead|Live/).allTextContents()).toEqual([])
+    await expect.poll(() => tab.getByText(/You are in the lead|^Open$/).allTextContents()).toEqual([])
     await expect.poll(() => tab.getByText('You were in the lead at that time.').isVisible()).toBe(true)
     // Long enough for the silent socket to time out, and for the reconnect backoff.
     await tab.clock.runFor(2 * heartbeatMs)

@@ -100,7 +100,7 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
     ['edit-lot', `edit/${lotIdOf(published, '1')}`, 'This lot has bids', 'Este lote tiene pujas'],
     ['lot-table', live, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
     ['preview', `sale/${id}`, 'preview of a draft', 'borrador'],
-    ['edit-sale', draft, 'Cover picture', 'Imagen de portada', '.page-head button'],
+    ['edit-sale', draft, 'Cover picture', 'Foto de portada', '.page-head button'],
   ]
 }
 

@@ -253,7 +253,7 @@ describe.runIf(canRun).each([
       .getByLabel('Catalogue file')
       .setInputFiles({ name: 'items.xlsx', mimeType: 'application/octet-stream', buffer })
     await organiser
-      .getByLabel('Photos', { exact: true })
+      .getByLabel('Pictures', { exact: true })
       .setInputFiles([
         toPhotoFile('Spa day.png', 192),
         toPhotoFile('2.png', 512),

@@ -13,7 +13,7 @@ import type { StreamEventBody } from '../../../protocol/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 import { Icon } from '../base/ui/icon.tsx'
-import { timeInWords } from '../base/words.ts'
+import { momentInWords } from '../base/words.ts'
 
 const notesShown = 3
 
@@ -52,7 +52,9 @@ export function Announcements({ said, auction }: AnnouncementsProps): JSX.Elemen
           {notes.toReversed().map(({ serverTime, text }) => (
             <li key={`${serverTime} ${text}`}>
               <span>{text}</span>
-              <time dateTime={new Date(serverTime).toISOString()}>{timeInWords(serverTime)}</time>
+              <time dateTime={new Date(serverTime).toISOString()}>
+                {momentInWords(serverTime, undefined, 'second')}
+              </time>
             </li>
           ))}
         </ul>

@@ -5,15 +5,16 @@ import { t } from '../base/text.ts'
 
 const statusWords: Readonly<Record<AuctionView['status'], string>> = {
   scheduled: t`Upcoming`,
-  open: t`Live`,
+  open: t`Open`,
   paused: t`Paused`,
   sold: t`Sold`,
-  passed: t`Not sold`,
-  cancelled: t`Cancelled`,
+  passed: t`Unsold`,
+  cancelled: t`Withdrawn`,
 }
 
-export function statusInWords(status: AuctionView['status']): string {
-  return statusWords[status]
+/** The one word for a status, for guests and staff alike. A lot is withdrawn, but a standalone auction is cancelled. */
+export function statusInWords(status: AuctionView['status'], isLot = true): string {
+  return status === 'cancelled' && !isLot ? t`Cancelled` : statusWords[status]
 }
 
 /** Returns the main amount to show for an auction, with its label. */

@@ -36,7 +36,7 @@ export function LotTime({ lot }: { readonly lot: AuctionView }): JSX.Element {
   if (status === 'open' && !live) return <Countdown to={closesAt} />
   if (status === 'scheduled' && !live)
     return <Countdown to={opensAt} calm over={t`Opening`} words={(left) => t`Opens in ${left}`} />
-  return <span data-status={status}>{statusInWords(status)}</span>
+  return <span data-status={status}>{statusInWords(status, lotOfId(lot.id) !== undefined)}</span>
 }
 
 /** Until a lot has a bid, its estimate says more than "No bids yet". */

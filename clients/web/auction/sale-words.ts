@@ -20,7 +20,7 @@ export const hasLiveLots = ({ mode, sections = [] }: SaleBody): boolean =>
 export const describeKind = ({ mode, sections }: SaleBody): string | undefined =>
   mode && sections?.some((section) => section.mode !== mode)
     ? t`Silent and live auction`
-    : mode && { silent: t`Silent auction`, live: t`Live sale` }[mode]
+    : mode && { silent: t`Silent auction`, live: t`Live auction` }[mode]
 
 /** The one date that a guest needs, in the sale's time zone. `first` is the first lot, if it is known. */
 export function describeSchedule(

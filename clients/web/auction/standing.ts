@@ -5,9 +5,11 @@
  * been lost.
  */
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { aliasInWords, isAwaited, isHidden, isSecret, timeInWords, wayInWords } from '../base/words.ts'
+import { aliasInWords, isAwaited, isHidden, isSecret, momentInWords, wayInWords } from '../base/words.ts'
+import { statusInWords } from './auction-card.ts'
 import { isStale, type LotState } from './lot-model.ts'
 
 export interface StandingLine {
@@ -39,13 +41,13 @@ export function standingOf(state: LotState): StandingLine | undefined {
     case 'passed':
       return {
         tone: 'plain',
-        title: t`Not sold`,
+        title: statusInWords('passed'),
         text: whyUnsold(auction),
       }
     case 'cancelled':
       return {
         tone: 'plain',
-        title: t`Cancelled`,
+        title: statusInWords('cancelled', lotOfId(auction.id) !== undefined),
         text: t`The item will not be sold, and all bids are void.`,
       }
     case 'paused':
@@ -144,6 +146,6 @@ function staleLine({ staleSinceMs = 0, you }: LotState): StandingLine {
       : you.status === 'outbid'
         ? t`You had been outbid at that time.`
         : ''
-  const text = t`Last updated at ${timeInWords(staleSinceMs)}. Newer bids are not shown. ${then}`
+  const text = t`Last updated at ${momentInWords(staleSinceMs, undefined, 'second')}. Newer bids are not shown. ${then}`
   return { tone: 'stale', title: t`Out of date`, text: text.trim() }
 }

@@ -57,7 +57,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Additional charges': 'Gastos adicionales',
   Address: 'Dirección',
   Administration: 'Administración',
-  'After the sale': 'Después de la venta',
+  'After the sale': 'Después del remate',
   All: 'Todas',
   'All auctions': 'Todas las subastas',
   'All bids, best first': 'Todas las pujas, primero las mejores',
@@ -102,14 +102,12 @@ export const spanish: Readonly<Record<string, string>> = {
   Auctions: 'Subastas',
   Audit: 'Auditoría',
   'Awaiting payment': 'Pendiente de pago',
-  'Back office': 'Administración',
   Backup: 'Copia de seguridad',
   'Being packed': 'En preparación',
   'Being sold now': 'Se vende ahora',
   'Best bid': 'Mejor puja',
   'Bid {0}': 'Pujar {0}',
   'Bid {0} {1} to regain the lead.': 'Puja {0} {1} para volver a ir en cabeza.',
-  'Bid type': 'Tipo de puja',
   Bidder: 'Postor',
   'Bidder {0}': 'Postor {0}',
   'Bidders are now revealing their hidden bids.': 'Los postores están revelando sus pujas ocultas.',
@@ -255,7 +253,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Extended {0} times': 'Prolongada {0} veces',
   'Extended by five minutes.': 'Se añadieron cinco minutos.',
   'Extended once': 'Prolongada una vez',
-  'Extension after an outage (seconds)': 'Prórroga por interrupción (segundos)',
+  'Extension after an outage (seconds)': 'Prolongación por interrupción (segundos)',
   Failed: 'Fallido',
   'Fair warning': 'Último aviso',
   Fairness: 'Equidad',
@@ -282,7 +280,7 @@ export const spanish: Readonly<Record<string, string>> = {
   hours: 'horas',
   Id: 'Identificador',
   'Ideally, use keys that you saved before the sale. This browser will remember them.':
-    'Si puedes, usa las claves que guardaste antes de la venta. Este navegador las recordará.',
+    'Si puedes, usa las claves que guardaste antes del remate. Este navegador las recordará.',
   'If you run a webhook receiver, notifications are posted to this address.':
     'Si tienes un receptor de webhooks, las notificaciones se envían a esta dirección.',
   'If you win, you pay': 'Si ganas, pagas',
@@ -312,9 +310,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Limit per bidder': 'Límite por postor',
   Link: 'Enlace',
   'Link copied.': 'Enlace copiado.',
-  Live: 'En vivo',
-  'Live sale': 'Remate en vivo',
-  'Live updates for this auction have stopped. Please reload the page.':
+  'Updates for this auction have stopped. Please reload the page.':
     'Esta subasta ha dejado de actualizarse. Recarga la página.',
   'Loading…': 'Cargando…',
   'Log lines': 'Líneas de registro',
@@ -323,7 +319,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Lot: 'Lote',
   'Lot {0}': 'Lote {0}',
   'Lot controls': 'Controles del lote',
-  'Lot fee': 'Cargo por lote',
   'Lot number': 'Número de lote',
   Lots: 'Lotes',
   'Lots close {0} apart; a late bid on one lot also delays the lots after it':
@@ -378,7 +373,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Not open yet': 'Aún no está abierta',
   'Not paid yet.': 'Aún no está pagado.',
   'Not revealed': 'Sin revelar',
-  'Not sold': 'Sin vender',
   'Not verified': 'Sin verificar',
   'Nothing has been sold yet.': 'Todavía no se ha vendido nada.',
   'Nothing here yet.': 'Aquí no hay nada todavía.',
@@ -399,7 +393,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'On this device, when you are outbid or win.': 'En este dispositivo, cuando superen tu puja o ganes.',
   once: 'una vez',
   'One file with all sales, bids, pictures and orders. It also holds personal data and secret keys, so keep it in a safe place.':
-    'Un archivo con todas las subastas, pujas, imágenes y pedidos. También contiene datos personales y claves secretas, así que guárdalo en un lugar seguro.',
+    'Un archivo con todos los remates, pujas, imágenes y pedidos. También contiene datos personales y claves secretas, así que guárdalo en un lugar seguro.',
   'One of your bids is still hidden. Open the auction to reveal it before the deadline.':
     'Una de tus pujas sigue oculta. Abre la subasta para revelarla antes de que venza el plazo.',
   'Only auditors can see who bid. Maximum bids and the reserve are shown only after the auction closes.':
@@ -447,7 +441,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Paid: 'Pagado',
   'Paid on {0}.': 'Pagado el {0}.',
   'Paid, packed and delivered.': 'Pagado, preparado y entregado.',
-  'Pass this lot? It will not be sold.': '¿Pasar este lote? Quedará sin vender.',
+  'Withdraw this lot? It will not be sold.': '¿Retirar este lote? No se venderá.',
   'Pass: no bids': 'No adjudicar: sin pujas',
   'Pass: reserve not met': 'No adjudicar: reserva no alcanzada',
   'Paste the access token that your administrator gave you.':
@@ -626,6 +620,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'The auction has moved to another server. Please try again.':
     'La subasta ha pasado a otro servidor. Inténtalo de nuevo.',
   'The auction has resumed.': 'La subasta se ha reanudado.',
+  'The lot is withdrawn.': 'El lote se ha retirado.',
   'The auction is cancelled.': 'La subasta está cancelada.',
   'The auction is closed.': 'La subasta está cerrada.',
   'The auction is not paused.': 'La subasta no está en pausa.',
@@ -635,7 +630,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'The auction was cancelled.': 'La subasta se canceló.',
   'The bid is void and {0} is forfeited': 'La puja se anula y se pierden {0}',
   'Another bidder in this sale has that paddle number.':
-    'Otro postor de esta venta ya tiene ese número de paleta.',
+    'Otro postor de este remate ya tiene ese número de paleta.',
   'The bidder’s deposit is less than this amount.': 'El depósito del postor es inferior a este importe.',
   'The browser does not allow copying here.': 'El navegador no permite copiar aquí.',
   'The buy-now price cannot be lower than the opening bid or the reserve.':

@@ -71,7 +71,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   malformed_msgpack: t`The server could not process the request.`,
   wrong_encoding: t`The server could not process the request.`,
   unknown_type: t`The server could not process the request.`,
-  not_subscribed: t`Live updates for this auction have stopped. Please reload the page.`,
+  not_subscribed: t`Updates for this auction have stopped. Please reload the page.`,
   frame_too_large: t`The text is too long.`,
   not_an_object: t`The server could not process the request.`,
   too_deep: t`The server could not process the request.`,
@@ -162,39 +162,49 @@ export function bidsInWords(
   return count === 0 ? t`No bids yet` : plural(count, { one: t`1 bid`, other: t`${count} bids` })
 }
 
-/** Date formatters, cached by time zone. They are slow to create, and a busy lot formats dates at every bid. */
-const momentFormats = new Map<string | undefined, Intl.DateTimeFormat>()
+const monthDay = { month: 'short', day: 'numeric' } as const
+const day = { ...monthDay, year: 'numeric' } as const
+const minute = { hour: 'numeric', minute: '2-digit' } as const
+const zonedMinute = { ...minute, timeZoneName: 'short' } as const
 
-function createMomentFormat(timeZone: string | undefined): Intl.DateTimeFormat {
+/** The pages have one format for dates, `Mar 6, 2027, 9:00 PM EST`. These are the parts of it that they show alone. */
+const dateParts = {
+  whole: { ...day, ...zonedMinute },
+  day,
+  monthDay,
+  zonedMinute,
+  minute,
+  second: { ...minute, second: '2-digit' },
+} as const
+
+/** Date formatters are slow to create, and a busy lot formats dates at every bid. */
+const dateFormats = new Map<string, Intl.DateTimeFormat>()
+
+function createDateFormat(options: Intl.DateTimeFormatOptions, timeZone?: string): Intl.DateTimeFormat {
   try {
-    return new Intl.DateTimeFormat(locale, {
-      year: 'numeric',
-      month: 'short',
-      day: 'numeric',
-      hour: 'numeric',
-      minute: '2-digit',
-      timeZoneName: 'short',
-      timeZone,
-    })
+    return new Intl.DateTimeFormat(locale, { ...options, timeZone })
   } catch (error) {
-    // An old browser may not know the zone. The text names the zone that is used instead.
+    // An old browser may not know the zone. A whole date names the zone that is used instead.
     if (timeZone === undefined) throw error
-    return createMomentFormat(undefined)
+    return createDateFormat(options)
   }
 }
 
-/** A date with its time and the name of the zone, in the reader's language. The default zone is the reader's. */
-export function momentInWords(atMs: number, timeZone?: string): string {
-  const format = momentFormats.get(timeZone) ?? createMomentFormat(timeZone)
-  momentFormats.set(timeZone, format)
+/** A moment in the reader's language. Pass the sale's zone for a time of a sale; the default is the reader's. */
+export function momentInWords(
+  atMs: number,
+  timeZone?: string,
+  part: keyof typeof dateParts = 'whole',
+): string {
+  const key = `${part} ${timeZone}`
+  const format = dateFormats.get(key) ?? createDateFormat(dateParts[part], timeZone)
+  dateFormats.set(key, format)
   // A line may break after the date, not within the time ("7:06 p. m. UTC").
   return format.format(atMs).replace(/\d+:\d\d.*/, (time) => time.replaceAll(' ', '\u00a0'))
 }
 
-/** A time of today to the second, in the reader's own language and zone. */
-export function timeInWords(atMs: number): string {
-  return new Date(atMs).toLocaleTimeString(locale, { timeStyle: 'medium' })
-}
+/** A calendar day such as `2027-03-06`, which is the same in every zone. */
+export const dayInWords = (date: string): string => momentInWords(Date.parse(date), 'UTC', 'day')
 
 /** `bidder-7` → `Bidder 7`, and `paddle-214` → `Paddle 214`. */
 export function aliasInWords(alias: string): string {

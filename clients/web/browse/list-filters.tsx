@@ -15,7 +15,7 @@ const usualStatuses: readonly (AuctionStatus | undefined)[] = [
   undefined,
 ]
 
-const listWords = (status: AuctionStatus): string => (status === 'passed' ? t`Unsold` : statusInWords(status))
+const listWords = (status: AuctionStatus): string => statusInWords(status, false)
 
 export function headingOf({ status, tag }: ListFilter): string {
   const words =

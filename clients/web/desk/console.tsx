@@ -10,6 +10,7 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
 import { restartLot } from '../../core/live-sales.ts'
 import { Announcements } from '../auction/announcements.tsx'
+import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
@@ -26,7 +27,6 @@ import {
   explainRefusal,
   nameBidder,
   sourceWords,
-  statusWords,
   warnIfFinal,
 } from '../staff/desk-words.ts'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
@@ -106,7 +106,7 @@ function CurrentLot({
             <a href={hashOf({ page: 'auction', id: lot.id })}>{lot.title}</a>
           </h2>
           <span class="pill" data-status={isStale ? 'stale' : shown.status}>
-            {isStale ? t`Out of date` : statusWords[shown.status]}
+            {isStale ? t`Out of date` : statusInWords(shown.status)}
           </span>
         </div>
         <Figures lot={shown} details={details} leader={leader} />

@@ -12,9 +12,10 @@ import { findSection } from '../auction/sale-words.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { Button, type WhyDisabled } from '../base/ui/button.tsx'
 import { useLoad } from '../base/ui/load.tsx'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from '../staff/desk-model.ts'
-import { describeHammer, explainRefusal, warnIfFinal } from '../staff/desk-words.ts'
+import { describeHammer, explainRefusal, explainUnavailable, warnIfFinal } from '../staff/desk-words.ts'
 import type { Rostrum } from '../staff/rostrum.ts'
 import type { Clerk, Prompt } from './clerk.ts'
 import { fieldIds } from './shortcuts.tsx'
@@ -38,27 +39,26 @@ function KeyButton(props: {
   readonly keyName: string
   readonly label: string
   readonly class?: string
-  readonly isOff?: boolean
+  readonly whyDisabled?: WhyDisabled
   /** Asked before the key is pressed. */
   readonly confirm?: (() => Promise<boolean>) | undefined
 }): JSX.Element {
-  const { clerk, keyName, label, isOff = false } = props
+  const { clerk, keyName, label } = props
   async function press(): Promise<void> {
     if (props.confirm === undefined || (await props.confirm())) clerk.press(keyName)
   }
   return (
-    <button
-      type="button"
+    <Button
       class={`button ${props.class ?? ''}`}
-      aria-disabled={isOff}
+      whyDisabled={props.whyDisabled}
       aria-keyshortcuts={keyName}
-      onClick={() => isOff || void press()}
+      onPress={() => void press()}
     >
       <span>{label}</span>
       <span class="desk-key" aria-hidden="true">
         {spellKeys([keyName])}
       </span>
-    </button>
+    </Button>
   )
 }
 
@@ -102,7 +102,7 @@ export function Controls(props: ControlsProps): JSX.Element {
             keyName={keyOfAct[act]}
             label={labels[act]}
             class={`desk-${act} ${act === primary ? 'button-primary' : ''}`}
-            isOff={!available.includes(act)}
+            whyDisabled={!available.includes(act) && explainUnavailable(keyOfAct[act], lot)}
             confirm={act === 'hammer' && isSilent ? confirmClose : undefined}
           />
         ))}

@@ -1,13 +1,13 @@
 /** The lots around the current one, and a field for going to any lot. */
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Picture } from '../base/ui/picture.tsx'
 import { findLot } from '../staff/desk-model.ts'
-import { statusWords } from '../staff/desk-words.ts'
 import type { Rostrum } from '../staff/rostrum.ts'
 import { fieldIds } from './shortcuts.tsx'
 import type { Results } from './use-results.ts'
@@ -16,8 +16,8 @@ const beforeCount = 2
 const shownCount = 9
 
 function describeLot({ currency, hammerPrice, openingBid, status }: AuctionView): string {
-  if (hammerPrice != null) return `${statusWords.sold} ${shortMoney(hammerPrice, currency)}`
-  return status === 'scheduled' ? t`from ${shortMoney(openingBid, currency)}` : statusWords[status]
+  if (hammerPrice != null) return `${statusInWords('sold')} ${shortMoney(hammerPrice, currency)}`
+  return status === 'scheduled' ? t`from ${shortMoney(openingBid, currency)}` : statusInWords(status)
 }
 
 export function LotOrder({

@@ -11,6 +11,7 @@ import { detailsOf } from '../../../protocol/lot-details.ts'
 import { digitsOf } from '../../../protocol/money.ts'
 import { isEnded } from '../../core/index.ts'
 import { Announcements } from '../auction/announcements.tsx'
+import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { maySell } from '../base/identity.ts'
 import { shortMoney } from '../base/money-text.ts'
@@ -22,7 +23,7 @@ import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
-import { describeEstimate, describePrice, nameBidder, statusWords } from '../staff/desk-words.ts'
+import { describeEstimate, describePrice, nameBidder } from '../staff/desk-words.ts'
 import { type Rostrum, useRostrum, useRostrumWatch } from '../staff/rostrum.ts'
 import { readHolders } from '../staff/use-lot-details.ts'
 import './room.css'
@@ -93,7 +94,7 @@ function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
         <div class="room-figures" data-status={status}>
           <p class="room-label">{isUnsold ? '\u00a0' : label}</p>
           <p class="room-price">
-            {isUnsold ? statusWords[status] : <Money amount={amount} currency={currency} short flash />}
+            {isUnsold ? statusInWords(status) : <Money amount={amount} currency={currency} short flash />}
           </p>
           <p class="room-label">{!isUnsold && convert(amount, currency)}</p>
           <p class="room-leader">
@@ -101,7 +102,7 @@ function RoomLot({ saleId, rostrum, lot }: RoomLotProps): JSX.Element {
           </p>
           <p class="room-label room-next">
             {status === 'open' && lot.price !== null && t`Next bid ${shortMoney(lot.askingBid, currency)}`}
-            {status === 'paused' && statusWords.paused}
+            {status === 'paused' && statusInWords('paused')}
           </p>
           {!lot.live && status === 'open' && <Countdown class="room-label" to={lot.closesAt} />}
           {!lot.live && status === 'scheduled' && (

@@ -11,9 +11,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Remove the bids': 'Anular las pujas',
   'Whose bids': 'Pujas de',
   'Also on every other lot of this sale that has not ended':
-    'También en los demás lotes de esta venta que no han terminado',
+    'También en los demás lotes de este remate que no han terminado',
   'This removes their bids from every lot of this sale that has not ended.':
-    'Se anularán sus pujas en todos los lotes de esta venta que no han terminado.',
+    'Se anularán sus pujas en todos los lotes de este remate que no han terminado.',
   'The price is worked out again from the other bids. If the next bidder is blocked or over their limit, their bids are removed too.':
     'El precio se recalcula con las demás pujas. Si el siguiente postor está bloqueado o supera su límite, también se anulan sus pujas.',
   'Removed bids cannot be restored. They stay in the history, struck out.':
@@ -38,7 +38,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Opcional. Solo se ejecuta si la activas desde el estrado.',
   'This bid has already been placed. To lower it, first use “Remove bids…” on the lot.':
     'Esta puja ya se ha ejecutado. Para bajarla, usa antes «Anular pujas…» en el lote.',
-  'This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Results, in the catalogue.':
+  'This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Money, in Results.':
     'Este lote no se puede reabrir: está pagado, se ha vuelto a publicar o ya está abierto. Pide a un responsable que lo corrija en Resultados, en el catálogo.',
   'This is final: it cannot be reopened.': 'Es definitivo: no se puede reabrir.',
   'An announcement cannot be taken back.': 'Un anuncio no se puede retirar.',

@@ -53,7 +53,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'La paleta {0} no está aprobada. El lote aún no se ha vendido.',
   'Paper results': 'Resultados en papel',
   Pass: 'No adjudicar',
-  Passed: 'No adjudicado',
   'Raised a maximum': 'Subió su máximo',
   'Replace the bid': 'Sustituir la puja',
   Retracted: 'Anulada',
@@ -99,8 +98,8 @@ export const spanish: Readonly<Record<string, string>> = {
     '{0} va ganando, no la paleta {1}. Toma otra puja o pulsa solo H.',
   'The leading bid is binding. Press H to sell, or U to retract it.':
     'La puja más alta es vinculante. Pulsa H para vender o U para anularla.',
-  'The sale has moved on. Ask a manager to correct this lot under Results, in the catalogue.':
-    'La subasta ya ha avanzado. Pide a un responsable que corrija este lote en Resultados, dentro del catálogo.',
+  'The sale has moved on. Ask a manager to correct this lot under Money, in Results.':
+    'El remate ya ha avanzado. Pide a un responsable que corrija este lote en Resultados, dentro de Dinero.',
   'The server did not confirm this, but it may have counted. Check the lot before you repeat it.':
     'El servidor no lo ha confirmado, pero puede haber contado. Revisa el lote antes de repetirlo.',
 }

@@ -4,7 +4,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'An e-mail address. It is printed on invoices.': 'Una dirección de correo. Aparece en las facturas.',
   'Bank details, or where and when to pay. Buyers see this with an unpaid invoice.':
     'Datos bancarios, o dónde y cuándo pagar. Los compradores lo ven junto a una factura pendiente.',
-  'Consignor’s statement': 'Liquidación del consignante',
+  'Consignor’s statement': 'Estado de cuenta del consignante',
   'Offer of a lot': 'Oferta de un lote',
   'Contact for buyers': 'Contacto para compradores',
   'E-mail, invoices and accounts use this zone.':

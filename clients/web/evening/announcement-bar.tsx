@@ -11,7 +11,7 @@ import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { usePushed } from '../base/ui/use-pushed.ts'
-import { formatClock } from './section-list.tsx'
+import { momentInWords } from '../base/words.ts'
 import './evening.css'
 
 const storageKey = 'martillo.lastSale'
@@ -61,7 +61,7 @@ function Bar({ saleId }: { readonly saleId: string }): JSX.Element | null {
       <p>
         {lot !== undefined && `${t`Lot ${lot}`}: `}
         <strong dir="auto">{text}</strong>{' '}
-        <time dateTime={new Date(at).toISOString()}>{formatClock(at, at)}</time>
+        <time dateTime={new Date(at).toISOString()}>{momentInWords(at, undefined, 'minute')}</time>
       </p>
       <button type="button" class="button" onClick={() => (hiddenAt.value = at)}>{t`Got it`}</button>
     </div>

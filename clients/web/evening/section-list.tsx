@@ -3,24 +3,20 @@ import type { JSX } from 'preact'
 import type { SectionSummary } from '../../../protocol/browsing.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { findSection } from '../auction/sale-words.ts'
-import { locale, t } from '../base/text.ts'
+import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Countdown } from '../base/ui/countdown.tsx'
 import { usePushed } from '../base/ui/use-pushed.ts'
+import { momentInWords } from '../base/words.ts'
 import './evening.css'
 
 const soonMs = 12 * 3_600_000
 
-/** Leaves out the date of a time that is near, and the zone if the reader's clock agrees with it. */
-export function formatClock(atMs: number, nowMs: number, timeZone?: string): string {
-  const format = (more: Intl.DateTimeFormatOptions): string =>
-    new Date(atMs).toLocaleString(locale, {
-      ...(Math.abs(atMs - nowMs) > soonMs && { month: 'short', day: 'numeric' }),
-      hour: 'numeric',
-      minute: '2-digit',
-      ...more,
-    })
-  return format(format({ timeZone }) === format({}) ? {} : { timeZone, timeZoneName: 'short' })
+/** Leaves out the date of a time that is near, and then also the zone if the reader's clock agrees with it. */
+function describeTime(atMs: number, nowMs: number, timeZone?: string): string {
+  if (Math.abs(atMs - nowMs) > soonMs) return momentInWords(atMs, timeZone)
+  const isSameClock = momentInWords(atMs, timeZone, 'minute') === momentInWords(atMs, undefined, 'minute')
+  return momentInWords(atMs, timeZone, isSameClock ? 'minute' : 'zonedMinute')
 }
 
 export const nameSection = (sale: SaleBody, id: string | undefined): string =>
@@ -35,7 +31,7 @@ export function SectionTime({
 }): JSX.Element {
   const nowMs = useApp().session.serverNowMs()
   const { closesAt, count, id, over, scheduled } = summary
-  const at = (atMs: number): string => formatClock(atMs, nowMs, sale.timeZone)
+  const at = (atMs: number): string => describeTime(atMs, nowMs, sale.timeZone)
   const inherited = closesAt !== undefined || sale.mode === 'live' ? sale.opensAt : undefined
   const { opensAt = inherited } = findSection(sale, id) ?? {}
   const start = scheduled === count && opensAt !== undefined && opensAt > nowMs && at(opensAt)

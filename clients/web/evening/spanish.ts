@@ -7,7 +7,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Una hoja de cálculo puede indicar la sección de cada lote en una columna llamada «Sección».',
   'Add a section': 'Añadir una sección',
   'Add this section to the sale first, or use one of these: {0}.':
-    'Añade primero esta sección a la venta o usa una de estas: {0}.',
+    'Añade primero esta sección al remate o usa una de estas: {0}.',
   'After a bid, a lot can move only to a section of the same kind that closes no earlier.':
     'Tras una puja, un lote solo puede pasar a una sección del mismo tipo que no cierre antes.',
   'Also send it by e-mail': 'Enviarlo también por correo',
@@ -31,10 +31,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Other lots': 'Otros lotes',
   'Phones and the projector show it for ten minutes.':
     'Los móviles y el proyector lo muestran durante diez minutos.',
-  'Publish the sale to run it from this page.': 'Publica la venta para dirigirla desde esta página.',
+  'Publish the sale to run it from this page.': 'Publica el remate para dirigirlo desde esta página.',
   'Remove the section “{0}”? Its lots stay in the sale.':
-    '¿Quitar la sección «{0}»? Sus lotes siguen en la venta.',
-  'Run the sale': 'Dirigir la venta',
+    '¿Quitar la sección «{0}»? Sus lotes siguen en el remate.',
+  'Run the sale': 'Dirigir el remate',
   Sections: 'Secciones',
   Section: 'Sección',
   'See all {0} lots': 'Ver los {0} lotes',
@@ -51,9 +51,9 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esta sección aún tiene lotes en venta. Muévelos o ciérrala primero.',
   'Took an announcement down': 'Retiró un anuncio',
   'Use sections for tables that close in turn, lots sold from the stage, or the days of a sale.':
-    'Usa secciones para mesas que cierran por turnos, lotes que se venden en el escenario o los días de una venta.',
+    'Usa secciones para mesas que cierran por turnos, lotes que se venden en el escenario o los días de un remate.',
   'Write the announcement first.': 'Escribe primero el anuncio.',
   '{0} of {1} lots closed': '{0} de {1} lotes cerrados',
   '“{0}” is not a lot of this sale, or a range between two of its lots.':
-    '«{0}» no es un lote de esta venta ni un intervalo entre dos de sus lotes.',
+    '«{0}» no es un lote de este remate ni un intervalo entre dos de sus lotes.',
 }

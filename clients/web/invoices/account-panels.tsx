@@ -7,6 +7,7 @@ import { listBuyerInvoices } from '../../core/billing/invoices.ts'
 import { answerOffer, listBuyerOffers } from '../../core/billing/resale.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
+import { organisation } from '../base/organisation.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -139,7 +140,7 @@ export function OfferView({
           {quantity > 1 ? `${quantity} × ${title}` : title}
         </a>
         <br />
-        {t`${money(total, currency)} in total, if you accept by ${momentInWords(expiresAt)}`}
+        {t`${money(total, currency)} in total, if you accept by ${momentInWords(expiresAt, organisation.value?.timeZone)}`}
       </p>
       {note && <p class="hint">{note}</p>}
       <div class="actions">

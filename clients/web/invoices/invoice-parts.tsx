@@ -6,11 +6,10 @@ import type {
   InvoiceLineBody,
   PaymentBody,
 } from '../../../protocol/billing/invoices.ts'
-import { createDateFormat } from '../../../protocol/local-formats.ts'
 import { buildPath } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
-import { language, locale, t } from '../base/text.ts'
-import { momentInWords } from '../base/words.ts'
+import { t } from '../base/text.ts'
+import { dayInWords, momentInWords } from '../base/words.ts'
 import { DownloadButton } from '../documents/download-button.tsx'
 import {
   describeCharges,
@@ -142,8 +141,8 @@ export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRow
               ...(payment === firstCredit ? origins : []),
               receivedOn &&
                 (kind === 'refund'
-                  ? t`Paid on ${formatDay(receivedOn)}`
-                  : t`Received on ${formatDay(receivedOn)}`),
+                  ? t`Paid on ${dayInWords(receivedOn)}`
+                  : t`Received on ${dayInWords(receivedOn)}`),
               joinDetails(momentInWords(at, timeZone), byName ?? by, reference),
               undone &&
                 joinDetails(
@@ -186,9 +185,6 @@ export const listMovedFunds = ({ funds = [], payments }: InvoiceBody): FundBody[
     ({ amount, paymentId }) =>
       amount > 0 && payments.every(({ id, tenderAmount }) => id !== paymentId && !tenderAmount),
   )
-
-export const formatDay = (day: string): string =>
-  new Date(day).toLocaleDateString(locale, { dateStyle: 'medium', timeZone: 'UTC' })
 
 const joinDetails = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(' · ')
 
@@ -257,13 +253,7 @@ export function InvoiceParties({ invoice }: InvoiceProps): JSX.Element {
   const to = [recipient.name ?? invoice.bidderId, postalAddress, taxId, recipient.email, phone]
   const rows = [
     [t`Issued`, [momentInWords(issuedAt, issuer?.timeZone)]],
-    [
-      t`Due date`,
-      [
-        invoice.dueAt &&
-          createDateFormat(issuer?.timeZone ?? 'UTC', language, { dateStyle: 'medium' })(invoice.dueAt),
-      ],
-    ],
+    [t`Due date`, [invoice.dueAt && momentInWords(invoice.dueAt, issuer?.timeZone ?? 'UTC', 'day')]],
     [t`Issued by`, from],
     [t`Issued to`, to],
     [t`Supplier`, [invoice.payee?.name ?? invoice.payeeId]],

@@ -8,7 +8,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Tus pujas en lotes abiertos siguen en pie. Lo que ganes se añadirá aquí, para pagarlo después.',
   'Your bill has just changed. Please check it again.': 'Tu total acaba de cambiar. Vuelve a comprobarlo.',
   'Donate {0} to cover the card fee': 'Donar {0} para cubrir la comisión de la tarjeta',
-  'Donation to cover the card fee': 'Donativo para cubrir la comisión de la tarjeta',
+  'Donation to cover the card fee': 'Donación para cubrir la comisión de la tarjeta',
   'Pay {0}': 'Pagar {0}',
   'Get my invoice': 'Obtener mi factura',
   'Pay another way': 'Pagar de otra forma',

@@ -60,5 +60,5 @@ export const spanish: Readonly<Record<string, string>> = {
   'Date received, if not today': 'Fecha de recepción, si no es hoy',
   'This cannot be undone.': 'Esto no se puede deshacer.',
   'Take {0} off this statement? Do this only if it was keyed wrongly or never arrived.':
-    '¿Quitar {0} de esta liquidación? Hazlo solo si se registró por error o nunca llegó.',
+    '¿Quitar {0} de este estado de cuenta? Hazlo solo si se registró por error o nunca llegó.',
 }

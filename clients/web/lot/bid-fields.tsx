@@ -90,7 +90,7 @@ export function KindSwitch({
   const labels = { max: isFalling(auction) ? t`Down to` : t`Up to`, exact: t`Exactly` }
   return (
     <fieldset class="switch">
-      <legend class="visually-hidden">{t`Bid type`}</legend>
+      <legend class="visually-hidden">{t`Kind of bid`}</legend>
       {(['max', 'exact'] as const).map((one) => [
         <input
           key="input"

@@ -23,6 +23,7 @@ import {
 import { isStale, type LotState } from '../auction/lot-model.ts'
 import { money, shortMoney, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
+import { Button } from '../base/ui/button.tsx'
 import { isAwaited, isSecret, sentenceOf, unitsOf } from '../base/words.ts'
 import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
 import { type HeldBid, takeHeldBid } from './held-bid.ts'
@@ -148,7 +149,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
         <div class="bid-bar-summary" aria-hidden="true">
           {props.summary}
         </div>
-        {/* `disabled` would drop the focus. */}
+        {/* `disabled` would drop the focus. The label says why the button waits. */}
         <button
           type="submit"
           class="button button-primary button-tall bid-button"
@@ -216,27 +217,28 @@ function Fields({ context, form }: PartProps): JSX.Element {
 /** The buttons for buying now, and for withdrawing a sealed or absentee bid. */
 function OtherButtons({ context: { auction, you }, feed, form, onJoin, sale }: PartProps): JSX.Element {
   const mayWithdraw = ((isSecret(auction) && !showsRanks(auction)) || isAwaited(auction)) && hasSealedBid(you)
+  const whyDisabled = !feed.isConnected && t`Reconnecting…`
   return (
     <>
       {auction.buyNow !== null && !isAwaited(auction) && (
-        <button
-          type="button"
+        <Button
           class="button button-wide"
-          disabled={!form.isFree}
-          onClick={() => (onJoin === undefined ? void feed.requests.buyNow(sale) : onJoin())}
+          whyDisabled={whyDisabled}
+          isBusy={!form.isFree}
+          onPress={() => (onJoin === undefined ? void feed.requests.buyNow(sale) : onJoin())}
         >
           {t`Buy now for ${money(auction.buyNow, auction.currency)}`}
-        </button>
+        </Button>
       )}
       {mayWithdraw && (
-        <button
-          type="button"
+        <Button
           class="button button-quiet button-wide"
-          aria-disabled={!form.isReady}
-          onClick={() => form.isReady && void feed.requests.withdraw()}
+          whyDisabled={whyDisabled}
+          isBusy={!form.isReady}
+          onPress={() => void feed.requests.withdraw()}
         >
           {t`Withdraw your bid`}
-        </button>
+        </Button>
       )}
     </>
   )

@@ -14,6 +14,7 @@ import type { SaleVisit } from '../auction/sale-visit.ts'
 import { findSection } from '../auction/sale-words.ts'
 import { type StandingLine, standingOf } from '../auction/standing.ts'
 import { t } from '../base/text.ts'
+import { Button } from '../base/ui/button.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { BidForm } from './bid-form.tsx'
 import { Clock, Price, PriceAnnouncer } from './figures.tsx'
@@ -122,13 +123,13 @@ function Reveal({ feed }: { readonly feed: LotFeed }): JSX.Element | null {
   })
   if (!isTime || you.commitment === undefined) return null
   return (
-    <button
-      type="button"
+    <Button
       class="button button-primary button-wide button-tall"
-      disabled={!isConnected || pending !== undefined}
-      onClick={() => void requests.reveal()}
+      whyDisabled={!isConnected && t`Reconnecting…`}
+      isBusy={pending !== undefined}
+      onPress={() => void requests.reveal()}
     >
       {t`Reveal your bid`}
-    </button>
+    </Button>
   )
 }

@@ -9,6 +9,7 @@ import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { Button } from '../base/ui/button.tsx'
 import { useLoad } from '../base/ui/load.tsx'
 import { momentInWords } from '../base/words.ts'
 import { Description } from './description.tsx'
@@ -29,7 +30,13 @@ const fieldWords: Readonly<Record<string, string>> = {
   durationMs: t`Opening or closing time`,
 }
 
-export function CorrectionList({ auction }: { readonly auction: AuctionView }): JSX.Element | null {
+export function CorrectionList({
+  auction,
+  timeZone,
+}: {
+  readonly auction: AuctionView
+  readonly timeZone: string | undefined
+}): JSX.Element | null {
   const { http } = useApp()
   const { corrections = [], id } = auction
   const versions = useLoad(async () => {
@@ -49,6 +56,7 @@ export function CorrectionList({ auction }: { readonly auction: AuctionView }): 
           <Entry
             key={one.version}
             correction={one}
+            timeZone={timeZone}
             before={versions.data?.find(({ version }) => version === one.version - 1)}
           />
         ))}
@@ -60,8 +68,10 @@ export function CorrectionList({ auction }: { readonly auction: AuctionView }): 
 function Entry({
   correction,
   before,
+  timeZone,
 }: {
   readonly correction: Correction
+  readonly timeZone: string | undefined
   readonly before: Version | undefined
 }): JSX.Element {
   const { at, fields, reason } = correction
@@ -70,7 +80,7 @@ function Entry({
     <li>
       <p>
         <strong>
-          <time dateTime={new Date(at).toJSON()}>{momentInWords(at)}</time>
+          <time dateTime={new Date(at).toJSON()}>{momentInWords(at, timeZone)}</time>
         </strong>
         {` · ${[...names].join(', ')}`}
       </p>
@@ -159,14 +169,13 @@ export function EarlierBid({
           </p>
           {/* The bid box has the button for sealed and absentee bids, except while the lot is paused. */}
           {(keepsPrice || auction.status === 'paused') && (
-            <button
-              type="button"
+            <Button
               class="button button-wide"
-              disabled={pending !== undefined}
-              onClick={() => void feed.requests.withdraw()}
+              isBusy={pending !== undefined}
+              onPress={() => void feed.requests.withdraw()}
             >
               {keepsPrice ? t`Withdraw the unused part` : t`Withdraw your bid`}
-            </button>
+            </Button>
           )}
         </>
       )}

@@ -8,6 +8,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import { headline, statusInWords } from '../auction/auction-card.ts'
 import { countdown } from '../base/countdown.ts'
@@ -92,7 +93,7 @@ function labelClock(auction: AuctionView, isStale: boolean): string {
   if (auction.status === 'scheduled') return isStale ? t`Was due to open in` : t`Opens in`
   if (auction.revealing === true && !isStale) return t`Time to reveal bids`
   if (auction.status === 'open') return isStale ? t`Was due to close in` : t`Closes in`
-  return auction.status === 'paused' ? t`On hold` : t`Closed`
+  return auction.status === 'paused' ? t`Paused` : t`Ended`
 }
 
 /**
@@ -109,7 +110,7 @@ export function PriceAnnouncer({ auction, isStale }: FigureProps): JSX.Element {
     const timer = window.setTimeout(() => {
       const { label, amount } = headline(auction, false)
       said.current = { seq: auction.seq, atMs: performance.now() }
-      text.value = `${label} ${money(amount, auction.currency)}. ${statusInWords(auction.status)}.`
+      text.value = `${label} ${money(amount, auction.currency)}. ${statusInWords(auction.status, lotOfId(auction.id) !== undefined)}.`
     }, waitMs)
     return () => window.clearTimeout(timer)
   }, [auction.seq, isStale])

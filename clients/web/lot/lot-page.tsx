@@ -105,7 +105,7 @@ function Lot({
       auction={auction}
       sale={sale}
       side={side}
-      notes={corrections && <corrections.CorrectionList auction={auction} />}
+      notes={corrections && <corrections.CorrectionList auction={auction} timeZone={sale?.timeZone} />}
     >
       <BidLists feed={feed} auction={auction} />
       <BidHistory feed={feed} auction={auction} />

@@ -15,7 +15,7 @@ export function rowsOf(auction: AuctionView, timeZone?: string): TermRow[] {
     [t`Opening bid`, money(auction.openingBid, currency)],
     isEnded(auction) ? undefined : [t`Next bid from`, money(auction.askingBid, currency)],
     auction.buyNow === null ? undefined : [t`Buy now`, money(auction.buyNow, currency)],
-    auction.lotFee === undefined ? undefined : [t`Lot fee`, money(auction.lotFee, currency)],
+    auction.lotFee === undefined ? undefined : [t`Fee per lot`, money(auction.lotFee, currency)],
     ...timeRows(auction, timeZone),
     showsRanks(auction) ? [t`Bidders see`, t`Their own rank, but no prices`] : undefined,
     ...hiddenRows(auction),
@@ -28,7 +28,7 @@ export function rowsOf(auction: AuctionView, timeZone?: string): TermRow[] {
 
 function timeRows(auction: AuctionView, timeZone: string | undefined): (TermRow | undefined)[] {
   const { closesAt, live, opensAt, softClose, status } = auction
-  if (live) return [[t`Live sale`, t`The auctioneer opens this lot and brings the hammer down`]]
+  if (live) return [[t`Live auction`, t`The auctioneer opens this lot and brings the hammer down`]]
   return [
     [status === 'scheduled' ? t`Opens` : t`Opened`, momentInWords(opensAt, timeZone)],
     [isEnded(auction) ? t`Scheduled close` : t`Closes`, momentInWords(closesAt, timeZone)],

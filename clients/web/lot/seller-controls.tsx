@@ -10,6 +10,7 @@ import { messageOf } from '../base/errors.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { Button } from '../base/ui/button.tsx'
 import { explainReopening, warnIfFinal } from '../staff/desk-words.ts'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
 
@@ -61,12 +62,12 @@ function listControls(http: HouseHttp, auction: AuctionView): readonly Control[]
       done: t`The auction has resumed.`,
     },
     {
-      label: t`Cancel`,
+      label: isLot ? t`Withdraw` : t`Cancel`,
       isOffered: !isEnded(auction),
       work: () => http.manage(id, 'cancel'),
-      done: t`The auction is cancelled.`,
+      done: isLot ? t`The lot is withdrawn.` : t`The auction is cancelled.`,
       question: isLot
-        ? warnIfFinal(warn(t`Pass this lot? It will not be sold.`), auction)
+        ? warnIfFinal(warn(t`Withdraw this lot? It will not be sold.`), auction)
         : t`Cancel this auction? The item will not be sold, and the auction cannot be reopened.`,
     },
     {
@@ -104,15 +105,9 @@ export function SellerControls({ auction }: { readonly auction: AuctionView }): 
       <div class="lot-controls">
         <a class="button" href={hashOf({ page: 'edit', id: auction.id })}>{t`Edit`}</a>
         {controls.map((one) => (
-          <button
-            key={one.label}
-            type="button"
-            class="button"
-            disabled={isBusy.value}
-            onClick={() => void run(one)}
-          >
+          <Button key={one.label} isBusy={isBusy.value} onPress={() => void run(one)}>
             {one.label}
-          </button>
+          </Button>
         ))}
         {saleId && <RemoveBidsButton class="button" saleId={saleId} lot={auction} />}
       </div>

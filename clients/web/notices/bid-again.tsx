@@ -8,6 +8,7 @@ import { sentenceFor } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { Button } from '../base/ui/button.tsx'
 
 /** A button that has just appeared or changed its amount ignores taps, which were meant for what was there before. */
 const settleMs = 600
@@ -50,13 +51,12 @@ export function BidAgain({ auction, onLead }: BidAgainProps): JSX.Element {
   }
 
   return (
-    <button
-      type="button"
+    <Button
       class="button button-primary notice-action"
-      aria-disabled={!isReady}
-      onClick={() => isReady && !isSending.value && void bid()}
+      isBusy={!isReady}
+      onPress={() => !isSending.value && void bid()}
     >
       {isSending.value ? t`Sending your bid…` : t`Bid ${money(amount, currency)}`}
-    </button>
+    </Button>
   )
 }

@@ -5,7 +5,7 @@ import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useReloaded } from '../base/ui/use-pushed.ts'
-import { timeInWords } from '../base/words.ts'
+import { momentInWords } from '../base/words.ts'
 import { Panel } from '../staff/parts.tsx'
 
 const labels: Readonly<Record<ReachedLimit['kind'], string>> = {
@@ -24,7 +24,7 @@ export function LimitsNotice(): JSX.Element | null {
     <Panel title={t`A limit is turning guests away`}>
       {data.limits.map(({ at, kind, refused, setting }) => (
         <p class="office-warning" role="status" key={setting}>
-          {labels[kind]}: {refused} · {timeInWords(at)} <code>{setting}</code>
+          {labels[kind]}: {refused} · {momentInWords(at, undefined, 'second')} <code>{setting}</code>
         </p>
       ))}
       <p>{t`Guests on the venue's Wi-Fi can try mobile data instead. The operator can raise the setting and restart the server.`}</p>

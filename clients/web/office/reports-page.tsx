@@ -4,6 +4,7 @@ import type { ReportRunsBody } from '../../../protocol/reports.ts'
 import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTitle } from '../base/ui/use-title.ts'
+import { momentInWords } from '../base/words.ts'
 import { usePolled } from './use-polled.ts'
 import './operations.css'
 
@@ -54,7 +55,7 @@ function Run({
       <strong>{run.file}</strong>
       <span class="report-state">{stateWords[state]}</span>
       <span>{t`Rows: ${run.rows.toLocaleString(locale)} · ${megabytes} MB`}</span>
-      <span class="ops-soft">{new Date(run.updatedAt).toLocaleString(locale)}</span>
+      <span class="ops-soft">{momentInWords(run.updatedAt)}</span>
       {run.detail !== undefined && <p class="ops-soft">{run.detail}</p>}
       {run.sha256 !== undefined && <p class="ops-soft">{`SHA-256 ${run.sha256}`}</p>}
     </li>

@@ -5,7 +5,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Ask an operator to switch them on.': 'Pide a un operador que las active.',
   'Enter a number.': 'Escribe un número.',
   'If Martillo is down for longer than the threshold, open lots are extended when it is back.':
-    'Si Martillo deja de funcionar durante más tiempo que el umbral, los lotes abiertos se prorrogan cuando vuelve.',
+    'Si Martillo deja de funcionar durante más tiempo que el umbral, los lotes abiertos se prolongan cuando vuelve.',
   'More will appear here when you have dealt with these.': 'Aparecerán más aquí cuando hayas resuelto estas.',
   'No report has run since this server started.':
     'No se ha ejecutado ningún informe desde que se inició este servidor.',

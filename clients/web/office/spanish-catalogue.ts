@@ -142,5 +142,5 @@ export const spanish: Readonly<Record<string, string>> = {
     '¿Activar las funciones nuevas? Después no se podrá volver a la versión anterior de Martillo.',
   'The new features are on.': 'Las funciones nuevas están activadas.',
   'Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.':
-    'Hasta que termine la actualización, una venta nueva es pública de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
+    'Hasta que termine la actualización, un remate nuevo es público de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
 }

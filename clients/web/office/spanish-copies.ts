@@ -58,7 +58,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'There is no other sale in this currency. Use “Copy this sale” to start one with the unsold lots.':
     'No hay otro remate en esta moneda. Usa «Copiar este remate» para crear uno con los lotes sin vender.',
   'Move the lots': 'Trasladar los lotes',
-  'The lots keep their photos and private fields, and this sale can no longer sell them. A published sale shows them immediately.':
+  'The lots keep their pictures and private fields, and this sale can no longer sell them. A published sale shows them immediately.':
     'Los lotes conservan sus fotos y campos privados, y este remate ya no puede venderlos. Un remate publicado los muestra de inmediato.',
   'Move to': 'Trasladar a',
   'A moved lot is taken out of the other sale, and changes made to it there are lost.':

@@ -1,8 +1,8 @@
 /** Spanish for customers' accounts. */
 export const spanish: Readonly<Record<string, string>> = {
   'Set-off': 'Compensación',
-  'Debts from other sales could not be checked.': 'No se han podido comprobar las deudas de otras ventas.',
-  'Owes money from another sale.': 'Debe dinero de otra venta.',
+  'Debts from other sales could not be checked.': 'No se han podido comprobar las deudas de otros remates.',
+  'Owes money from another sale.': 'Debe dinero de otro remate.',
   'Also owes {0} on their account.': 'También debe {0} en su cuenta.',
   'Open account': 'Abrir la cuenta',
   'Not overdue': 'Sin vencer',
@@ -20,7 +20,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Customers in credit': 'Clientes con saldo a favor',
   'Statement of account': 'Extracto de cuenta',
   'This shows only the sales in which you handle money.':
-    'Solo se muestran las ventas en las que gestionas dinero.',
+    'Solo se muestran los remates en los que gestionas dinero.',
   'A payment or set-off is still being entered, so these figures will change.':
     'Aún se está registrando un pago o una compensación, por lo que estas cifras cambiarán.',
   'Nothing is owed either way.': 'No hay ningún saldo pendiente.',
@@ -39,12 +39,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Payment for this consignor’s lots could not be checked.':
     'No se ha podido comprobar el pago de los lotes de este consignante.',
   'This records money in this sale only. If the payment also covered other sales, enter all of it on the customer’s account instead.':
-    'Esto solo registra dinero en esta venta. Si el pago también cubría otras, anótalo completo en la cuenta del cliente.',
+    'Esto solo registra dinero en este remate. Si el pago también cubría otros, anótalo completo en la cuenta del cliente.',
   Payout: 'Pago al consignante',
   Repayment: 'Devolución',
   'This account has no entries.': 'Esta cuenta no tiene movimientos.',
   'This takes back all {0}, in every sale that it reached.':
-    'Se anula el importe completo de {0} en todas las ventas a las que se aplicó.',
+    'Se anula el importe completo de {0} en todos los remates a los que se aplicó.',
   'The bank returned it': 'El banco lo ha devuelto',
   'Approve anyway': 'Aprobar de todos modos',
   'Hand over anyway': 'Entregar de todos modos',

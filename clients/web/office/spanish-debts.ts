@@ -14,7 +14,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Hay {0} dados por incobrables, no pagados. Para cobrarlos ahora, abre la factura.',
   'Not paid, written off': 'Sin pagar, incobrable',
   'Credited, not paid': 'Abonado, sin cobrar',
-  'In a later sale': 'En otra venta',
+  'In a later sale': 'En otro remate',
   'The buyer is credited this amount, and the lot leaves the pick-up list. Its consignor is still owed the proceeds. It cannot be undone.':
     'Se abona este importe al comprador y el lote sale de la lista de recogida. Al consignante se le sigue debiendo su importe neto. No se puede deshacer.',
   'Date paid, if not today': 'Fecha de pago, si no es hoy',
@@ -27,7 +27,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Stripe returns up to {0} to the card that paid on {1}. This cannot be undone.':
     'Stripe devuelve hasta {0} a la tarjeta que pagó el {1}. Esto no se puede deshacer.',
   'Some of this money came from another sale. If Stripe took it there and you choose Card, Stripe returns it.':
-    'Parte de este dinero viene de otra venta. Si allí lo cobró Stripe y eliges Tarjeta, Stripe lo devuelve.',
+    'Parte de este dinero viene de otro remate. Si allí lo cobró Stripe y eliges Tarjeta, Stripe lo devuelve.',
   'This invoice has no e-mail address, so its receipt may not have been sent. You can print it.':
     'Esta factura no tiene dirección de correo, así que puede que no se haya enviado el recibo. Puedes imprimirlo.',
   'Charged, but without an e-mail address for the receipt: {0}.':

@@ -71,7 +71,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Card fee (%)': 'Comisión de la tarjeta (%)',
   'Card fee for each payment': 'Comisión de la tarjeta por cada pago',
   'Guests can cover this fee with a donation. If both are empty, a sale that asks for donations uses {0}% and {1}. Enter 0% to turn the offer off.':
-    'Los invitados pueden cubrir esta comisión con un donativo. Si ambos campos están vacíos, un remate que pide donativos usa el {0} % y {1}. Escribe 0 % para no ofrecerlo.',
+    'Los invitados pueden cubrir esta comisión con una donación. Si ambos campos están vacíos, un remate que pide donaciones usa el {0} % y {1}. Escribe 0 % para no ofrecerlo.',
   'Limit for each guest': 'Límite por invitado',
   'Some sums are too large to be exact. Correct or cancel the largest amounts.':
     'Algunas sumas son demasiado grandes para ser exactas. Corrige o cancela los importes mayores.',

@@ -20,7 +20,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Revisa en qué se convierte cada columna. Una columna no reconocida queda privada, salvo que la marques.',
   'Checking lots: {0} of {1}': 'Revisando lotes: {0} de {1}',
   'Choose a file': 'Elegir un archivo',
-  'Choose photos': 'Elegir fotos',
+  'Choose pictures': 'Elegir fotos',
   'Choose the column for “{0}”.': 'Elige la columna de «{0}».',
   'Choose what this column becomes.': 'Elige en qué se convierte esta columna.',
   'Choose…': 'Elige…',
@@ -50,16 +50,16 @@ export const spanish: Readonly<Record<string, string>> = {
     'Lotes que no están en este archivo y quedan como están: {0}.',
   'Lots that cannot change, and stay as they are: {0}.':
     'Lotes que no se pueden cambiar y quedan como están: {0}.',
-  'Lots with matching photos: {0}. Lots without a picture: {1}.':
+  'Lots with matching pictures: {0}. Lots without a picture: {1}.':
     'Lotes con fotos asignadas: {0}. Lotes sin foto: {1}.',
   'Bid increment': 'Incremento de puja',
   'Low estimate': 'Estimación baja',
-  'Matched photos': 'Fotos asignadas',
+  'Matched pictures': 'Fotos asignadas',
   'Name each after its lot’s number or title: 12.jpg, 12_2.jpg, Spa day.jpg. You can also add them later, without the spreadsheet.':
     'Ponle a cada una el número o el título de su lote: 12.jpg, 12_2.jpg, Día de spa.jpg. También puedes añadirlas después, sin la hoja de cálculo.',
-  'new photos: {0}': 'fotos nuevas: {0}',
+  'new pictures: {0}': 'fotos nuevas: {0}',
   'Next lot': 'Lote siguiente',
-  'No photo matches a lot.': 'Ninguna foto corresponde a un lote.',
+  'No picture matches a lot.': 'Ninguna foto corresponde a un lote.',
   none: 'nada',
   Notes: 'Notas',
   'Nothing can be imported yet. Change the choices above, or correct the file and choose it again.':
@@ -71,9 +71,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Opening bid, as % of the low estimate': 'Precio de salida, en % de la estimación baja',
   'or drop here': 'o arrastra aquí',
   'Other detail': 'Otro dato',
-  Photos: 'Fotos',
-  'Photos chosen: {0}': 'Fotos elegidas: {0}',
-  'Photos to upload: {0}.': 'Fotos por subir: {0}.',
+  Pictures: 'Fotos',
+  'Pictures chosen: {0}': 'Fotos elegidas: {0}',
+  'Pictures to upload: {0}.': 'Fotos por subir: {0}.',
   'Preview of a lot': 'Vista previa de un lote',
   'Previous lot': 'Lote anterior',
   private: 'privado',
@@ -81,7 +81,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Las columnas privadas se omiten hasta que el operador termine la actualización.',
   'Reason for the correction': 'Motivo de la corrección',
   'Remove the file': 'Quitar el archivo',
-  'Remove the photos': 'Quitar las fotos',
+  'Remove the pictures': 'Quitar las fotos',
   'Review changes': 'Revisar los cambios',
   'Row {0} already has this lot number.': 'La fila {0} ya tiene este número de lote.',
   'Row {0} seems to contain a phone number.': 'La fila {0} parece contener un número de teléfono.',
@@ -116,7 +116,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'There are more entries than the limit of {0}.': 'Hay más elementos que el límite de {0}.',
   'There is no column of lot numbers, so new lots are numbered in the order of the file.':
     'No hay una columna de números de lote, así que los lotes nuevos se numeran en el orden del archivo.',
-  'These photos match no lot and are left out. Name each after its lot, as 12.jpg, and choose it again.':
+  'These pictures match no lot and are left out. Name each after its lot, as 12.jpg, and choose it again.':
     'Estas fotos no corresponden a ningún lote y se omiten. Ponle a cada una el número de su lote, como 12.jpg, y vuelve a elegirla.',
   'This amount can be read in two ways. Choose above how amounts are written.':
     'Este importe se puede leer de dos maneras. Elige arriba cómo se escriben los importes.',
@@ -127,7 +127,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'This contains a hidden character. Type the text again.':
     'Contiene un carácter oculto. Vuelve a escribir el texto.',
   'This contradicts another column of the same row.': 'Contradice otra columna de la misma fila.',
-  'This file is not among the chosen photos.': 'Este archivo no está entre las fotos elegidas.',
+  'This file is not among the chosen pictures.': 'Este archivo no está entre las fotos elegidas.',
   'This formula has no result. Correct it, or type the value.':
     'Esta fórmula no tiene resultado. Corrígela o escribe el valor.',
   'This has too many decimals for {0}.': 'Tiene demasiados decimales para {0}.',
@@ -151,14 +151,14 @@ export const spanish: Readonly<Record<string, string>> = {
   'Times for new lots': 'Horario de los lotes nuevos',
   'To add: {0}. To change: {1}. Unchanged: {2}.': 'Por añadir: {0}. Por cambiar: {1}. Sin cambios: {2}.',
   Unchanged: 'Sin cambios',
-  'Uploading photos: {0} of {1}': 'Subiendo fotos: {0} de {1}',
+  'Uploading pictures: {0} of {1}': 'Subiendo fotos: {0} de {1}',
   Value: 'Valor',
   'Western European (Mac)': 'Europa occidental (Mac)',
   'Western European (Windows)': 'Europa occidental (Windows)',
   'What differs': 'Qué cambia',
   'Your own spreadsheet, as Excel (.xlsx) or CSV, with one row for each lot. Import it again to update the lots.':
     'Tu propia hoja de cálculo, en Excel (.xlsx) o CSV, con una fila por lote. Vuelve a importarla para actualizar los lotes.',
-  '{0} is not a readable photo.': '{0} no es una foto legible.',
+  '{0} is not a readable picture.': '{0} no es una foto legible.',
   '{0} of {1}': '{0} de {1}',
   '“{0}”': '«{0}»',
 }

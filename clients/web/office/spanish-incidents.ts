@@ -15,9 +15,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Unfinished work: {0}': 'Operaciones sin terminar: {0}',
   'Martillo keeps trying to finish this. Until then, totals may show only a part of it.':
     'Martillo sigue intentando terminarlas. Hasta entonces, los totales pueden reflejar solo una parte.',
-  'A payment or set-off across sales': 'Un pago o una compensación entre ventas',
+  'A payment or set-off across sales': 'Un pago o una compensación entre remates',
   'A merge of two records': 'Una fusión de dos fichas',
-  'A copy of a sale': 'Una copia de una venta',
+  'A copy of a sale': 'Una copia de un remate',
   'A move of lots': 'Un traslado de lotes',
   'unfinished since {0}': 'sin terminar desde {0}',
   Abandon: 'Abandonar',
@@ -28,5 +28,5 @@ export const spanish: Readonly<Record<string, string>> = {
   'Nothing is paused.': 'No hay nada en pausa.',
   'Close incident': 'Cerrar la incidencia',
   'Close this incident for good? If the error has not been fixed, the same request can interrupt the sale again.':
-    '¿Cerrar esta incidencia definitivamente? Si el error no se ha corregido, la misma solicitud puede volver a interrumpir la venta.',
+    '¿Cerrar esta incidencia definitivamente? Si el error no se ha corregido, la misma solicitud puede volver a interrumpir el remate.',
 }

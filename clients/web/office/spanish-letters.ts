@@ -46,7 +46,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Subject line': 'Asunto',
   'Your words': 'Texto propio',
   'Plain text. {name}, {sale} and {amount} are filled in for each reader. Their lots or invoices are listed below your words.':
-    'Texto sin formato. {name} (nombre), {sale} (venta) y {amount} (importe) se rellenan para cada persona. Sus lotes o facturas aparecen debajo del texto.',
+    'Texto sin formato. {name} (nombre), {sale} (remate) y {amount} (importe) se rellenan para cada persona. Sus lotes o facturas aparecen debajo del texto.',
   'Credit the donors': 'Reconocer a los donantes',
   'Each lot’s page and table card say who donated it.':
     'La página y la tarjeta de cada lote indican quién lo donó.',
@@ -74,7 +74,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Thank-you letter': 'Carta de agradecimiento',
   'Announcement by e-mail': 'Aviso por correo',
   'The name is public if the sale shows “Donated by”.':
-    'El nombre es público si la venta muestra «Donado por».',
+    'El nombre es público si el remate muestra «Donado por».',
   'Buyers who have not paid in full: {0}, with {1} unpaid. The letter thanks them for the whole amount.':
     'Compradores que no han pagado todo: {0}, con {1} pendientes. La carta les agradece el importe completo.',
 }

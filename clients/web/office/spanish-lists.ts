@@ -44,7 +44,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Table: 'Mesa',
   'Table and notes': 'Mesa y notas',
   'The file withdraws lot {0}, which is still in the sale.':
-    'El archivo retira el lote {0}, que sigue en la venta.',
+    'El archivo retira el lote {0}, que sigue en el remate.',
   'The opening bid is worked out from the value. Rows affected: {0}.':
     'El precio de salida se calcula a partir del valor. Filas afectadas: {0}.',
   'This column is hidden in the workbook.': 'Esta columna está oculta en el libro.',

@@ -9,7 +9,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Percent of the hammer price': 'Porcentaje del precio de remate',
   'Platform fee': 'Comisión de la plataforma',
   'Purchases, invoices, payments, refunds and payouts are posted to the addresses you add here.':
-    'Las compras, facturas, pagos, reembolsos y abonos se envían a las direcciones que añadas aquí.',
+    'Las compras, facturas, pagos, reembolsos y pagos a consignantes se envían a las direcciones que añadas aquí.',
   'The rest is owed to the independent seller. Leave it empty if you do not collect money for sellers.':
     'El resto se debe al vendedor independiente. Déjalo vacío si no cobras por los vendedores.',
   'Nothing has been sold under the platform fee. Listings from before the fee may be missing here.':

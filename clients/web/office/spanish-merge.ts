@@ -8,7 +8,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'No two records look like the same person.': 'No hay dos fichas que parezcan de la misma persona.',
   'Record to keep': 'Ficha que se conserva',
   'Second record': 'Segunda ficha',
-  'There are more. Merge these first, or choose a sale.': 'Hay más. Fusiona primero estas o elige una venta.',
+  'There are more. Merge these first, or choose a sale.': 'Hay más. Fusiona primero estas o elige un remate.',
   'Find the second record of {0}': 'Busca la segunda ficha de {0}',
   'The name will be {0}. Both phones stay signed in.':
     'El nombre será {0}. La sesión sigue abierta en ambos teléfonos.',
@@ -17,11 +17,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'One record is blocked, so the person will be blocked.':
     'Una ficha está bloqueada, así que la persona quedará bloqueada.',
   'Consignments keep their terms and statements.':
-    'Las consignaciones conservan sus condiciones y liquidaciones.',
+    'Las consignaciones conservan sus condiciones y estados de cuenta.',
   '{0}: keeps paddle {1}.': '{0}: conserva la paleta {1}.',
   '{0}: paddle {1} becomes paddle {2}.': '{0}: la paleta {1} pasa a ser la {2}.',
   'Lots with bids: {0}. Purchases: {1}. Pledges: {2}. Invoices: {3}.':
-    'Lotes con pujas: {0}. Compras: {1}. Donativos: {2}. Facturas: {3}.',
+    'Lotes con pujas: {0}. Compras: {1}. Aportaciones: {2}. Facturas: {3}.',
   'The two have bid against each other on these lots, whose prices may fall: {0}':
     'Han pujado entre sí en estos lotes, cuyos precios pueden bajar: {0}',
   'The records are merged, except in: {0}': 'Las fichas se han fusionado, salvo en: {0}',

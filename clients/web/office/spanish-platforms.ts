@@ -5,7 +5,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Check this value.': 'Revisa este valor.',
   'Choose the columns with the lot number, the hammer price and the buyer’s name.':
     'Elige las columnas con el número de lote, el precio de remate y el nombre del comprador.',
-  'Compare with the sale': 'Comparar con la subasta',
+  'Compare with the sale': 'Comparar con el remate',
   'Excel (.xlsx) or CSV, with one row for each lot. Importing a file again sells nothing twice.':
     'Excel (.xlsx) o CSV, con una fila por lote. Volver a importar un archivo no vende nada dos veces.',
   'Export for LiveAuctioneers': 'Exportar para LiveAuctioneers',
@@ -13,10 +13,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Import results': 'Importar resultados',
   'Only if the clerk sold these lots to one paddle.':
     'Solo si estos lotes se adjudicaron a una misma paleta.',
-  'Only the first 20 photos of these lots are listed':
+  'Only the first 20 pictures of these lots are listed':
     'Solo se incluyen las primeras 20 fotos de estos lotes',
   'Outside platforms': 'Plataformas externas',
-  'Premium for these lots (%)': 'Prima de estos lotes (%)',
+  'Premium for these lots (%)': 'Comisión de estos lotes (%)',
   'Results file': 'Archivo de resultados',
   'Rows with problems are left out. You can correct or cancel each purchase later, under Results.':
     'Las filas con problemas se omiten. Cada compra se puede corregir o anular después, en Resultados.',
@@ -26,12 +26,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'The platform needs a low and a high estimate for these lots':
     'La plataforma necesita una estimación mínima y una máxima para estos lotes',
   'The platform’s paddle': 'Paleta de la plataforma',
-  'The premium changes': 'Cambia la prima',
+  'The premium changes': 'Cambia la comisión',
   'The price is below the reserve': 'El precio es inferior a la reserva',
   'The titles of these lots were shortened, and stand whole in the description':
     'Los títulos de estos lotes se han acortado y figuran completos en la descripción',
   'The whole rate, with the platform’s surcharge. Leave it empty for the sale’s premium.':
-    'El porcentaje total, con el recargo de la plataforma. Si queda vacío, se aplica la prima de la subasta.',
+    'El porcentaje total, con el recargo de la plataforma. Si queda vacío, se aplica la comisión del remate.',
   'These lot numbers are too long for the platform':
     'Estos números de lote son demasiado largos para la plataforma',
   'Unsold in the file: {0}.': 'Sin vender en el archivo: {0}.',
@@ -50,9 +50,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'The file has a quantity of {0}. This price would be for the whole lot':
     'El archivo indica una cantidad de {0}. Este precio sería el del lote entero',
   'The file has no titles, so check that it belongs to this sale.':
-    'El archivo no tiene títulos: comprueba que es de esta subasta.',
+    'El archivo no tiene títulos: comprueba que es de este remate.',
   'This may be the file of another sale: {0} of its {1} titles are not those of these lots.':
-    'Puede ser el archivo de otra subasta: {0} de sus {1} títulos no son los de estos lotes.',
+    'Puede ser el archivo de otro remate: {0} de sus {1} títulos no son los de estos lotes.',
   'Lot {0} is unsold in the file, but sold here to paddle {1} for {2}. If the file is right, cancel the purchase under Results.':
     'El lote {0} figura sin vender en el archivo, pero aquí se vendió a la paleta {1} por {2}. Si el archivo es correcto, anula la compra en Resultados.',
   'Waiting for an answer above: {0}.': 'Pendientes de una respuesta más arriba: {0}.',

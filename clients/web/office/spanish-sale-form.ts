@@ -14,7 +14,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Bidders can leave absentee bids from when you publish. Each lot opens when the auctioneer calls it.':
     'Los postores pueden dejar pujas por anticipado desde que publiques. Cada lote se abre cuando el martillero lo anuncia.',
   'Change the increments': 'Cambiar los incrementos',
-  'Cover picture': 'Imagen de portada',
+  'Cover picture': 'Foto de portada',
   'Enter a public address that starts with https:// or http://.':
     'Escribe una dirección pública que empiece por https:// o http://.',
   'Enter an increment above zero.': 'Escribe un incremento mayor que cero.',
@@ -23,10 +23,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'from {0}': 'desde {0}',
   'How much each bid must add to the price.': 'Cuánto debe subir el precio con cada puja.',
   Increments: 'Incrementos',
-  'Live sale': 'Remate en vivo',
   'Online bidding over several days. The lots close one after another.':
     'Pujas en línea durante varios días. Los lotes cierran uno tras otro.',
-  'Remove the picture': 'Quitar la imagen',
+  'Remove the picture': 'Quitar la foto',
   'Row {0}': 'Fila {0}',
   'Sale starts': 'Inicio del remate',
   'Shown at the top of the sale’s page, and when someone shares its link.':

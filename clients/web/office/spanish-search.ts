@@ -4,7 +4,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Name, paddle, lot or invoice': 'Nombre, paleta, lote o factura',
   'Searching…': 'Buscando…',
   'There may be more. Add a word, or open the sale and search there.':
-    'Puede haber más. Añada una palabra, o abra el remate y busque allí.',
+    'Puede haber más. Añade una palabra, o abre el remate y busca allí.',
   'No person, paddle, lot or invoice matches.': 'No coincide ninguna persona, paleta, lote ni factura.',
   '1 match': '1 resultado',
   '{0} matches': '{0} resultados',

@@ -124,7 +124,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Paddle to give up': 'Paleta que se deja',
   'Paddle to keep': 'Paleta que se conserva',
   'Paid out': 'Abonado',
-  Payouts: 'Abonos',
+  Payouts: 'Pagos al consignante',
   'Premium, tax and fees are added.': 'Se suman la comisión, los impuestos y los cargos.',
   Purchases: 'Compras',
   'Purchases moved to paddle {0}: {1}.': 'Compras pasadas a la paleta {0}: {1}.',
@@ -132,8 +132,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Quantity: {0}': 'Cantidad: {0}',
   Received: 'Cobrado',
   'Record a payout after you have made it. Martillo does not move the money.':
-    'Registra un abono después de hacerlo. Martillo no mueve el dinero.',
-  'Record payout': 'Registrar abono',
+    'Registra un pago al consignante después de hacerlo. Martillo no mueve el dinero.',
+  'Record payout': 'Registrar pago al consignante',
   'Record repayment': 'Registrar devolución',
   'Record the sale': 'Registrar la venta',
   'Record the statements in the ledger? Each consignor can then check theirs. If a statement changes later, settle again.':
@@ -217,7 +217,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Lots not yet called: {0}. Their absentee bids count, so enter any paper results first.':
     'Lotes que aún no han salido: {0}. Sus pujas anticipadas cuentan, así que introduce antes los resultados en papel.',
   'This sale has not started. Open its first lot at the desk.':
-    'Esta subasta no ha empezado. Abre su primer lote en la mesa.',
+    'Este remate no ha empezado. Abre su primer lote en la mesa.',
   'The lot gets a new number, and waits until you open it at the desk.':
     'El lote recibe un número nuevo y espera a que lo abras en la mesa.',
   'The lot then counts as unsold. If it goes back to its owner, also press “Return to owner” under “Unsold lots”.':

@@ -1,7 +1,7 @@
 /** Spanish texts of the organisation's look and of the guided first run. */
 export const spanish: Readonly<Record<string, string>> = {
   'Silent and live sales, donations and your own logo are still off.':
-    'Las subastas silenciosas y en directo, los donativos y tu logotipo siguen desactivados.',
+    'Los remates silenciosos y en vivo, las donaciones y tu logotipo siguen desactivados.',
   'Bidders see it on every page and in every e-mail.':
     'Los postores lo ven en todas las páginas y en todos los correos.',
   Logo: 'Logotipo',
@@ -10,14 +10,14 @@ export const spanish: Readonly<Record<string, string>> = {
   Colour: 'Color',
   'Buttons and links use it, darker or lighter where text would be hard to read.':
     'Se usa en botones y enlaces, más oscuro o más claro donde el texto no se leería bien.',
-  'For new sales.': 'Para las subastas nuevas.',
-  'Set up your first sale': 'Prepara tu primera subasta',
+  'For new sales.': 'Para los remates nuevos.',
+  'Set up your first sale': 'Prepara tu primer remate',
   'Get started': 'Empezar',
-  'Kind of sale': 'Tipo de subasta',
+  'Kind of sale': 'Tipo de remate',
   Guests: 'Invitados',
   'Your organisation': 'Tu organización',
   'Save and continue': 'Guardar y continuar',
   'Guests scan this code, or open the address below.':
     'Los invitados escanean este código o abren la dirección de abajo.',
-  'QR code for the sale': 'Código QR de la subasta',
+  'QR code for the sale': 'Código QR del remate',
 }

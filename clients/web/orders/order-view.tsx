@@ -4,7 +4,7 @@ import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import { Banner } from '../auction/banner.tsx'
 import { t } from '../base/text.ts'
 import { Terms } from '../base/ui/terms.tsx'
-import { momentInWords, timeInWords } from '../base/words.ts'
+import { momentInWords } from '../base/words.ts'
 import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order-steps.ts'
 
 export function OrderView({ order }: { readonly order: SaleOrderBody }): JSX.Element {
@@ -38,7 +38,7 @@ function Step({
         <span class="step-time">{tone === 'now' && nowText}</span>
       ) : (
         <time class="step-time" dateTime={new Date(atMs).toISOString()}>
-          {isToday ? timeInWords(atMs) : momentInWords(atMs)}
+          {isToday ? momentInWords(atMs, undefined, 'second') : momentInWords(atMs)}
         </time>
       )}
     </li>

@@ -18,6 +18,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The conditions of sale have just changed. Please read them again.':
     'Las condiciones de venta acaban de cambiar. Vuelve a leerlas.',
   'This is a preview of a draft. Only staff can see it, and nobody can bid until the sale is published.':
-    'Esta es la vista previa de un borrador. Solo la ve el personal, y nadie puede pujar hasta que se publique la venta.',
+    'Esta es la vista previa de un borrador. Solo la ve el personal, y nadie puede pujar hasta que se publique el remate.',
   'This sale is not available yet': 'Este remate aún no está disponible',
 }

@@ -21,15 +21,6 @@ export const sourceWords: Readonly<Record<BidSource, string>> = {
   telephone: t`On the telephone`,
 }
 
-export const statusWords: Readonly<Record<AuctionView['status'], string>> = {
-  scheduled: t`Not open yet`,
-  open: t`Open`,
-  paused: t`Paused`,
-  sold: t`Sold`,
-  passed: t`Passed`,
-  cancelled: t`Withdrawn`,
-}
-
 export interface Holder {
   readonly paddle?: number
   readonly name?: string
@@ -88,7 +79,7 @@ export function explainUnavailable(key: string, lot: AuctionView): string {
 const refusals: Readonly<Record<string, string>> = {
   bid_too_low: t`This bid is below the asking bid. Another bid may have come first.`,
   no_bid: t`There is no bid to retract.`,
-  sale_moved_on: t`The sale has moved on. Ask a manager to correct this lot under Results, in the catalogue.`,
+  sale_moved_on: t`The sale has moved on. Ask a manager to correct this lot under Money, in Results.`,
   already_leading: t`This paddle already has the highest bid.`,
   not_admitted: t`There is no approved paddle with this number.`,
   over_limit: t`This would take the paddle over its limit. You can raise the limit in the office.`,
@@ -104,7 +95,7 @@ export function explainRefusal(error: unknown): string {
 export function explainReopening(error: unknown): never {
   if (!(error instanceof ProblemError) || error.problem.code !== 'state_changed') throw error
   throw new InputError(
-    t`This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Results, in the catalogue.`,
+    t`This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Money, in Results.`,
   )
 }
 

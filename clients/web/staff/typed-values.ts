@@ -2,7 +2,7 @@
 import { basisPointsMax, parsePercent } from '../../../protocol/charges.ts'
 import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
-import { locale, t } from '../base/text.ts'
+import { t } from '../base/text.ts'
 import { FieldError } from '../base/ui/form.tsx'
 
 export const formatAmountField = (amount: number | undefined, currency: string): string =>
@@ -39,9 +39,6 @@ export const suggestClosing = (nowMs: number, zone: string): string =>
   `${formatLocalTime(nowMs + 7 * 86_400_000, zone).slice(0, 10)}T21:00`
 
 export const formatZone = (zone: string): string => zone.replaceAll('_', ' ')
-
-export const formatMoment = (atMs: number, timeZone: string): string =>
-  new Date(atMs).toLocaleString(locale, { dateStyle: 'medium', timeStyle: 'short', timeZone })
 
 /** Returns basis points. */
 export function readPercent(name: string, text: string, decimalsMax = 2): number {

@@ -4,12 +4,12 @@ import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { Side } from '../../../protocol/exchange.ts'
 import { locale } from '../base/text.ts'
+import { momentInWords } from '../base/words.ts'
 import type { BookFeed } from './book-feed.ts'
 import { figure, type Level, withTotals } from './trade-model.ts'
 import { words } from './trade-words.ts'
 
 const ladderRows = 10
-const timeFormat = new Intl.DateTimeFormat(locale, { timeStyle: 'medium' })
 
 interface FeedProps {
   readonly feed: BookFeed
@@ -78,7 +78,7 @@ export function Tape({ feed }: FeedProps): JSX.Element {
             <li key={key} class="tape-row" data-side={side}>
               <span class="tape-price">{figure(price, feed.book.quote, locale)}</span>
               <span>{lots}</span>
-              <time dateTime={new Date(atMs).toISOString()}>{timeFormat.format(atMs)}</time>
+              <time dateTime={new Date(atMs).toISOString()}>{momentInWords(atMs, undefined, 'second')}</time>
             </li>
           ))}
         </ol>

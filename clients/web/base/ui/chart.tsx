@@ -7,7 +7,8 @@ import 'uplot/dist/uPlot.min.css'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
-import { locale, t } from '../text.ts'
+import { t } from '../text.ts'
+import { momentInWords } from '../words.ts'
 
 const dayS = 86_400
 
@@ -93,13 +94,8 @@ function lookOf(element: HTMLElement): ChartLook {
 function timeFormat(plot: uPlot): { format: (seconds: number) => string } {
   const { min = 0, max = 0 } = plot.scales['x'] ?? {}
   const spanS = (max ?? 0) - (min ?? 0)
-  const format = new Intl.DateTimeFormat(
-    locale,
-    spanS > dayS
-      ? { day: 'numeric', month: 'short' }
-      : { hour: '2-digit', minute: '2-digit', ...(spanS < 600 ? { second: '2-digit' } : {}) },
-  )
-  return { format: (seconds) => format.format(seconds * 1_000) }
+  const part = spanS > dayS ? 'monthDay' : spanS < 600 ? 'second' : 'minute'
+  return { format: (seconds) => momentInWords(seconds * 1_000, undefined, part) }
 }
 
 /** Returns a padded range for an axis of amounts. */

@@ -5,6 +5,7 @@ import { useContext, useId } from 'preact/hooks'
 import { messageOf } from '../errors.ts'
 import { t } from '../text.ts'
 import { useApp } from './app-context.ts'
+import { Button, type WhyDisabled } from './button.tsx'
 
 /** Thrown by a form's `onSubmit` to show `message` under the field with that `name`. */
 export class FieldError extends Error {
@@ -86,6 +87,8 @@ interface Labelled {
   readonly hint?: string | undefined
   /** Adds the word "optional" to the label. */
   readonly optional?: boolean
+  /** Is shown in place of the hint. */
+  readonly whyDisabled?: WhyDisabled
 }
 
 /** The attributes that tie a control to its label, hint and error. */
@@ -100,7 +103,8 @@ interface ControlProps {
 export function Field(
   props: Labelled & { readonly children: (control: ControlProps) => ComponentChildren },
 ): JSX.Element {
-  const { label, name, hint, optional, children } = props
+  const { label, name, optional, children } = props
+  const hint = props.whyDisabled || props.hint
   // `useId` repeats between separately mounted trees, so the name is part of the id.
   const id = `${name}-${useId()}`
   const fieldError = useContext(FieldErrorContext)
@@ -137,7 +141,6 @@ export interface Bound<Value> {
 interface TextFieldProps extends Labelled {
   readonly value: Bound<string>
   readonly type?: 'text' | 'email' | 'tel' | 'search' | 'password' | 'date' | 'datetime-local'
-  readonly readOnly?: boolean
   readonly inputMode?: 'numeric' | 'decimal' | 'email' | 'tel'
   readonly autocomplete?: string
   readonly required?: boolean
@@ -152,7 +155,7 @@ export function TextField(props: TextFieldProps): JSX.Element {
     value: value.value,
     autocomplete,
     required,
-    readOnly: props.readOnly,
+    readOnly: Boolean(props.whyDisabled),
     maxLength,
     inputMode,
     ...(inputMode === 'email' && { autocapitalize: 'none' as const, spellcheck: false }),
@@ -176,24 +179,33 @@ export function TextField(props: TextFieldProps): JSX.Element {
 export function Checkbox({
   label,
   checked,
-  disabled = false,
+  whyDisabled,
 }: {
   readonly label: string
   readonly checked: Bound<boolean>
-  readonly disabled?: boolean
+  readonly whyDisabled?: WhyDisabled
 }): JSX.Element {
+  const reasonId = `reason-${useId()}`
   return (
-    <label class="check">
-      <input
-        type="checkbox"
-        checked={checked.value}
-        disabled={disabled}
-        onChange={(event) => {
-          checked.value = event.currentTarget.checked
-        }}
-      />
-      {label}
-    </label>
+    <>
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={checked.value}
+          disabled={Boolean(whyDisabled)}
+          aria-describedby={whyDisabled ? reasonId : undefined}
+          onChange={(event) => {
+            checked.value = event.currentTarget.checked
+          }}
+        />
+        {label}
+      </label>
+      {whyDisabled && (
+        <p class="hint check-reason" id={reasonId}>
+          {whyDisabled}
+        </p>
+      )}
+    </>
   )
 }
 
@@ -226,14 +238,13 @@ export function ActionButton({
     }
   }
   return (
-    <button
-      type="button"
+    <Button
       class={classes}
       aria-label={about === undefined ? undefined : `${label} ${about}`}
-      aria-disabled={isBusy.value}
-      onClick={() => void press()}
+      isBusy={isBusy.value}
+      onPress={() => void press()}
     >
       {label}
-    </button>
+    </Button>
   )
 }

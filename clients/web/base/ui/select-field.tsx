@@ -1,4 +1,5 @@
 import type { JSX } from 'preact'
+import type { WhyDisabled } from './button.tsx'
 import { type Bound, Field } from './form.tsx'
 
 interface SelectFieldProps {
@@ -6,17 +7,17 @@ interface SelectFieldProps {
   readonly name: string
   readonly hint?: string
   readonly value: Bound<string>
-  readonly disabled?: boolean
+  readonly whyDisabled?: WhyDisabled
   readonly options: readonly (readonly [value: string, label: string])[]
 }
 
-export function SelectField({ value, options, disabled = false, ...field }: SelectFieldProps): JSX.Element {
+export function SelectField({ value, options, ...field }: SelectFieldProps): JSX.Element {
   return (
     <Field {...field}>
       {(control) => (
         <select
           {...control}
-          disabled={disabled}
+          disabled={Boolean(field.whyDisabled)}
           value={value.value}
           onChange={(event) => {
             value.value = event.currentTarget.value

@@ -64,7 +64,7 @@ export function CardRefundDialog({ invoice, card, reload, onClose }: CardRefundP
   }
   return (
     <Dialog title={t`Refund to card`} onClose={onClose}>
-      <p>{t`Stripe returns up to ${money(limit, currency)} to the card that paid on ${momentInWords(at)}. This cannot be undone.`}</p>
+      <p>{t`Stripe returns up to ${money(limit, currency)} to the card that paid on ${momentInWords(at, invoice.issuer?.timeZone)}. This cannot be undone.`}</p>
       {balance >= 0 && invoice.paid > invoice.refunded && (
         <p class="office-warning">{t`No refund is due, so the buyer will owe this amount again. For a returned lot, credit its line first.`}</p>
       )}

@@ -88,7 +88,7 @@ export function CardWarnings({ invoice }: { readonly invoice: InvoiceBody }): JS
     </p>
   )
   const describeDeadline = (atMs: number | undefined): string | false =>
-    atMs !== undefined && `${t`Deadline`}: ${momentInWords(atMs)}`
+    atMs !== undefined && `${t`Deadline`}: ${momentInWords(atMs, invoice.issuer?.timeZone)}`
   return (
     <>
       {card &&

@@ -6,6 +6,7 @@ import type { PaymentProblemBody } from '../../../../protocol/billing/payment-pr
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { listPaymentProblems, resolvePaymentProblem } from '../../../core/billing/payment-problems.ts'
 import { money } from '../../base/money-text.ts'
+import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -71,7 +72,10 @@ export function ProblemsPage(): JSX.Element {
                   [t`Problem`, (problem) => <Cause problem={problem} />],
                   [t`Buyer`, ({ bidderId, name }) => <Name name={name ?? bidderId} />],
                   [t`Invoice`, (problem) => <Subject problem={problem} />],
-                  [t`Deadline`, ({ payBy }) => payBy !== undefined && momentInWords(payBy)],
+                  [
+                    t`Deadline`,
+                    ({ payBy }) => payBy !== undefined && momentInWords(payBy, organisation.value?.timeZone),
+                  ],
                   [t`Amount`, describeAmount, 'end'],
                   [t`Actions`, resolveButton, 'end'],
                 ]}

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import { type PremiumBand, premiumBandsMax } from '../../../../protocol/charges.ts'
 import { t } from '../../base/text.ts'
+import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, FieldError } from '../../base/ui/form.tsx'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 import type { Pair } from './lot-values.ts'
@@ -50,10 +51,10 @@ interface TierListProps {
   readonly name: string
   readonly tiers: Bound<readonly Pair[]>
   readonly add: string
-  readonly readOnly?: boolean
+  readonly whyDisabled?: WhyDisabled
 }
 
-export function TierList({ name, tiers, add, readOnly = false }: TierListProps): JSX.Element {
+export function TierList({ name, tiers, add, whyDisabled }: TierListProps): JSX.Element {
   return (
     <>
       {tiers.value.length > 0 && (
@@ -65,7 +66,7 @@ export function TierList({ name, tiers, add, readOnly = false }: TierListProps):
         add={add}
         label={(number) => t`Tier ${number + 1}`}
         sides={(tier) => [t`${tier}: above`, t`${tier}: rate (%)`]}
-        options={{ inputMode: 'decimal', readOnly }}
+        options={{ inputMode: 'decimal', whyDisabled }}
       />
     </>
   )

@@ -4,6 +4,7 @@ import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
+import { Button } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
 import { marginWords } from '../../invoices/words.ts'
@@ -28,14 +29,16 @@ export function TaxFields({ edits }: { readonly edits: Edits<SaleValues> }): JSX
         <ClassFields key={at} classes={classes} at={at} />
       ))}
       <div class="actions">
-        <button
-          type="button"
+        <Button
           class="button button-small"
-          disabled={classes.value.length >= chargeClassesMax}
-          onClick={() => {
+          whyDisabled={
+            classes.value.length >= chargeClassesMax &&
+            t`A sale can have up to ${chargeClassesMax} charge classes.`
+          }
+          onPress={() => {
             classes.value = [...classes.value, formatClass({}, edits.values.currency)]
           }}
-        >{t`Add a charge class`}</button>
+        >{t`Add a charge class`}</Button>
       </div>
       <TextField
         label={saleLabels.commissionTax}

@@ -94,15 +94,14 @@ function ClosingField({
   readonly zone: string
   readonly isLocked?: boolean
 }): JSX.Element {
-  const hint = isLocked ? t`Locked, because there are bids.` : t`Time zone: ${formatZone(zone)}.`
   return (
     <TextField
       label={t`Closes`}
       name="closesAt"
       type="datetime-local"
       value={value}
-      readOnly={isLocked}
-      hint={hint}
+      whyDisabled={isLocked && t`Locked, because there are bids.`}
+      hint={t`Time zone: ${formatZone(zone)}.`}
     />
   )
 }

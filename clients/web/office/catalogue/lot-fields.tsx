@@ -55,16 +55,14 @@ export function PublicFields({
   const descriptions = edits.bind('descriptions')
   const amount = { inputMode: 'decimal', optional: true } as const
   // A value that was typed before the first bid arrived stays editable, so that it can be put back.
-  const lock = (name: LotText): Options =>
-    terms.hasBids
-      ? {
-          readOnly: edits.bind(name).value === formatLot(terms)[name],
-          hint: t`Locked, because there are bids.`,
-        }
-      : {}
-  const numberHint = canRenumber
-    ? t`Use a letter, as in 12A, to put a lot between two others.`
-    : t`Locked, because the lot is published.`
+  const lock = (name: LotText): Options => {
+    const hint = terms.hasBids ? t`Locked, because there are bids.` : undefined
+    return { hint, whyDisabled: edits.bind(name).value === formatLot(terms)[name] && hint }
+  }
+  const number = {
+    hint: t`Use a letter, as in 12A, to put a lot between two others.`,
+    whyDisabled: !canRenumber && t`Locked, because the lot is published.`,
+  }
   const reserveHint = terms.hasBids
     ? `${t`This lot has bids, so its reserve can only be lowered.`} ${t`You cannot take that back.`}`
     : t`Hidden from bidders. The item is not sold unless this price is reached.`
@@ -86,7 +84,7 @@ export function PublicFields({
   return (
     <>
       <div class="field-pair">
-        {terms.lot !== undefined && text('lot', { readOnly: !canRenumber, hint: numberHint })}
+        {terms.lot !== undefined && text('lot', number)}
         {text('title', { maxLength: titleLengthMax })}
       </div>
       {descriptions.value.map(([language], at) => (

@@ -46,6 +46,7 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
   const reason = useSignal('')
   useLeaveWarning(edited.value.size > 0)
   const columns = listColumns(catalogue)
+  const changed = edited.value.size
   const shown = onlyChanged.value
     ? [...edited.value.values()].map(({ seen }) => seen)
     : found.map(({ terms }) => terms)
@@ -126,11 +127,7 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
         </table>
         {shown.length === 0 && <p class="hint">{t`No lot matches this search.`}</p>}
         <Pager page={page} count={shown.length} />
-        <Checkbox
-          label={t`Show only changed lots (${edited.value.size})`}
-          checked={onlyChanged}
-          disabled={edited.value.size === 0}
-        />
+        {changed > 0 && <Checkbox label={t`Show only changed lots (${changed})`} checked={onlyChanged} />}
         {!sale.draft && (
           <ReasonField
             reason={reason}

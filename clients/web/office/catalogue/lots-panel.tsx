@@ -14,10 +14,10 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
+import { momentInWords } from '../../base/words.ts'
 import type { Lot } from '../../staff/catalogue.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { formatMoment } from '../../staff/typed-values.ts'
 import { Downloads } from './downloads.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { LotGrid } from './lot-grid.tsx'
@@ -145,7 +145,7 @@ function LotList({
             !view.live &&
             (isEnded(view) && view.closesAt > app.session.serverNowMs()
               ? t`Ended early`
-              : formatMoment(view.closesAt, zone)),
+              : momentInWords(view.closesAt, zone)),
         ],
         [
           sale.draft ? t`Opening bid` : t`Price`,

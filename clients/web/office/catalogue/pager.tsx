@@ -1,6 +1,7 @@
 /** Splits a long list of lots into pages, so that a large catalogue stays quick. */
 import type { JSX } from 'preact'
 import { t } from '../../base/text.ts'
+import { Button } from '../../base/ui/button.tsx'
 import type { Bound } from '../../base/ui/form.tsx'
 
 const pageSize = 50
@@ -23,23 +24,25 @@ export function Pager({
 }): JSX.Element | null {
   if (count <= pageSize) return null
   const current = limitPage(page.value, count)
-  const button = (label: string, target: number): JSX.Element => (
-    <button
-      type="button"
+  const turn = (label: string, target: number): JSX.Element => (
+    <Button
       class="button button-small"
-      disabled={limitPage(target, count) !== target}
-      onClick={({ currentTarget }) => {
+      whyDisabled={
+        limitPage(target, count) !== target &&
+        (target < current ? t`This is the first page.` : t`This is the last page.`)
+      }
+      onPress={(button) => {
         page.value = target
-        currentTarget.closest('.stack')?.scrollIntoView()
+        button.closest('.stack')?.scrollIntoView()
       }}
     >
       {label}
-    </button>
+    </Button>
   )
   return (
     <div class="actions">
-      {button(t`Previous page`, current - 1)}
-      {button(t`Next page`, current + 1)}
+      {turn(t`Previous page`, current - 1)}
+      {turn(t`Next page`, current + 1)}
       <span
         class="hint"
         role="status"

@@ -1,6 +1,7 @@
 /** A list of rows with two text fields each, to which the user adds rows. */
 import type { JSX } from 'preact'
 import { t } from '../../base/text.ts'
+import { Button, type WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
 import type { Pair } from './lot-values.ts'
 import './catalogue.css'
@@ -25,7 +26,7 @@ interface PairListProps {
   readonly label: (number: number) => string
   /** Labels the two fields of a row. Default: name and value. */
   readonly sides?: (row: string) => Pair
-  readonly options?: { readonly inputMode: 'decimal'; readonly readOnly: boolean }
+  readonly options?: { readonly inputMode: 'decimal'; readonly whyDisabled: WhyDisabled }
 }
 
 export function PairList({ name, pairs, add, label, sides, options }: PairListProps): JSX.Element {
@@ -47,30 +48,27 @@ export function PairList({ name, pairs, add, label, sides, options }: PairListPr
             value={bindPair(pairs, at, 1)}
             {...(text.includes('\n') && { rows: 2 })}
           />
-          <button
-            type="button"
-            class="button"
-            disabled={options?.readOnly}
+          <Button
+            whyDisabled={options?.whyDisabled}
             aria-label={`${t`Remove`} ${label(at + 1)}`}
-            onClick={() => {
+            onPress={() => {
               pairs.value = pairs.value.filter((_, place) => place !== at)
             }}
-          >{t`Remove`}</button>
+          >{t`Remove`}</Button>
         </div>
       ))}
       <div class="actions">
-        <button
-          type="button"
+        <Button
           class="button button-small"
-          disabled={options?.readOnly}
-          onClick={({ currentTarget: { form } }) => {
+          whyDisabled={options?.whyDisabled}
+          onPress={({ form }) => {
             const added = `[name="${name}-${pairs.value.length}"]`
             pairs.value = [...pairs.value, ['', '']]
             requestAnimationFrame(() => form?.querySelector<HTMLElement>(added)?.focus())
           }}
         >
           {add}
-        </button>
+        </Button>
       </div>
     </>
   )

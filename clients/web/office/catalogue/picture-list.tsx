@@ -8,6 +8,7 @@ import { messageOf } from '../../base/errors.ts'
 import { pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
+import { Button } from '../../base/ui/button.tsx'
 import { type Bound, Field } from '../../base/ui/form.tsx'
 import { pictureTypes, uploadPicture } from '../picture-upload.ts'
 
@@ -67,21 +68,22 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
   }
 
   const moveButton = (at: number, step: -1 | 1, label: string): JSX.Element => (
-    <button
-      type="button"
+    <Button
       class="button button-small"
       data-step={step}
       aria-label={label}
       title={label}
-      aria-disabled={at + step < 0 || at + step >= count}
-      onClick={() => {
+      whyDisabled={
+        at + step < 0 ? t`This is the first picture.` : at + step >= count && t`This is the last picture.`
+      }
+      onPress={() => {
         // The focus follows the picture, so that pressing again moves it further.
         if (move(at, at + step))
           list.current?.children[at + step]?.querySelector<HTMLElement>(`[data-step="${step}"]`)?.focus()
       }}
     >
       {step < 0 ? '←' : '→'}
-    </button>
+    </Button>
   )
 
   return (

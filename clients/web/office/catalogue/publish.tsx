@@ -9,10 +9,11 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Form } from '../../base/ui/form.tsx'
+import { momentInWords } from '../../base/words.ts'
 import { type Catalogue, showsTrade } from '../../staff/catalogue.ts'
 import { isConflict } from '../../staff/edits.ts'
 import { nameCurrency } from '../../staff/parts.tsx'
-import { formatMoment, formatZone } from '../../staff/typed-values.ts'
+import { formatZone } from '../../staff/typed-values.ts'
 import { kindNames } from './sale-values.ts'
 
 const progressEveryMs = 500
@@ -26,7 +27,7 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
   const listed = lots.filter(({ view }) => view.status !== 'cancelled')
   const closes = listed.flatMap(({ view }) => (view.live ? [] : [view.closesAt]))
   const format = (atMs: number | undefined): string | undefined =>
-    atMs === undefined ? undefined : formatMoment(atMs, zone)
+    atMs === undefined ? undefined : momentInWords(atMs, zone)
   const times =
     sale.mode === 'live'
       ? [[t`Sale starts`, format(sale.opensAt)]]

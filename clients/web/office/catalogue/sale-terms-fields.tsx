@@ -8,6 +8,7 @@ import {
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
 import { t } from '../../base/text.ts'
+import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { showsTrade } from '../../staff/catalogue.ts'
 import type { Edits } from '../../staff/edits.ts'
@@ -40,8 +41,11 @@ const bindField = ({ edits }: FieldProps, name: SaleText) => ({
 
 const isLeft = ({ askedFirst = [] }: FieldProps, name: SaleText): boolean => !askedFirst.includes(name)
 
-function useIsLocked({ hasBids }: FieldProps): boolean {
-  return !useIsFeatureOn('corrections') && hasBids
+const lockOnBids = ({ hasBids }: FieldProps): WhyDisabled => hasBids && t`Locked, because there are bids.`
+
+/** For the terms that the feature `corrections` lets staff change after a bid. */
+function useLock(props: FieldProps): WhyDisabled {
+  return !useIsFeatureOn('corrections') && lockOnBids(props)
 }
 
 export function TitleField(props: FieldProps): JSX.Element {
@@ -52,7 +56,7 @@ export function CurrencyField(props: FieldProps): JSX.Element {
   return (
     <SelectField
       {...bindField(props, 'currency')}
-      disabled={props.hasBids}
+      whyDisabled={lockOnBids(props)}
       options={listCurrencies(props.edits.values.currency)}
     />
   )
@@ -63,7 +67,7 @@ export function PremiumField(props: FieldProps): JSX.Element {
     <TextField
       {...bindField(props, 'premium')}
       inputMode="decimal"
-      readOnly={useIsLocked(props)}
+      whyDisabled={useLock(props)}
       hint={t`Added to the winning bid.`}
     />
   )
@@ -71,14 +75,14 @@ export function PremiumField(props: FieldProps): JSX.Element {
 
 /** The one time that a sale needs: when a live sale starts, or when any other closes. */
 export function DateField(props: FieldProps): JSX.Element {
-  const { sale, edits, hasBids } = props
+  const { sale, edits } = props
   const { every, kind, timeZone } = edits.values
   const zone = props.askedFirst ? ` ${t`Time zone: ${formatZone(timeZone)}.`}` : ''
   return kind === 'live' ? (
     <TextField
       {...bindField(props, 'opensAt')}
       type="datetime-local"
-      readOnly={hasBids}
+      whyDisabled={lockOnBids(props)}
       label={t`Sale starts`}
       optional
       hint={
@@ -90,7 +94,7 @@ export function DateField(props: FieldProps): JSX.Element {
     <TextField
       {...bindField(props, 'closesAt')}
       type="datetime-local"
-      readOnly={hasBids && sale.closesAt === undefined}
+      whyDisabled={sale.closesAt === undefined && lockOnBids(props)}
       hint={
         (Number(every) > 0 ? t`The other lots follow in catalogue order.` : t`All lots close at this time.`) +
         zone
@@ -102,7 +106,7 @@ export function DateField(props: FieldProps): JSX.Element {
 export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX.Element {
   const { sale, edits, upload, hasBids } = props
   const field = (name: SaleText) => bindField(props, name)
-  const isLocked = useIsLocked(props)
+  const lock = useLock(props)
   const hasCatalogue = useIsFeatureOn('catalogue')
   const hasKinds = useIsFeatureOn('sale_day')
   const { kind, currency, videoUrl } = edits.values
@@ -144,10 +148,10 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
       >
         <ScheduleFields {...props} />
       </Section>
-      <Section title={t`Amounts`} hint={isLocked ? t`Locked, because there are bids.` : undefined}>
+      <Section title={t`Amounts`}>
         <div class="field-pair">
           {isLeft(props, 'currency') && <CurrencyField {...props} />}
-          <TextField {...field('limit')} inputMode="decimal" readOnly={isLocked} optional />
+          <TextField {...field('limit')} inputMode="decimal" whyDisabled={lock} optional />
         </div>
       </Section>
       {showsTrade(sale) ? (
@@ -167,20 +171,20 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
 
 /** What an auction house needs, and most charities do not. */
 function TradeFields(props: FieldProps): JSX.Element {
-  const { edits, hasBids } = props
-  const isLocked = useIsLocked(props)
+  const { edits } = props
+  const lock = useLock(props)
   const number = (name: SaleText) =>
-    ({ ...bindField(props, name), inputMode: 'decimal', readOnly: isLocked }) as const
+    ({ ...bindField(props, name), inputMode: 'decimal', whyDisabled: lock }) as const
   return (
     <>
       {isLeft(props, 'premium') && <PremiumField {...props} />}
-      <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} readOnly={isLocked} />
+      <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} whyDisabled={lock} />
       <div class="field-pair">
         <TextField {...number('fee')} optional />
         <TextField {...number('tax')} />
         <SelectField
           {...bindField(props, 'taxOn')}
-          disabled={isLocked}
+          whyDisabled={lock}
           options={[
             ['both', t`Both`],
             ['premium', t`Premium only`],
@@ -192,7 +196,7 @@ function TradeFields(props: FieldProps): JSX.Element {
       <Checkbox
         label={saleLabels.consignorsMayBid}
         checked={edits.bind('consignorsMayBid')}
-        disabled={hasBids}
+        whyDisabled={lockOnBids(props)}
       />
     </>
   )
@@ -200,25 +204,21 @@ function TradeFields(props: FieldProps): JSX.Element {
 
 function AdmissionFields(props: FieldProps): JSX.Element {
   const { sale, edits, hasBids } = props
-  const isLocked = useIsLocked(props)
+  const lock = useLock(props)
   const hasCards = useAreCardsOn()
   return (
     <Section
       title={t`Guests`}
       hint={
-        hasBids && !isLocked
+        hasBids && !lock
           ? t`A change applies to new paddles. Existing paddles and bids stay valid.`
           : undefined
       }
     >
-      <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} disabled={isLocked} />
+      <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} whyDisabled={lock} />
       {(hasCards || sale.requiresCard) && (
         <>
-          <Checkbox
-            label={saleLabels.requiresCard}
-            checked={edits.bind('requiresCard')}
-            disabled={isLocked}
-          />
+          <Checkbox label={saleLabels.requiresCard} checked={edits.bind('requiresCard')} whyDisabled={lock} />
           <p class="hint">{t`A bidder’s paddle then waits until they have saved a card, or you approve it. After the sale you can charge all saved cards.`}</p>
         </>
       )}
@@ -227,13 +227,13 @@ function AdmissionFields(props: FieldProps): JSX.Element {
 }
 
 function ScheduleFields(props: FieldProps): JSX.Element {
-  const { edits, hasBids } = props
-  const field = (name: SaleText) => ({ ...bindField(props, name), readOnly: hasBids })
+  const { edits } = props
+  const field = (name: SaleText) => ({ ...bindField(props, name), whyDisabled: lockOnBids(props) })
   const hasCatalogue = useIsFeatureOn('catalogue')
   const zone = (
     <SelectField
       {...bindField(props, 'timeZone')}
-      disabled={hasBids}
+      whyDisabled={lockOnBids(props)}
       options={listTimeZones(edits.values.timeZone)}
     />
   )

@@ -22,7 +22,7 @@ export type SaleKind = SaleMode | 'timed'
 
 export const kindNames: Readonly<Record<SaleKind, string>> = {
   silent: t`Silent auction`,
-  live: t`Live sale`,
+  live: t`Live auction`,
   timed: t`Timed auction`,
 }
 

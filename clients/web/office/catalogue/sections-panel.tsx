@@ -11,11 +11,11 @@ import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { momentInWords } from '../../base/words.ts'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
 import { type Edits, isConflict, useEdits } from '../../staff/edits.ts'
 import { Name, Panel, SelectField } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { formatMoment } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded } from './lot-fields.tsx'
@@ -67,7 +67,7 @@ export function SectionsPanel(props: SectionsProps): JSX.Element | null {
     </div>
   )
   const describeClose = ({ closesAt = sale.closesAt, mode }: SectionBody): string =>
-    mode === 'live' ? t`Live auction` : closesAt === undefined ? '–' : formatMoment(closesAt, zone)
+    mode === 'live' ? t`Live auction` : closesAt === undefined ? '–' : momentInWords(closesAt, zone)
   return (
     <Panel title={t`Sections`}>
       {sections.length === 0 ? (
@@ -200,7 +200,7 @@ function SectionFields({ edits, isBidOn, isOnSale, hasSoftClose }: SectionFields
         <SelectField
           label={t`Kind of section`}
           {...field('mode')}
-          disabled={isOnSale}
+          whyDisabled={isOnSale && t`Locked, because this section has published lots.`}
           options={[
             ['silent', t`Silent auction`],
             ['live', t`Live auction`],
@@ -212,7 +212,7 @@ function SectionFields({ edits, isBidOn, isOnSale, hasSoftClose }: SectionFields
           label={isLive ? t`Sale starts` : t`Bidding opens`}
           {...field('opensAt')}
           type="datetime-local"
-          readOnly={isBidOn}
+          whyDisabled={isBidOn && t`Locked, because there are bids.`}
           optional
         />
         {!isLive && <TextField label={t`Bidding closes`} {...field('closesAt')} type="datetime-local" />}
@@ -222,7 +222,7 @@ function SectionFields({ edits, isBidOn, isOnSale, hasSoftClose }: SectionFields
         <Checkbox
           label={t`A late bid extends all lots of this section`}
           checked={edits.bind('extendsTogether')}
-          disabled={isBidOn}
+          whyDisabled={isBidOn && t`Locked, because there are bids.`}
         />
       )}
     </>

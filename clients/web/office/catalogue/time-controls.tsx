@@ -8,9 +8,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { momentInWords } from '../../base/words.ts'
 import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
-import { formatMoment } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
@@ -118,7 +118,7 @@ function ExtendDialog({
       <Form submit={t`Extend the lots`} onSubmit={extend}>
         <TextField label={t`Minutes to add`} name="minutes" value={minutes} inputMode="numeric" />
         {closes.length > 0 && (
-          <p>{t`Lots to extend: ${closes.length}. The first will close: ${formatMoment(Math.min(...closes) + parseMinutes(minutes.value), zone)}.`}</p>
+          <p>{t`Lots to extend: ${closes.length}. The first will close: ${momentInWords(Math.min(...closes) + parseMinutes(minutes.value), zone)}.`}</p>
         )}
         <p class="hint">{t`Bidders see the new time immediately. After a bid, only “Close now” ends the sale sooner.`}</p>
       </Form>

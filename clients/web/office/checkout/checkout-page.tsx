@@ -19,6 +19,7 @@ import { Permitted } from '../../staff/permissions.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { CheckoutSettings } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
+import { readWantedText } from '../people/people-list.tsx'
 import { BuyerDesk } from './buyer-desk.tsx'
 import { CheckoutQueue } from './queue.ts'
 import { nameBuyer, type TakenPayment } from './take-payment.ts'
@@ -57,6 +58,12 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   const queue = useMemo(() => new CheckoutQueue(http, saleId), [http, saleId])
   const [focus, matches, served] = [queue.focus.value, queue.matches.value, queue.served.value]
   useReloaded('office', saleId, () => queue.followCharges())
+  const wanted = readWantedText()
+  useEffect(() => {
+    queue.query.value = wanted
+    // The text stays in the field, where Enter repeats the search and shows its failure.
+    queue.search().catch(() => undefined)
+  }, [queue, wanted])
   function moveFocus(): void {
     const find = (selector: string): HTMLElement | null | undefined => root.current?.querySelector(selector)
     const target = find(focusTargets[queue.focus.value.on]) ?? find(focusTargets.search)

@@ -15,7 +15,7 @@ import { money, plainAmount, typedAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { formatDay } from '../../invoices/invoice-parts.tsx'
+import { dayInWords } from '../../base/words.ts'
 import { methodWords } from '../../invoices/words.ts'
 import { readAmountField } from '../../staff/typed-values.ts'
 import { useAreCardsOn } from '../cards/state.ts'
@@ -46,7 +46,7 @@ export function readPositiveAmount(text: string, currency: string): number {
 export const confirmDay = async (app: Pick<App, 'ask'>, day: string): Promise<boolean> =>
   day === '' ||
   Date.now() - Date.parse(day) < 366 * 86_400_000 ||
-  (await app.ask(t`${formatDay(day)} is more than a year ago. Is that the right date?`, t`Record it anyway`))
+  (await app.ask(t`${dayInWords(day)} is more than a year ago. Is that the right date?`, t`Record it anyway`))
 
 /** Resolves with false if more money is said to have left than was due, and staff do not confirm it. */
 export const confirmExcess = async (

@@ -10,12 +10,12 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { momentInWords } from '../../base/words.ts'
 import { useCreateOnce } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { formatMoment } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { reportSkipped, useLotChanges } from './lot-changes.tsx'
 
@@ -112,7 +112,7 @@ function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
           <p>{t`There is no other sale in this currency. Use “Copy this sale” to start one with the unsold lots.`}</p>
         ) : (
           <Form submit={t`Move the lots`} onSubmit={move}>
-            <p>{t`The lots keep their photos and private fields, and this sale can no longer sell them. A published sale shows them immediately.`}</p>
+            <p>{t`The lots keep their pictures and private fields, and this sale can no longer sell them. A published sale shows them immediately.`}</p>
             <SelectField
               label={t`Move to`}
               name="to"
@@ -168,7 +168,7 @@ export function GoneLotsPanel({
                 </a>
               ),
           ],
-          [t`Date`, ({ at = 0 }) => formatMoment(at, zone)],
+          [t`Date`, ({ at = 0 }) => momentInWords(at, zone)],
           [t`Actions`, (one) => button([one], false), 'end'],
         ]}
       />

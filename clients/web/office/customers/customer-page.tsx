@@ -20,6 +20,7 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned } from '../../invoices/words.ts'
 import { Contact, Name, PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
@@ -28,7 +29,7 @@ import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { MoneyForm } from '../checkout/money-form.tsx'
 import type { Tender } from '../checkout/take-payment.ts'
-import { formatDay, History, listPayments, RecordLink } from './history.tsx'
+import { History, listPayments, RecordLink } from './history.tsx'
 
 export function CustomerPage({ personId }: { readonly personId: string }): JSX.Element {
   const { http, identity } = useApp()
@@ -158,7 +159,7 @@ function BalancePanel({
         columns={[
           [t`Sale`, ({ title }) => <Name name={title} />],
           [t`Description`, (item) => <RecordLink {...item} />],
-          [t`Due date`, ({ dueAt }) => dueAt !== undefined && formatDay(dueAt, account.timeZone)],
+          [t`Due date`, ({ dueAt }) => dueAt !== undefined && momentInWords(dueAt, account.timeZone, 'day')],
           [t`Days overdue`, ({ daysOverdue }) => daysOverdue || '', 'end'],
           [t`Amount`, (item) => formatSigned(item.amount, currency), 'end'],
         ]}

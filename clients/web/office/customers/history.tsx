@@ -4,15 +4,15 @@ import type { JSX } from 'preact'
 import type { CustomerAccountBody, CustomerEntry, OpenItem } from '../../../../protocol/billing/customers.ts'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
-import { createDateFormat } from '../../../../protocol/local-formats.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
-import { language, t } from '../../base/text.ts'
+import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
+import { momentInWords } from '../../base/words.ts'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -37,9 +37,6 @@ const kindWords: Readonly<Record<Listed['kind'], string>> = {
   repayment: t`Repayment`,
   write_off: t`Write-off`,
 }
-
-export const formatDay = (atMs: number, timeZone: string): string =>
-  createDateFormat(timeZone, language, { dateStyle: 'medium' })(atMs)
 
 const describe = ({ kind, method, number }: Listed): string =>
   [
@@ -107,7 +104,7 @@ export function History({ account, entries, onChanged }: HistoryProps): JSX.Elem
         keyOf={(entry) => entries.indexOf(entry)}
         empty={t`This account has no entries.`}
         columns={[
-          [t`Date`, ({ at }) => formatDay(at, account.timeZone)],
+          [t`Date`, ({ at }) => momentInWords(at, account.timeZone, 'day')],
           [t`Sale`, ({ title }) => <Name name={title} />],
           [t`Description`, (entry) => <RecordLink {...entry} />],
           [t`Reference`, ({ reference }) => reference && <Name name={reference} />],

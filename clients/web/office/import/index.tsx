@@ -84,18 +84,18 @@ export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX
           )}
         </FileDrop>
         <FileDrop
-          label={t`Photos`}
+          label={t`Pictures`}
           name="import-photos"
           hint={t`Name each after its lot’s number or title: 12.jpg, 12_2.jpg, Spa day.jpg. You can also add them later, without the spreadsheet.`}
           accept="image/jpeg,image/png,image/webp,image/avif"
           multiple
-          choose={t`Choose photos`}
+          choose={t`Choose pictures`}
           onFiles={(files) => take(files, false)}
         >
           {photos.value.length > 0 && (
             <Chosen
-              name={t`Photos chosen: ${photos.value.length}`}
-              remove={t`Remove the photos`}
+              name={t`Pictures chosen: ${photos.value.length}`}
+              remove={t`Remove the pictures`}
               onRemove={removePhotos}
             />
           )}

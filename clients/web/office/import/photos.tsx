@@ -25,18 +25,18 @@ export function PhotoMatches({ lots, notices }: Comparison<NamedPhoto>): JSX.Ele
   const matched = lots.filter(({ photos }) => photos.length > 0)
   const without = lots.filter(({ terms }) => readItem(terms.item)['images'] === undefined)
   return (
-    <section class="stack" aria-label={t`Matched photos`}>
-      <h3>{t`Matched photos`}</h3>
+    <section class="stack" aria-label={t`Matched pictures`}>
+      <h3>{t`Matched pictures`}</h3>
       <Findings
-        title={t`These photos match no lot and are left out. Name each after its lot, as 12.jpg, and choose it again.`}
+        title={t`These pictures match no lot and are left out. Name each after its lot, as 12.jpg, and choose it again.`}
         lines={notices.flatMap(({ code, value = '' }) => (code === 'photo_unmatched' ? value : []))}
       />
       <details open={matched.length <= 10}>
-        <summary>{t`Lots with matching photos: ${matched.length}. Lots without a picture: ${without.length}.`}</summary>
+        <summary>{t`Lots with matching pictures: ${matched.length}. Lots without a picture: ${without.length}.`}</summary>
         <Table
           rows={matched}
           keyOf={({ lot }) => lot}
-          empty={t`No photo matches a lot.`}
+          empty={t`No picture matches a lot.`}
           columns={[
             [t`Lot`, ({ lot }) => lot],
             [t`Title`, ({ terms }) => <Name name={terms.title} />],
@@ -89,6 +89,7 @@ export function LocalPhoto({ file, width }: { readonly file: File; readonly widt
       isShown = false
     }
   }, [file])
-  if (unreadable.value === file) return <span class="fault">{t`${file.name} is not a readable photo.`}</span>
+  if (unreadable.value === file)
+    return <span class="fault">{t`${file.name} is not a readable picture.`}</span>
   return <canvas ref={canvas} class="import-photo" role="img" aria-label={file.name} title={file.name} />
 }

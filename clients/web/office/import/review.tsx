@@ -175,7 +175,7 @@ export function Review(props: ReviewProps): JSX.Element {
 function ProgressBar({ done, step, total }: Progress): JSX.Element {
   const text = {
     check: t`Checking lots: ${done} of ${total}`,
-    photos: t`Uploading photos: ${done} of ${total}`,
+    photos: t`Uploading pictures: ${done} of ${total}`,
     lots: t`Importing lots: ${done} of ${total}`,
   }[step]
   return (
@@ -213,7 +213,7 @@ function Changes({
   const skipped = list(({ target }) => target === 'skip')
   const remarks = [
     refused > 0 && t`Lots that cannot change, and stay as they are: ${refused}.`,
-    uploads > 0 && t`Photos to upload: ${uploads}.`,
+    uploads > 0 && t`Pictures to upload: ${uploads}.`,
     mapping &&
       absent.length > 0 &&
       t`Lots that are not in this file, and stay as they are: ${absent.length}.`,
@@ -268,7 +268,7 @@ function Changes({
                 lot.differences.length > 0 && (
                   <div class="import-differences office-reason">
                     {lot.differences.map((one) => (
-                      <p key={one.field}>{describeDifference(one, sale.currency)}</p>
+                      <p key={one.field}>{describeDifference(one, sale)}</p>
                     ))}
                     {lot.outcome === 'refused' && <p class="fault">{describeRefusal(lot)}</p>}
                   </div>

@@ -158,11 +158,10 @@ function RowEditor({
         </p>
       ))}
       <div class="import-cells">
-        {shown.map((column) => {
+        {(isSkipped ? [] : shown).map((column) => {
           const { letter } = column
           const original = cellAt(row, column).text
           const control = {
-            disabled: isSkipped,
             value: typed.value[letter] ?? cells[letter] ?? original,
             onInput({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void {
               typed.value = { [letter]: currentTarget.value }

@@ -1,4 +1,5 @@
 /** Puts the catalogue reader's fields, problems and differences into the page's language. */
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
 import { type Field, privateFields } from '../../../core/catalogue/fields.ts'
 import { findFlatStep, isObject, type LotTerms, toText } from '../../../core/catalogue/lots.ts'
@@ -9,6 +10,7 @@ import type { Problem } from '../../../core/catalogue/problems.ts'
 import { TableError } from '../../../core/tables/table.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t } from '../../base/text.ts'
+import { momentInWords } from '../../base/words.ts'
 import { formatFinding, tableSummaries } from '../findings.tsx'
 
 export const fieldNames: Readonly<Record<Field, string>> = {
@@ -88,7 +90,7 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   too_many: (limit) => t`There are more entries than the limit of ${limit}.`,
   account_invalid: t`This is not a list of account ids.`,
   picture_invalid: t`This is not a list of https addresses or file names.`,
-  picture_missing: t`This file is not among the chosen photos.`,
+  picture_missing: t`This file is not among the chosen pictures.`,
   lot_too_large: (limit) => t`The lot’s texts are longer than ${limit} characters in all.`,
   lot_rejected: (detail) => t`The request failed: ${detail}.`,
   class_unknown: (names) =>
@@ -102,7 +104,7 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   read_as_empty: (rows) => t`This is read as an empty cell. Rows affected: ${rows}.`,
   amount_rounded: (rows) => t`This amount is rounded. Rows affected: ${rows}.`,
   field_unknown: t`Lots do not have this field.`,
-  photo_unmatched: t`No photo matches a lot.`,
+  photo_unmatched: t`No picture matches a lot.`,
   lots_withdrawn: t`This lot was withdrawn, and stays so.`,
   lot_ambiguous: t`Which lot is this row?`,
   lot_other_item: (lot) =>
@@ -144,9 +146,9 @@ const amountTerms: Readonly<Record<string, Field>> = {
   chargeClass: 'chargeclass',
 }
 
-function formatValue(field: string, value: unknown, currency: string): string {
+function formatValue(field: string, value: unknown, { currency, timeZone }: SaleBody): string {
   if (value === undefined || (Array.isArray(value) && value.length === 0)) return t`none`
-  if (field === 'closesAt') return new Date(Number(value)).toLocaleString(language, { timeZoneName: 'short' })
+  if (field === 'closesAt') return momentInWords(Number(value), timeZone)
   if (typeof value === 'number' && field in amountTerms) return money(value, currency)
   const step = field === 'increments' ? findFlatStep(value as LotTerms['increments']) : undefined
   if (step !== undefined) return money(step, currency)
@@ -169,13 +171,13 @@ function shorten(before: string, after: string): readonly string[] {
   )
 }
 
-export function describeDifference({ after, before, field }: Difference, currency: string): string {
+export function describeDifference({ after, before, field }: Difference, sale: SaleBody): string {
   if (field === 'status') return t`Withdraw the lot`
   const key = amountTerms[field] ?? field.replace(/^closesAt$/, 'closes').replace(/^(item|private)\./, '')
   const name = Object.hasOwn(fieldNames, key) ? fieldNames[key as Field] : key
-  const [from, to] = shorten(formatValue(field, before, currency), formatValue(field, after, currency))
+  const [from, to] = shorten(formatValue(field, before, sale), formatValue(field, after, sale))
   const fresh =
     field === 'item.images' && Array.isArray(after) ? after.filter(({ url }) => url === pendingUrl) : []
   const remark = field.startsWith('private.') ? ` (${t`private`})` : ''
-  return `${name}${remark}: ${from} → ${to}${fresh.length > 0 ? ` (${t`new photos: ${fresh.length}`})` : ''}`
+  return `${name}${remark}: ${from} → ${to}${fresh.length > 0 ? ` (${t`new pictures: ${fresh.length}`})` : ''}`
 }

@@ -9,7 +9,7 @@ import { isPractice } from '../../../../protocol/practice.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
-import { isSaleroom } from '../../base/organisation.ts'
+import { isSaleroom, organisation } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -200,7 +200,7 @@ interface RecipientsProps {
 function Recipients({ letter: { currency, recipients }, send }: RecipientsProps): JSX.Element {
   const describe = ({ queuedAt = 0, status }: Recipient): string =>
     status === 'queued' || (status === 'due' && queuedAt > 0)
-      ? t`Queued ${momentInWords(queuedAt)}`
+      ? t`Queued ${momentInWords(queuedAt, organisation.value?.timeZone)}`
       : statusWords[status]
   const offer = (one: Recipient) =>
     send &&

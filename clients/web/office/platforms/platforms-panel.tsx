@@ -16,7 +16,7 @@ function describeWarnings({ estimate, images, number, title }: PlatformCatalogue
     [t`The platform needs a low and a high estimate for these lots`, estimate],
     [t`These lot numbers are too long for the platform`, number],
     [t`The titles of these lots were shortened, and stand whole in the description`, title],
-    [t`Only the first 20 photos of these lots are listed`, images],
+    [t`Only the first 20 pictures of these lots are listed`, images],
   ] as const
   return causes.flatMap(([cause, lots]) => (lots.length === 0 ? [] : `${cause}: ${lots.join(', ')}`))
 }

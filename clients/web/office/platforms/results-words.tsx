@@ -8,7 +8,7 @@ import { Name } from '../../staff/parts.tsx'
 const meanings: Readonly<Record<Word['kind'], readonly (readonly [Meaning, string])[]>> = {
   status: [
     ['sold', t`Sold`],
-    ['unsold', t`Not sold`],
+    ['unsold', t`Unsold`],
   ],
   buyer: [
     ['nobody', t`Not a name: leave out`],

@@ -86,7 +86,7 @@ export function OfficeSearch(): JSX.Element {
     <div
       class="office-search"
       role="search"
-      aria-label={t`Back office`}
+      aria-label={t`Office`}
       ref={root}
       onKeyDown={onKeyDown}
       onFocusIn={() => {

@@ -8,6 +8,7 @@ import { maySell } from '../../base/identity.ts'
 import { plainAmount } from '../../base/money-text.ts'
 import { locale, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
+import { Button } from '../../base/ui/button.tsx'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
@@ -59,14 +60,13 @@ export function ConsignorsPage(): JSX.Element {
           <Link to={{ page: 'office', section: 'marketplace' }} label={t`Marketplace`} />
         )}
         <Permitted to="consignors.edit">
-          <button
-            type="button"
+          <Button
             class="button button-primary"
-            disabled={chosenCurrency.value === ''}
-            onClick={() => {
+            whyDisabled={chosenCurrency.value === '' && (list.error ?? t`Loading…`)}
+            onPress={() => {
               edited.value = {}
             }}
-          >{t`Add a consignor`}</button>
+          >{t`Add a consignor`}</Button>
         </Permitted>
       </PageHead>
       <Panel title={t`Consignors`}>

@@ -12,13 +12,13 @@ import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { paperPath } from '../../../core/billing/giving.ts'
+import { organisation } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.tsx'
-import { momentInWords } from '../../base/words.ts'
+import { dayInWords, momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
-import { formatDay } from '../../invoices/invoice-parts.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { AccountLink, confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, SelectField } from '../../staff/parts.tsx'
@@ -243,7 +243,11 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
           keyOf={({ id }) => id}
           empty=""
           columns={[
-            [t`Date`, ({ at, paidOn }) => (paidOn ? formatDay(paidOn) : momentInWords(at))],
+            [
+              t`Date`,
+              ({ at, paidOn }) =>
+                paidOn ? dayInWords(paidOn) : momentInWords(at, organisation.value?.timeZone),
+            ],
             [t`Method`, ({ method }) => methodWords[method]],
             [t`Reference`, ({ reference }) => <Name name={reference} />],
             [

@@ -8,6 +8,7 @@ import { fetchTaxReport } from '../../../core/billing/accounts.ts'
 import { locale, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { dayInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned } from '../../invoices/words.ts'
 import { Panel, SelectField } from '../../staff/parts.tsx'
@@ -84,8 +85,6 @@ function Report({
     basisPoints === undefined
       ? t`No rate`
       : (basisPoints / 10_000).toLocaleString(locale, { style: 'percent', maximumFractionDigits: 4 })
-  const nameDay = (day: string): string =>
-    new Date(day).toLocaleDateString(locale, { dateStyle: 'medium', timeZone: 'UTC' })
   const amount = (name: 'tax' | 'taxable') => (line: (typeof lines)[number]) => {
     const text = formatSigned(line[name], line.currency)
     return line.kind ? text : <strong>{text}</strong>
@@ -95,7 +94,7 @@ function Report({
       <Figures
         figures={totals.map(({ currency, tax }) => [t`Tax in ${currency}`, formatSigned(tax, currency)])}
       />
-      <p class="hint">{t`All sales from ${nameDay(from)} to ${nameDay(to)}, paid or not. A correction counts on the day it was made.`}</p>
+      <p class="hint">{t`All sales from ${dayInWords(from)} to ${dayInWords(to)}, paid or not. A correction counts on the day it was made.`}</p>
       <Table
         rows={lines}
         keyOf={({ basisPoints, currency, kind }) => `${currency} ${basisPoints} ${kind}`}

@@ -11,13 +11,13 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { momentInWords } from '../../base/words.ts'
 import type { Catalogue, Lot } from '../../staff/catalogue.ts'
 import { AfterSaleForm, RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { isRecorded, type Purchase } from '../../staff/results.ts'
 import { Kept, LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { formatMoment } from '../../staff/typed-values.ts'
 import { DisposeButtons, GoneLotsPanel } from '../copies/unsold-actions.tsx'
 
 /** A shorter list needs no search field. */
@@ -165,7 +165,7 @@ export function OffersPanel({ offers, zone, onChanged }: OffersProps): JSX.Eleme
           [t`Name`, ({ name, bidderId }) => <Name name={name ?? bidderId} />],
           [t`Hammer price`, ({ price, currency }) => money(price, currency), 'end'],
           [t`Status`, ({ status }) => offerWords[status]],
-          [t`Valid until`, ({ status, expiresAt }) => status === 'open' && formatMoment(expiresAt, zone)],
+          [t`Valid until`, ({ status, expiresAt }) => status === 'open' && momentInWords(expiresAt, zone)],
           [
             t`Actions`,
             ({ id, lot = '', status }) =>

@@ -48,7 +48,7 @@ export function useFields(
       label={label}
       value={bind(name)}
       {...options}
-      {...(isFixed(name) && { readOnly: true, hint: t`Fixed by the server’s own settings.` })}
+      whyDisabled={isFixed(name) && t`Fixed by the server’s own settings.`}
     />
   )
   return {

@@ -50,7 +50,7 @@ const english = {
   spare: 'Guests who arrive later',
   noLots: 'This sale has no lots yet.',
   bidKinds: { written: 'Written bid', telephone: 'Telephone bid' },
-  statuses: { sold: 'Sold', passed: 'Not sold', cancelled: 'Withdrawn' },
+  statuses: { sold: 'Sold', passed: 'Unsold', cancelled: 'Withdrawn' },
   mayNotBid: { waiting: 'Not approved yet', refused: 'Refused', blocked: 'Blocked' },
 }
 
