@@ -35,7 +35,7 @@ resource "aws_sqs_queue" "notifications" {
   message_retention_seconds = local.retention_seconds
   redrive_policy = jsonencode({
     deadLetterTargetArn = aws_sqs_queue.dead_letters.arn
-    # Enough for the highest MARTILLO_WEBHOOK_ATTEMPTS_MAX. See docs/operating/queue.md.
+    # Enough for the highest MARTILLO_WEBHOOK_ATTEMPTS_MAX. See docs/operating/cluster.md.
     maxReceiveCount = 210
   })
 }

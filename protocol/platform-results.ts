@@ -1,4 +1,4 @@
-/** Schemas for importing the lots that were won on an outside bidding platform. Source: docs/guides/platforms.md. */
+/** Schemas for importing the lots that were won on an outside bidding platform. Source: docs/guides/saleroom.md. */
 import { z } from 'zod'
 import { amount, count, list, lotNumber } from './fields.ts'
 import { guestBodies, guestsPerImportMax } from './guests.ts'

@@ -5,7 +5,7 @@ kind: Component
 resources:
   - network-policy.yaml
 patches:
-  # Servers send, notifiers receive, delete and dead-letter; docs/operating/queue.md lists the permissions.
+  # Servers send, notifiers receive, delete and dead-letter; docs/operating/cluster.md lists the permissions.
   - target:
       kind: ServiceAccount
       name: martillo-server

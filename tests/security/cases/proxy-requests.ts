@@ -2,7 +2,7 @@
  * Requests that proxies send: HTTP/1.0 health checks, absolute-form targets and pipelined requests.
  *
  * Expected: `node:http` handles all of them. uWebSockets.js refuses the first two and closes the connection
- * on the third, as docs/operating/carriers.md says. No request takes effect without a response. Source: spec
+ * on the third, as docs/operating/running-behind-a-proxy.md says. No request takes effect without a response. Source: spec
  * EDGE14, EDGE22.
  */
 import { call } from '../../support/processes.ts'
@@ -38,7 +38,7 @@ export const attack: Attack = {
         scene.holds(`${carrier}: ${name} is ${expected}`, got === expected)
         if (got === expected && expected !== owed)
           scene.known(
-            `${carrier}: ${name} is answered by '${got}' instead of '${owed}' (docs/operating/carriers.md)`,
+            `${carrier}: ${name} is answered by '${got}' instead of '${owed}' (docs/operating/running-behind-a-proxy.md)`,
           )
         client.destroy()
       }
