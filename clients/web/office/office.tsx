@@ -41,7 +41,6 @@ import { OrganisationPage } from './organisation-page.tsx'
 import { OverviewPage } from './overview/overview-page.tsx'
 import { GuestsPage } from './people/guests-page.tsx'
 import { PeoplePage } from './people/people-page.tsx'
-import { OfficeSearch } from './search/office-search.tsx'
 import { ExportsPage } from './settlement/accounts.tsx'
 import { ConsignorsPage } from './settlement/consignors-page.tsx'
 import { ResultsPage } from './settlement/results-page.tsx'
@@ -106,13 +105,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
     )
   return (
     <section class="page stack">
-      {route.page === 'manage' ? (
-        <div class="office-bar">
-          <OfficeSearch />
-        </div>
-      ) : (
-        <OfficeMenu current={pageName(route)} />
-      )}
+      {(route.page !== 'manage' || route.section === 'invoice') && <OfficeMenu current={pageName(route)} />}
       {methods.data?.drill === true && (
         <DrillNotice isReplaced={methods.data.replaced === true} onEnded={methods.reload} />
       )}

@@ -13,7 +13,7 @@ import { PlatformExport } from '../platforms/platforms-panel.tsx'
 import { EditDialog } from './form-parts.tsx'
 import { LotEditor } from './lot-editor.tsx'
 import { LotsPanel } from './lots-panel.tsx'
-import { DetailsButtons, PublishButton } from './sale-buttons.tsx'
+import { DetailsButton, PublicLink, PublishButton } from './sale-buttons.tsx'
 import { SectionsPanel } from './sections-panel.tsx'
 import { type CatalogueProps, WithCatalogue } from './with-catalogue.tsx'
 
@@ -36,7 +36,8 @@ function Lots(props: CatalogueProps): JSX.Element {
   }
   const actions = (
     <>
-      <DetailsButtons {...props} />
+      <DetailsButton {...props} />
+      <PublicLink sale={sale} />
       <PublishButton {...props} />
     </>
   )

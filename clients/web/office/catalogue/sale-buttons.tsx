@@ -1,6 +1,7 @@
 /** The buttons that edit and publish a sale, and add a lot. The overview and the catalogue share them. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -38,13 +39,16 @@ type ButtonProps = CatalogueProps & { readonly isPrimary?: boolean }
 
 const classOf = (isPrimary = true): string => (isPrimary ? 'button button-primary' : 'button')
 
-/** "Edit details", and the link to the sale as guests see it. */
-export function DetailsButtons({ catalogue: { sale, lots }, zone, reload }: CatalogueProps): JSX.Element {
+/** Leads to the sale as guests see it. */
+export function PublicLink({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  return <Link to={{ page: 'sale', id: sale.id }} label={sale.draft ? t`Preview` : t`Public page`} />
+}
+
+export function DetailsButton({ catalogue: { sale, lots }, zone, reload }: CatalogueProps): JSX.Element {
   const { isOpen, open, close } = useOpener(reload)
   return (
     <>
       <ActionButton label={t`Edit details`} onPress={open} />
-      <Link to={{ page: 'sale', id: sale.id }} label={sale.draft ? t`Preview` : t`Public page`} />
       {isOpen && (
         <EditDialog title={t`Edit details`} onClose={close}>
           {(unsaved) => (

@@ -102,6 +102,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
     ...(isCharity() || usual.hasEarlierSales ? [] : (['currency'] as const)),
     ...(isCharity() || kind === 'silent' ? [] : (['premium'] as const)),
   ]
+  const foldsRates = isCharity() && !usual.hasCharges
   const first = (name: SaleText): boolean => askedFirst.includes(name)
   const props = {
     sale: { ...newSale, ...(usual.charges && { charges: usual.charges }) },
@@ -119,12 +120,13 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
       {hasKinds && <KindChoice kind={chosenKind} isLocked={false} />}
       <TitleField {...props} />
       {hasCatalogue && <DateField {...props} />}
-      {usual.field}
+      {!foldsRates && usual.field}
       <div class="field-pair">
         {first('currency') && <CurrencyField {...props} />}
         {first('premium') && <PremiumField {...props} />}
       </div>
       <More>
+        {foldsRates && usual.field}
         <SaleFields {...props} upload={upload} />
       </More>
     </Form>

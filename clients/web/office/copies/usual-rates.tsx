@@ -5,6 +5,7 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { showsTrade } from '../../staff/catalogue.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { formatSale, type SaleValues } from '../catalogue/sale-values.ts'
@@ -27,6 +28,8 @@ const taken: readonly (keyof SaleValues)[] = [
 export function useUsualRates(zone: string): {
   readonly values: Partial<SaleValues>
   readonly charges: SaleBody['charges'] | undefined
+  /** Whether any earlier sale has a premium, a fee or tax, which nobody should inherit unseen. */
+  readonly hasCharges: boolean
   readonly hasEarlierSales: boolean
   readonly field: JSX.Element
 } {
@@ -52,6 +55,7 @@ export function useUsualRates(zone: string): {
   return {
     values: all ? Object.fromEntries(taken.map((name) => [name, all[name]])) : {},
     charges: source?.charges,
+    hasCharges: sales.some(showsTrade),
     hasEarlierSales: sales.length > 0,
     field: (
       <>

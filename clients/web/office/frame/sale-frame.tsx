@@ -9,6 +9,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { useLoad } from '../../base/ui/load.tsx'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
+import { OfficeSearch } from '../search/office-search.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
 export const stageNames = { prepare: t`Prepare`, run: t`Run`, settle: t`Settle` } as const
@@ -99,19 +100,22 @@ function SaleMenu({
       ]
   return (
     <>
-      <nav class="sale-menu" aria-label={t`This sale`}>
-        {groups.map(
-          ([stage, tabs]) =>
-            tabs.length > 0 && (
-              <div key={stage}>
-                {stage !== '' && <span class="sale-menu-stage">{stage}</span>}
-                <div class="office-tabs">
-                  <TabLinks tabs={tabs} />
+      <div class="office-bar">
+        <nav class="sale-menu" aria-label={t`This sale`}>
+          {groups.map(
+            ([stage, tabs]) =>
+              tabs.length > 0 && (
+                <div key={stage}>
+                  {stage !== '' && <span class="sale-menu-stage">{stage}</span>}
+                  <div class="office-tabs">
+                    <TabLinks tabs={tabs} />
+                  </div>
                 </div>
-              </div>
-            ),
-        )}
-      </nav>
+              ),
+          )}
+        </nav>
+        <OfficeSearch />
+      </div>
       {isInMoney && <Views label={t`Money`} tabs={money} />}
     </>
   )

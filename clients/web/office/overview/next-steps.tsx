@@ -110,9 +110,11 @@ function PrepareSteps(props: CatalogueProps): JSX.Element {
         <Go to={routeToSalePage(id, 'guests')} label={t`Add guests`} isPrimary={!isUnpublished && hasLots} />
       </Step>
       <Permitted to="sale.staff">
-        <Step title={t`Give your staff their jobs`} text={t`Each person sees only the pages of their job.`}>
-          <Go to={routeToSalePage(id, 'jobs')} label={t`Choose staff`} />
-        </Step>
+        {(draft || hasLots) && (
+          <Step title={t`Give your staff their jobs`} text={t`Each person sees only the pages of their job.`}>
+            <Go to={routeToSalePage(id, 'jobs')} label={t`Choose staff`} />
+          </Step>
+        )}
       </Permitted>
       <SetupStep />
       {isUnpublished && (
@@ -132,31 +134,22 @@ function RunSteps(props: CatalogueProps): JSX.Element {
   const hasDoor = useIsFeatureOn('one_account')
   const door = useReloaded('office', id, async () => (hasDoor ? apiOf(http).showDoor({ id }) : null)).data
   const ended = lots.filter(({ terms }) => hasEnded(terms)).length
+  const waiting = (door?.waitingPaddles.length ?? 0) + (door?.waitingPledges.length ?? 0)
   const text = [
     t`Lots closed: ${ended} of ${lots.length}.`,
     progress && t`Total so far: ${money(progress.raised, progress.currency)}.`,
+    waiting > 0 && t`Paddles and pledges that wait for approval: ${waiting}.`,
     sale.pausedAt !== undefined && t`Bidding is paused. Each lot keeps the time that it had left.`,
   ]
-  const waiting = (door?.waitingPaddles.length ?? 0) + (door?.waitingPledges.length ?? 0)
   return (
-    <>
-      <Step title={t`Follow the bidding`} text={text.filter(Boolean).join(' ')}>
-        {sale.mode === 'live' ? (
-          <Go to={{ page: 'desk', id }} label={t`Desk`} isPrimary />
-        ) : (
-          <Go to={routeToSalePage(id, 'evening')} label={t`Run the sale`} isPrimary />
-        )}
-        <TimeControls {...props} onlyExtends />
-      </Step>
-      {waiting > 0 && (
-        <Step
-          title={t`Answer those who wait`}
-          text={t`Paddles and pledges that wait for approval: ${waiting}.`}
-        >
-          <Go to={routeToSalePage(id, 'door')} label={t`Review`} />
-        </Step>
+    <Step title={t`Follow the bidding`} text={text.filter(Boolean).join(' ')}>
+      {sale.mode === 'live' ? (
+        <Go to={{ page: 'desk', id }} label={t`Desk`} isPrimary />
+      ) : (
+        <Go to={routeToSalePage(id, 'evening')} label={t`Run the sale`} isPrimary />
       )}
-    </>
+      <TimeControls {...props} onlyExtends />
+    </Step>
   )
 }
 

@@ -14,7 +14,7 @@ import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { Schedule } from '../catalogue/publish.tsx'
-import { DetailsButtons } from '../catalogue/sale-buttons.tsx'
+import { DetailsButton, PublicLink } from '../catalogue/sale-buttons.tsx'
 import { SaleBadge } from '../catalogue/sales-page.tsx'
 import { type CatalogueProps, WithCatalogue } from '../catalogue/with-catalogue.tsx'
 import { SaleCopyActions } from '../copies/sale-actions.tsx'
@@ -36,19 +36,30 @@ function findStage({ sale, lots }: Catalogue, nowMs: number): Stage {
 function Overview(props: CatalogueProps): JSX.Element {
   const { sale } = props.catalogue
   const stage = findStage(props.catalogue, useApp().session.serverNowMs())
+  const actions = (
+    <>
+      <DetailsButton {...props} />
+      {stage !== 'settle' && <PublicLink sale={sale} />}
+    </>
+  )
   return (
-    <SaleFrame saleId={sale.id} sale={sale} current="overview" actions={<DetailsButtons {...props} />}>
+    <SaleFrame saleId={sale.id} sale={sale} current="overview" actions={actions}>
       <div class="overview">
-        <Panel title={t`What to do next`}>
-          <ol class="overview-stages" aria-label={t`Stage`}>
-            {Object.entries(stageNames).map(([one, name]) => (
-              <li key={one} aria-current={one === stage ? 'step' : undefined}>
-                {name}
-              </li>
-            ))}
-          </ol>
-          <NextSteps {...props} stage={stage} />
-        </Panel>
+        <div class="stack">
+          <Panel title={t`What to do next`}>
+            <ol class="overview-stages" aria-label={t`Stage`}>
+              {Object.entries(stageNames).map(([one, name]) => (
+                <li key={one} aria-current={one === stage ? 'step' : undefined}>
+                  {name}
+                </li>
+              ))}
+            </ol>
+            <NextSteps {...props} stage={stage} />
+          </Panel>
+          <More title={t`Change the date, copy, rehearse and more`}>
+            <OtherActions {...props} />
+          </More>
+        </div>
         <Panel title={t`This sale`}>
           <p>
             <SaleBadge sale={sale} />
@@ -57,9 +68,6 @@ function Overview(props: CatalogueProps): JSX.Element {
           {!sale.draft && stage !== 'settle' && <GuestAddress sale={sale} />}
         </Panel>
       </div>
-      <More title={t`Change the date, copy, rehearse and more`}>
-        <OtherActions {...props} />
-      </More>
     </SaleFrame>
   )
 }
