@@ -80,8 +80,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Para un remate benéfico. El recibo muestra como donación lo que se pague por encima.',
   'For a person who registered twice. All their purchases go to one paddle.':
     'Para una persona que se registró dos veces. Todas sus compras pasan a una sola paleta.',
-  'For a couple, link the two people under Paddles instead.':
-    'Si son una pareja, vincula a las dos personas en Paletas.',
+  'For a couple, link the two people under Guests instead.':
+    'Si son una pareja, vincula a las dos personas en Invitados.',
   'Hammer total': 'Total rematado',
   'Hours of bidding': 'Horas para pujar',
   'Hours to accept': 'Horas para aceptar',
@@ -157,8 +157,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Settle the sale': 'Liquidar el remate',
   Settled: 'Liquidado',
   'Several consignors have this name.': 'Varios consignantes tienen este nombre.',
-  'Several consignors have this name. Give this one a code on the Consignors tab first.':
-    'Varios consignantes tienen este nombre. Primero dale un código a este en la pestaña Consignantes.',
+  'Several consignors have this name. First give this one a code under Office, Money, Consignors.':
+    'Varios consignantes tienen este nombre. Primero dale un código a este en Gestión, Dinero, Consignantes.',
   'Show cancelled purchases': 'Mostrar compras anuladas',
   'Sold after the sale': 'Vendido después del remate',
   'Sold lots that their buyers have not paid for: {0}.':

@@ -156,7 +156,7 @@ function ReopenDialog({ catalogue: { sale }, section, reload, onClose }: DialogP
         </p>
       ) : (
         <Form submit={t`Reopen the lots`} onSubmit={reopen}>
-          <p>{t`The lots open again with their bids, and unpaid invoices for them are cancelled. Only their winners get an e-mail. To tell every guest, use “Announce”.`}</p>
+          <p>{t`The lots open again with their bids, and unpaid invoices for them are cancelled. Only their bidders get an e-mail. To tell every guest, use “Announce”.`}</p>
           <TextField
             label={t`Lots that closed in the last (minutes)`}
             name="within"

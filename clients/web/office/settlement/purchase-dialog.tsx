@@ -196,7 +196,7 @@ export function JoinDialog({
       <Form submit={t`Join`} onSubmit={join}>
         <p>
           {t`For a person who registered twice. All their purchases go to one paddle.`}{' '}
-          {t`For a couple, link the two people under Paddles instead.`} {t`This cannot be undone.`}
+          {t`For a couple, link the two people under Guests instead.`} {t`This cannot be undone.`}
         </p>
         <HolderField saleId={saleId} label={t`Paddle to give up`} name="from" value={from} />
         <HolderField saleId={saleId} label={t`Paddle to keep`} name="into" value={into} />

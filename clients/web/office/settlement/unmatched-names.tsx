@@ -115,7 +115,7 @@ function AssignDialog(props: {
     if (consignor === undefined)
       throw new FieldError(
         'consignor',
-        t`Several consignors have this name. Give this one a code on the Consignors tab first.`,
+        t`Several consignors have this name. First give this one a code under Office, Money, Consignors.`,
       )
     const numbers = new Set(name.lots)
     const rows = (await loadTerms(app, saleId))

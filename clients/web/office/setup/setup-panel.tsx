@@ -1,4 +1,4 @@
-/** The frame that the three parts of the Setup page share: a summary, fields, and the buttons Save, Test and Turn off. */
+/** The frame that e-mail, cards and backup share: a summary, fields, and the buttons Save, Test and Turn off. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
