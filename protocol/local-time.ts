@@ -69,7 +69,11 @@ export function parseLocalTime(text: string, zone: string): LocalTime | undefine
   const moment = parseMoment(text.trim())
   if (moment === undefined) return undefined
   const shownMs = Math.round(moment.atMs)
-  if (moment.hasZone) return { atMs: shownMs }
+  return moment.hasZone ? { atMs: shownMs } : findInstant(shownMs, zone)
+}
+
+/** `shownMs` is what the clocks show, read as if it were UTC. */
+function findInstant(shownMs: number, zone: string): LocalTime {
   const byOldOffset = shownMs - offsetMsAt(shownMs - dayMs, zone)
   const byNewOffset = shownMs - offsetMsAt(shownMs + dayMs, zone)
   const [first, second] = [...new Set([byOldOffset, byNewOffset])].filter(
@@ -77,6 +81,23 @@ export function parseLocalTime(text: string, zone: string): LocalTime | undefine
   )
   if (first === undefined) return { atMs: byOldOffset, clockChange: 'skipped' }
   return second === undefined ? { atMs: first } : { atMs: first, clockChange: 'repeated' }
+}
+
+/** Adds to what the clocks show, so that whole days keep the time of day across a clock change. */
+export function addLocalTime(atMs: number, byMs: number, zone: string, likelyMs = atMs + byMs): number {
+  const shownMs = atMs + offsetMsAt(atMs, zone) + byMs
+  // `likelyMs` decides between the two instants of a repeated hour.
+  return likelyMs + offsetMsAt(likelyMs, zone) === shownMs ? likelyMs : findInstant(shownMs, zone).atMs
+}
+
+/** Moves a time as far on the zone's clocks as `toMs` is from `fromMs`. */
+export function shiftLocalTime(
+  atMs: number,
+  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  zone: string,
+): number {
+  const byMs = toMs + offsetMsAt(toMs, zone) - fromMs - offsetMsAt(fromMs, zone)
+  return addLocalTime(atMs, byMs, zone, atMs + toMs - fromMs)
 }
 
 /** Writes `2027-03-06 21:30`, with seconds if they are not zero. An `<input type="datetime-local">` accepts it too. */

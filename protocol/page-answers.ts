@@ -26,6 +26,7 @@ export const pageFeatures = [
   'one_account',
   'whole_gala',
   'customer_accounts',
+  'moved_dates',
 ] as const
 
 export const signInMethods = z.strictObject({

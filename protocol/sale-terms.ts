@@ -201,6 +201,11 @@ export const saleBodies = {
       needsApproval: needsApproval.exactOptional(),
       auctioneers: auctioneers.exactOptional(),
       ...mayBeNull,
+      moveAll: yesOrNo
+        .exactOptional()
+        .describe(
+          'A new `closesAt`, or `opensAt` of a live sale, moves all times that the request does not name. Default: true if that would leave sections behind by a day or more',
+        ),
       version,
       reason,
     })
@@ -213,6 +218,15 @@ export const saleBodies = {
   closeSale: z.object({ section, version, reason }),
   /** POST /sales/:id/extend */
   extendSale: z.object({ byMs: durationMs, section, version, reason }),
+  /** POST /sales/:id/move */
+  moveSale: z.object({
+    from: timestampMs.describe('Any time of the sale, such as its first close'),
+    to: timestampMs.describe(
+      "What that time becomes. All others move as far, on the clocks of the sale's time zone",
+    ),
+    version,
+    reason,
+  }),
   /** POST /sales/:id/reopen */
   reopenSale: z.object({
     forMs: durationMs.describe('No lot closes sooner than this from now'),

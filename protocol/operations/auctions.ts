@@ -235,7 +235,7 @@ export const auctionOperations = {
     ...direct(
       '/auctions/:id/written-bid',
       'enterWrittenBid',
-      "Enters a paddle's written or telephone bid before the lot opens",
+      "Enters a paddle's written or telephone bid. On an open lot, a written bid is placed immediately",
     ),
     resource: 'auction',
     permission: 'lots.call',

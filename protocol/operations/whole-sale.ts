@@ -1,4 +1,4 @@
-/** Operations on all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
+/** Operations on all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE1 to DATE5. */
 import { saleChangeBody } from '../sale-answers.ts'
 import { byCommand, plain } from './effects.ts'
 import { eveningOperations } from './evening.ts'
@@ -23,6 +23,15 @@ export const wholeSaleOperations = {
     summary: 'Postpones the close of every timed lot that has not ended',
     body: 'extendSale',
     audit: byCommand({ extend_sale: 'Extended the sale' }, plain),
+  },
+  moveSale: {
+    ...onSale,
+    path: '/sales/:id/move',
+    summary: 'Moves a sale with its sections and lots to a new date, or back',
+    permission: 'sale.edit',
+    body: 'moveSale',
+    refusals: [...onSale.refusals, 'terms_locked', 'reason_required'],
+    audit: byCommand({ move_sale: 'Changed the date' }, plain),
   },
   pauseSale: {
     ...onSale,

@@ -87,6 +87,7 @@ function play(seed: number, seen: Set<string>) {
   })
   const stream = new CatalogueStream(seed, scene)
   stream.hasSections = seed % 3 === 0
+  stream.movesDates = seed > 4
   const events: StreamEvent[] = []
   for (let at = 0; at < 400; at++) {
     const applied = stream.step()

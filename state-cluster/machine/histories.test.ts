@@ -41,7 +41,7 @@ import { saleId, standard } from './testing/room.ts'
 import { Sale } from './testing/sale.ts'
 import { Stream } from './testing/streams.ts'
 import { TestGroup } from './testing/test-group.ts'
-import { playWholeSale } from './testing/whole-sale.ts'
+import { playMovedDate, playWholeSale } from './testing/whole-sale.ts'
 
 interface Outcome {
   readonly state: string
@@ -688,6 +688,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-traced-money': () => withFeatures(28, playTracedMoney),
   'v1-giving': () => withFeatures(16, playGiving),
   'v1-whole-sale': () => withFeatures(22, playWholeSale),
+  'v1-moved-date': () => withFeatures(31, playMovedDate),
   'v1-copies': () => withFeatures(25, playCopies),
   'v1-gala': () => withFeatures(25, playGala),
   'v1-links': () => withFeatures(25, recordLinks),

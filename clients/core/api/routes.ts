@@ -43,6 +43,7 @@ export const routes: Readonly<Record<string, Route>> = {
   endAnnouncement: ['DELETE', '/sales/:id/announce', 'json'],
   switchProjector: ['POST', '/sales/:id/projector', 'json'],
   extendSale: ['POST', '/sales/:id/extend', 'json'],
+  moveSale: ['POST', '/sales/:id/move', 'json'],
   pauseSale: ['POST', '/sales/:id/pause', 'json'],
   resumeSale: ['POST', '/sales/:id/resume', 'json'],
   closeSale: ['POST', '/sales/:id/close', 'json'],

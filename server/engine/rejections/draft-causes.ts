@@ -32,10 +32,13 @@ async function whyStale({ saleId, version }: OfSale, cluster: Reader, { field }:
   return `you saw version ${version} of the sale, but the current version is ${sale?.version ?? 1}: load it again and check the changes`
 }
 
+const movingBack =
+  'can come earlier only to undo a postponement, with as much notice as the later date has stood, up to a day'
+
 const sectionLocks: Readonly<Record<string, string>> = {
   '': 'cannot be removed while it has lots that have not ended: move them or close it first',
   mode: 'cannot change its mode while it has published lots: move them to a new section',
-  closesAt: 'has bids, so its close can only be postponed; to end it now, close it',
+  closesAt: `has bids, so its close can only be postponed; it ${movingBack}; to end it now, close it`,
 }
 
 /** Explains a rejection whose field is `sections.ID` or `sections.ID.FIELD`. */
@@ -51,13 +54,18 @@ export const editSaleCauses = {
     field === undefined ? staffOnly : 'only the seller of the sale and operators may change its auctioneers',
   state_changed: whyStale,
   async terms_invalid(
-    { patch, saleId }: OfSale & { readonly patch: SalePatch },
+    { move, patch, saleId }: OfSale & { readonly patch: SalePatch; readonly move?: unknown },
     cluster: Reader,
     reply: Rejected,
   ): Promise<string> {
     const { field } = reply
     const sale = field === undefined ? undefined : await cluster.read(reads.sale, { saleId })
     if (sale === undefined) return refusedEarlier
+    if (move !== undefined && /^(opensAt|closesAt|sections)/.test(field ?? ''))
+      return (
+        explainSection(reply) ??
+        `${field} does not fit the new date: each close must be in the future, and after its opening`
+      )
     const fault = saleFault(patchSale(sale.terms, patch))
     if (fault !== undefined || field !== 'closesAt')
       return fault ?? explainSection(reply) ?? `${field} does not fit the other terms`
@@ -75,8 +83,10 @@ export const editSaleCauses = {
     if (field === 'mode') return 'mode cannot be changed once a lot is published'
     if (field === 'deposit')
       return 'deposit cannot be changed after a bid, or removed once a deposit is recorded'
-    if (field === 'closesAt' || field === 'closesEveryMs')
-      return `${field} can only be increased after a bid, and only in a sale that has a closesAt`
+    if (field === 'closesAt')
+      return `closesAt can only be increased after a bid, and only in a sale that has one; it ${movingBack}`
+    if (field === 'closesEveryMs')
+      return 'closesEveryMs can only be increased after a bid, and only in a sale that has a closesAt'
     if (['charges', 'limit', 'needsApproval', 'requiresCard'].includes(field ?? ''))
       return `${field} cannot be changed after a bid until the operator finishes the upgrade with \`martillo house configure --upgrade\``
     return explainSection(reply) ?? `${field} cannot be changed after a bid, because bidders rely on it`

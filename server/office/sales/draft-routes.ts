@@ -27,13 +27,14 @@ import { actorOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { eveningHandlers } from './evening-routes.ts'
+import { planEditedDate } from './new-date.ts'
 import { groupOf, lotsPerPage } from './routes.ts'
 import { buildSalePatch, findTaxRateFault, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
 import { finishTask, wholeSaleHandlers } from './whole-sale-routes.ts'
 
 export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId' | 'smtpUrl'> }) {
   return {
-    editSale: (call, body, { id }) => editSale(call, id, body),
+    editSale: (call, body, sale) => editSale(call, sale, body),
     publishSale: (call, body, { id }) => publishSale(call, id, body, config.serverId as ServerId),
     deleteLot: (call, _, { id }) => deleteLot(call, id),
     listCatalogue: (call, _, sale) => listCatalogue(call, sale),
@@ -52,14 +53,13 @@ async function run(
   return reply.ok ? undefined : rejectionAnswer(reply)
 }
 
-async function editSale(
-  call: Call,
-  saleId: SaleId,
-  { reason, version, ...changes }: HttpBodyOf<'editSale'>,
-): Promise<HttpAnswer> {
+async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale'>): Promise<HttpAnswer> {
+  const { moveAll: _, reason, version, ...changes } = body
+  const saleId = before.id
   const detail = findTimeZoneFault(changes) ?? (await findTaxRateFault(call.cluster, changes))
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
-  const charges = changes.charges && keepTaxRules(changes.charges, await findSale(call, saleId))
+  const charges = changes.charges && keepTaxRules(changes.charges, before)
+  const move = await planEditedDate(call.cluster, before, body)
   const problem = await run(call, {
     type: 'edit_sale',
     ...actorOf(call),
@@ -67,9 +67,13 @@ async function editSale(
     patch: { ...buildSalePatch(changes), ...(charges && { charges }) },
     ...(version !== undefined && { version }),
     ...(reason !== undefined && { reason }),
+    ...(move && { move }),
   })
   if (problem !== undefined) return problem
-  if (changes.charges !== undefined && (await isFeatureOn(call.cluster, 'corrections'))) {
+  const mayHaveTask = [move, changes.charges, changes.closesAt, changes.sections].some(
+    (one) => one !== undefined,
+  )
+  if (mayHaveTask && (await isFeatureOn(call.cluster, 'corrections'))) {
     const reply = await finishTask(call, saleId)
     if (!reply.ok) return rejectionAnswer(reply)
   }

@@ -1,13 +1,15 @@
-/** The handlers that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
+/** The handlers that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE5. */
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleChangeBody } from '../../../protocol/sale-answers.ts'
 import { otherLots } from '../../../protocol/sale-modes.ts'
-import { type Command, noSection } from '../../../state-cluster/index.ts'
+import { type Command, noSection, type Reply } from '../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { type DateMove, planExtension, planMove } from './new-date.ts'
 import { groupOf } from './routes.ts'
 import { saleBody } from './sale-bodies.ts'
 
@@ -17,8 +19,16 @@ type Control = Pick<
 >
 
 export const wholeSaleHandlers = {
-  extendSale: (call, { byMs, ...body }, { id }) =>
-    control(call, id, { ...body, action: 'extend', spanMs: byMs }),
+  async extendSale(call, { byMs, ...body }, sale) {
+    const move = body.section === undefined ? await planExtension(call.cluster, sale, byMs) : undefined
+    if (move === undefined) return control(call, sale.id, { ...body, action: 'extend', spanMs: byMs })
+    return moveDate(call, sale.id, { ...move, request: { act: 'extend_sale', wish: `${byMs}` } }, body)
+  },
+  async moveSale(call, { from, to, ...body }, sale) {
+    if (!(await isFeatureOn(call.cluster, 'moved_dates'))) return featureOffAnswer('moved_dates')
+    const move = await planMove(call.cluster, sale, from, to)
+    return moveDate(call, sale.id, { ...move, request: { act: 'move_sale', wish: `${from} ${to}` } }, body)
+  },
   pauseSale: (call, body, { id }) => control(call, id, { ...body, action: 'pause' }),
   resumeSale: (call, body, { id }) => control(call, id, { ...body, action: 'resume' }),
   closeSale: (call, body, { id }) => control(call, id, { ...body, action: 'close' }),
@@ -44,7 +54,31 @@ async function control(call: Call, saleId: SaleId, { section, ...rest }: Control
     ...rest,
     ...(section !== undefined && { section: section === otherLots ? noSection : section }),
   }
-  const reply = await finishTask(call, saleId, { type: 'control_sale', ...actorOf(call), saleId, ...fields })
+  return respond(
+    call,
+    saleId,
+    await finishTask(call, saleId, { type: 'control_sale', ...actorOf(call), saleId, ...fields }),
+  )
+}
+
+async function moveDate(
+  call: Call,
+  saleId: SaleId,
+  move: DateMove,
+  body: Pick<Control, 'reason' | 'version'>,
+): Promise<HttpAnswer> {
+  const reply = await finishTask(call, saleId, {
+    type: 'edit_sale',
+    ...actorOf(call),
+    saleId,
+    patch: {},
+    move,
+    ...body,
+  })
+  return respond(call, saleId, reply.ok ? await finishTask(call, saleId) : reply)
+}
+
+async function respond(call: Call, saleId: SaleId, reply: Reply): Promise<HttpAnswer> {
   if (!reply.ok) return rejectionAnswer(reply)
   const sale = await findSale(call, saleId)
   if (sale === undefined || reply.type !== 'sale_progress') return problemAnswer('sale_not_found')

@@ -26,6 +26,8 @@ type Fields = Readonly<Record<string, unknown>>
 export class CatalogueStream {
   /** Set it before the first step. */
   hasSections = false
+  /** Set it before the first step. */
+  movesDates = false
   private readonly random: Random
   private readonly scene: Scene
   private readonly begunMs = new Map<SaleId, number>()
@@ -108,6 +110,15 @@ export class CatalogueStream {
         { type: 'end_announcement', saleId },
         { type: 'switch_projector', saleId, screen: random.pick(['totals', 'lot']) },
       ])
+    if (this.movesDates && roll % 12 === 1) {
+      const byMs = random.below(30_000) - 12_000
+      const shifts = [
+        { fromMs: 0, byMs },
+        { fromMs: this.soon(30_000), byMs: byMs + random.below(4_000) - 2_000 },
+      ]
+      const patch = random.chance(0.3) ? this.drawSalePatch() : {}
+      return { type: 'edit_sale', saleId, patch, move: { shifts, seenVersion: sale.version }, reason: 'Snow' }
+    }
     if (roll >= 96) {
       const action = random.pick(['extend', 'pause', 'resume', 'resume', 'close', 'reopen'])
       return {

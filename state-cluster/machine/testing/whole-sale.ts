@@ -37,6 +37,20 @@ export class WholeSaleRoom extends InvoiceRoom {
     })
   }
 
+  /** Moves every time of the sale by the same amount. */
+  move(byMs: number, patch: SalePatch = {}): Reply {
+    const move = { shifts: [{ fromMs: 0, byMs }], seenVersion: this.state.sales.get(saleId)?.version ?? 1 }
+    return this.ask({
+      type: 'edit_sale',
+      ...this.by('sam'),
+      operator: false,
+      saleId,
+      patch,
+      move,
+      reason: 'Snow',
+    })
+  }
+
   /** Lets heartbeats finish the sale's task, with a restart before each. */
   finishTask(): void {
     while (this.state.sales.get(saleId)?.isBusy) this.restart().conduct()
@@ -59,6 +73,39 @@ export function playWholeSale(): EntryTuple[] {
   room.pay(room.invoice('bob'), 2_600)
   room.edit({ charges: buildRates(15, 20) })
   room.ask({ type: 'continue_sale_task', saleId })
+  return room.entries
+}
+
+export function playMovedDate(): EntryTuple[] {
+  const [hourMs, dayMs] = [3_600_000, 86_400_000]
+  const room = new WholeSaleRoom({
+    mode: 'silent',
+    closesAtMs: startMs + 3 * hourMs,
+    closesEveryMs: 60_000,
+    sections: [
+      {
+        id: 'wine',
+        title: 'Wine',
+        mode: 'silent',
+        opensAtMs: startMs + hourMs,
+        closesAtMs: startMs + 2 * hourMs,
+      },
+      { id: 'stage', title: 'Stage', mode: 'live', opensAtMs: startMs + 2 * hourMs },
+    ],
+  })
+  room.addScheduled('1', '2', '3')
+  room.lot('4', { durationMs: bySchedule, section: 'wine' })
+  room.lot('5', { durationMs: bySchedule, section: 'stage' })
+  room.lot('6', { durationMs: hourMs })
+  room.enter('ann', 'bob')
+  for (const number of ['1', '2', '6']) room.accept('ann', 1_000, 'exact', lot(number))
+  room.move(280 * dayMs, { charges: buildRates(10) })
+  room.accept('bob', 2_000, 'exact', lot('1'))
+  room.pass(1_000).move(-252 * dayMs)
+  room.move(-29 * dayMs)
+  room.control('extend', { spanMs: hourMs })
+  room.edit({ closesAtMs: startMs + 28 * dayMs + 3 * hourMs })
+  room.control('close')
   return room.entries
 }
 

@@ -91,7 +91,7 @@ class Api:
         return cast(models.AuctionView, await self._house.request("POST", path_of("auctions", id, "paper-result"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def enter_written_bid(self, id: str, body: models.EnterWrittenBidRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.DeskBody:
-        """Enters a paddle's written or telephone bid before the lot opens."""
+        """Enters a paddle's written or telephone bid. On an open lot, a written bid is placed immediately."""
         return cast(models.DeskBody, await self._house.request("POST", path_of("auctions", id, "written-bid"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def withdraw_written_bid(self, id: str, body: models.WithdrawWrittenBidRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.DeskBody:
@@ -169,6 +169,10 @@ class Api:
     async def extend_sale(self, id: str, body: models.ExtendSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
         """Postpones the close of every timed lot that has not ended."""
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "extend"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def move_sale(self, id: str, body: models.MoveSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
+        """Moves a sale with its sections and lots to a new date, or back."""
+        return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "move"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def pause_sale(self, id: str, body: models.ControlSaleRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
         """Stops the bidding and the clock of every lot."""

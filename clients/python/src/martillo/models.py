@@ -541,6 +541,7 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "sections": "NotRequired[list[_CreateSaleRequest_sections] | None]",
     "coverPicture": "NotRequired[_CreateSaleRequest_coverPicture | None]",
     "videoUrl": "NotRequired[str | None]",
+    "moveAll": "NotRequired[bool]",
     "version": "NotRequired[int]",
     "reason": "NotRequired[str]",
 })
@@ -591,6 +592,13 @@ SaleChangeBody = TypedDict("SaleChangeBody", {
     "skippedCount": "int",
     "skipped": "list[_SaleChangeBody_skipped]",
     "ignoredFields": "NotRequired[list[str]]",
+})
+
+MoveSaleRequest = TypedDict("MoveSaleRequest", {
+    "from": "int",
+    "to": "int",
+    "version": "NotRequired[int]",
+    "reason": "NotRequired[str]",
 })
 
 ControlSaleRequest = TypedDict("ControlSaleRequest", {
@@ -2877,7 +2885,7 @@ SignInMethods = TypedDict("SignInMethods", {
     "drill": "NotRequired[bool]",
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts']]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates']]]",
 })
 
 CreateSignInCodeRequest = TypedDict("CreateSignInCodeRequest", {

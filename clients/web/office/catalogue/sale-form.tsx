@@ -10,8 +10,9 @@ import { isCharity, organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { type Bound, FieldError, Form } from '../../base/ui/form.tsx'
+import { type Bound, Checkbox, Form } from '../../base/ui/form.tsx'
 import { findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
+import { isRefusal } from '../../staff/lot-entry.tsx'
 import { More } from '../../staff/parts.tsx'
 import { suggestClosing } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
@@ -35,6 +36,7 @@ import {
   type SaleValues,
   saleLabels,
 } from './sale-values.ts'
+import { refuseEarlierClose } from './whole-sale.ts'
 
 const newSale: SaleTerms = {
   title: '',
@@ -150,6 +152,10 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   const upload: Upload = useSignal(undefined)
   const hasKinds = useIsFeatureOn('sale_day')
   const canCorrect = useIsFeatureOn('corrections')
+  const movesAll = useSignal(true)
+  const dateField = sale.mode === 'live' ? 'opensAt' : 'closesAt'
+  const days = [formatSale(sale, zone), edits.values].map((values) => values[dateField].slice(0, 10))
+  const isNewDay = useIsFeatureOn('moved_dates') && !days.includes('') && days[0] !== days[1]
   const needsReason = (changes: object): boolean =>
     Object.keys(changes).some((name) => !hasKinds || !fieldsWithoutReason.includes(name))
   async function save(): Promise<void> {
@@ -157,18 +163,16 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
     const values = { ...edits.values, coverPicture: edits.bind('coverPicture').value }
     const changes = findChanges(formatSale(sale, zone), values)
     const patch = readSaleChanges(values, changes, app.session.serverNowMs())
-    if (hasBids && (patch.closesAt ?? Infinity) < (sale.closesAt ?? 0))
-      throw new FieldError(
-        'closesAt',
-        t`After a bid, the close can only be postponed. To end early, use “Close now”.`,
-      )
+    const isEarlier = (patch.closesAt ?? Infinity) < (sale.closesAt ?? 0)
     if (!isEmpty(patch)) {
       const request = {
         ...patch,
+        ...(isNewDay && { moveAll: movesAll.value }),
         version: sale.version,
         ...readReason(reason.value, hasBids && needsReason(changes)),
       }
       await app.http.editSale(sale.id, request).catch(async (error: unknown) => {
+        if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
         if (isConflict(error)) stored.value = await app.http.sale(sale.id)
         if (stored.value.version === sale.version) throw error
         const names = Object.keys(findChanges(formatSale(sale, zone), formatSale(stored.value, zone)))
@@ -183,6 +187,9 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
     <Form submit={t`Save`} onSubmit={save}>
       {hasKinds && <KindChoice kind={edits.bind('kind')} isLocked={sale.lots > 0} />}
       <SaleFields sale={sale} upload={upload} edits={edits} hasBids={hasBids} />
+      {isNewDay && (
+        <Checkbox label={t`Move the opening, sections and lots with the new date`} checked={movesAll} />
+      )}
       {!sale.draft && canCorrect && rateFields.some((name) => name in edits.changes) && (
         <p
           class="office-warning"

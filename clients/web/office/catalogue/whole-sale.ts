@@ -4,9 +4,10 @@ import { apiOf, type Input } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
+import { FieldError } from '../../base/ui/form.tsx'
 import { isConflict } from '../../staff/edits.ts'
 
-type Action = 'extend' | 'pause' | 'resume' | 'close' | 'reopen'
+type Action = 'extend' | 'move' | 'pause' | 'resume' | 'close' | 'reopen'
 
 /** The request names the version that staff saw, so two people who both extend a sale do not extend it twice. */
 export async function changeSale<Chosen extends Action>(
@@ -23,6 +24,13 @@ export async function changeSale<Chosen extends Action>(
     throw new InputError(t`Someone else has just changed this sale. Check its times before you try again.`)
   }
 }
+
+/** For a close that the server would not bring forward. */
+export const refuseEarlierClose = (field: string): FieldError =>
+  new FieldError(
+    field,
+    t`There are bids, so the sale can only go back as far as a date that it had before. Bidders must get as much notice as the later date has stood, up to a day.`,
+  )
 
 export const listSkipped = ({ skipped, skippedCount }: SaleChangeBody): string =>
   [...skipped.map(({ lot }) => lot), ...(skippedCount > skipped.length ? ['…'] : [])].join(', ')

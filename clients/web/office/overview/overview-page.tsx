@@ -12,6 +12,7 @@ import { unsavedForms } from '../../base/unsaved.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { ChangeDateButton } from '../catalogue/change-date.tsx'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { Schedule } from '../catalogue/publish.tsx'
 import { DetailsButton, PublicLink } from '../catalogue/sale-buttons.tsx'
@@ -101,6 +102,7 @@ function OtherActions(props: CatalogueProps): JSX.Element {
   )
   return (
     <div class="actions">
+      <ChangeDateButton {...props} />
       <SaleCopyActions {...props} />
       <Permitted to="sale.staff">{link('jobs')}</Permitted>
       {link('history')}

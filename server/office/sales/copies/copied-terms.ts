@@ -1,5 +1,6 @@
 /** Works out the terms of a copied sale and of its lots. Every term that is not named here is copied as it is. */
 import type { LotChanges } from '../../../../protocol/copies.ts'
+import { shiftLocalTime } from '../../../../protocol/local-time.ts'
 import { digitsOf } from '../../../../protocol/money.ts'
 import { bySchedule, type SaleView, type StaffTerms, termsFault } from '../../../../state-cluster/index.ts'
 
@@ -11,6 +12,8 @@ interface Times {
   readonly closesAtMs?: number
 }
 
+type Shift = (atMs: number) => number
+
 export interface CopyWishes {
   readonly title: string
   readonly practice: boolean
@@ -21,23 +24,25 @@ export interface CopyWishes {
 /** A rehearsal's first close is this far ahead, unless the request names one. */
 const rehearsalMs = 3_600_000
 
-/** Times keep their distances from each other. Those that would lie in the past are left for the organiser to enter. */
-export function copySaleTerms(from: SaleTerms, wishes: CopyWishes, nowMs: number): SaleTerms {
+/** Times keep their distances from each other on the clocks of `zone`. Those that would lie in the past are left for the organiser to enter. */
+export function copySaleTerms(from: SaleTerms, wishes: CopyWishes, nowMs: number, zone: string): SaleTerms {
   const { closesAt, opensAt, practice, title } = wishes
   const { requiresCard, sections, ...same } = from
-  const measureShift = (name: keyof Times, toMs: number | undefined): number | undefined => {
+  const measureShift = (name: keyof Times, toMs: number | undefined): Shift | undefined => {
     const times = [from, ...(sections ?? [])].flatMap((part) => part[name] ?? [])
-    return toMs === undefined || times.length === 0 ? undefined : toMs - Math.min(...times)
+    if (toMs === undefined || times.length === 0) return undefined
+    return (atMs) => shiftLocalTime(atMs, { fromMs: Math.min(...times), toMs }, zone)
   }
-  const closeShiftMs = measureShift(
+  const shiftClose = measureShift(
     'closesAtMs',
     closesAt ?? (practice ? (opensAt ?? nowMs) + rehearsalMs : undefined),
   )
-  const openShiftMs = measureShift('opensAtMs', opensAt)
+  const shiftOpening = measureShift('opensAtMs', opensAt)
   const opensNow = practice && opensAt === undefined
   function shift<Part extends Times>({ closesAtMs, opensAtMs, ...rest }: Part): Part {
-    const opens = opensAtMs === undefined || opensNow ? 0 : opensAtMs + (openShiftMs ?? closeShiftMs ?? 0)
-    const closes = closesAtMs === undefined ? 0 : closesAtMs + (closeShiftMs ?? openShiftMs ?? 0)
+    const opens =
+      opensAtMs === undefined || opensNow ? 0 : ((shiftOpening ?? shiftClose)?.(opensAtMs) ?? opensAtMs)
+    const closes = closesAtMs === undefined ? 0 : ((shiftClose ?? shiftOpening)?.(closesAtMs) ?? closesAtMs)
     return {
       ...rest,
       ...(opens > nowMs && { opensAtMs: opens }),
@@ -48,8 +53,8 @@ export function copySaleTerms(from: SaleTerms, wishes: CopyWishes, nowMs: number
     ...shift(same),
     title,
     ...(sections && { sections: sections.map(shift) }),
-    ...(opensAt !== undefined && openShiftMs === undefined && { opensAtMs: opensAt }),
-    ...(closesAt !== undefined && closeShiftMs === undefined && { closesAtMs: closesAt }),
+    ...(opensAt !== undefined && shiftOpening === undefined && { opensAtMs: opensAt }),
+    ...(closesAt !== undefined && shiftClose === undefined && { closesAtMs: closesAt }),
     ...(requiresCard && !practice && { requiresCard }),
   }
 }

@@ -9,6 +9,7 @@ import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import { isDebt, readItems } from '../../billing/customers/positions.ts'
 import { readPeople } from '../../directory/contacts.ts'
+import { findZone } from '../new-date.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
 import { abandonCarrying, type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
 
@@ -59,7 +60,7 @@ async function copySettings(cluster: Cluster, work: Copying) {
     type: 'begin_copy',
     letters: (await Promise.all(letters)).flat(),
     ...{ saleId: to, sender, from, sellerId: sale.sellerId, giving },
-    terms: copySaleTerms(sale.terms, wishes, askedAtMs),
+    terms: copySaleTerms(sale.terms, wishes, askedAtMs, await findZone(cluster, sale)),
   })
   return reply.ok ? finishPart(work) : giveUp(work, reply)
 }

@@ -18,6 +18,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { sendToBook } from '../../billing/find-book.ts'
 import { readPages } from '../../billing/read-pages.ts'
 import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
+import { findZone } from '../new-date.ts'
 import { saleBody } from '../sale-bodies.ts'
 import { copySaleTerms } from './copied-terms.ts'
 import { abandonCopy, type Copying, copySome } from './copy-steps.ts'
@@ -121,7 +122,7 @@ async function copySale(
   const feature = practice || lots === 'none' ? 'whole_gala' : 'customer_accounts'
   if (!(await isFeatureOn(call.cluster, feature))) return featureOffAnswer(feature)
   if (closesAt !== undefined && closesAt <= askedAtMs) return invalid('closesAt must be in the future')
-  const detail = saleFault(copySaleTerms(sale.terms, body, askedAtMs))
+  const detail = saleFault(copySaleTerms(sale.terms, body, askedAtMs, await findZone(call.cluster, sale)))
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
   const work = beginWork(call, sale.id)
   const id = identifyWork(work, [sale.id, body])

@@ -16,6 +16,7 @@ import {
   count,
   flag,
   id,
+  list,
   mark,
   optional,
   type Plain,
@@ -40,7 +41,7 @@ import {
   saleTerms,
 } from './commands.ts'
 import { type Evening, evening } from './evening.ts'
-import { type SaleTask, saleTask } from './whole-sale/task.ts'
+import { type Postponement, postponement, type SaleTask, saleTask } from './whole-sale/task.ts'
 
 export const saleKind = 112
 export const paddleKind = 113
@@ -76,6 +77,7 @@ export const saleRow = record('sale', {
   lastSelfNumber: added(count),
   isHidden: added(mark),
   evening: added(evening),
+  postponements: added(list(postponement)),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -170,6 +172,8 @@ export class Sale extends Stored {
   /** Change it only with `Sales.setTask`. */
   task: SaleTask | undefined
   evening: Evening | undefined
+  /** The closes to which the sale may be moved back, oldest first. */
+  postponements: readonly Postponement[] | undefined
   /** How many lots have opened; absent: none. */
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
@@ -208,6 +212,7 @@ export class Sale extends Stored {
     this.pausedAtMs = row.pausedAtMs
     this.task = row.task
     this.evening = row.evening
+    this.postponements = row.postponements
     this.isHidden = row.isHidden
     this.opened = opened
     this.lastOver = lastOver
@@ -346,6 +351,7 @@ export class Sale extends Stored {
       ...(this.task !== undefined && { task: this.task }),
       ...(this.evening && { evening: this.evening }),
       ...(this.isHidden && { isHidden: true }),
+      ...(this.postponements && { postponements: this.postponements }),
     })
   }
 }

@@ -228,6 +228,12 @@ export function reschedule(context: ApplyContext, sale: Sale, before: SaleTerms,
   })
 }
 
+/** Starts unfinished work again from the first lot, because the lots that it has placed are about to move. */
+export function restartArrangement(context: ApplyContext, sale: Sale): void {
+  if (sale.arrangement?.work !== undefined)
+    noteChange(context, sale, { after: '', previousMs: 0, dueMs: context.atMs })
+}
+
 /** The sections whose times differ from `before`, or `undefined` if none do. Bids have already ruled out an earlier close. */
 function listSectionMoves({ arrangement, terms }: Sale, before: SaleTerms): Partial<Work> | undefined {
   if (terms.sections === undefined) return undefined

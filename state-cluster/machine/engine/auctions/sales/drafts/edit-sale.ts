@@ -1,15 +1,16 @@
 /**
  * edit_sale: changes the terms of a sale, which gets a new version.
  *
- * Input: the sale; its seller, an auctioneer or an operator; a patch; optionally the expected version and a reason.
+ * Input: the sale; its seller, an auctioneer or an operator; a patch; optionally the expected version, a reason,
+ * and a new date, which applies before the patch.
  * Replies: sale · sale_not_found · not_the_seller · state_changed · terms_invalid · limit_exceeded · terms_locked ·
  * reason_required. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
  *
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
- * Source: docs/reference/spec.md DRAFT4, DRAFT5.
+ * Source: docs/reference/spec.md DRAFT4, DRAFT5, DATE1 to DATE4.
  */
 
-import type { Codec } from '../../../../../../lib/wire/codec.ts'
+import { added, type Codec } from '../../../../../../lib/wire/codec.ts'
 import { chargesOn, hasFineTaxRate, hasTaxRules, mayCostMore } from '../../../../../../protocol/charges.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
 import { declareCommand } from '../../../../core/command.ts'
@@ -22,7 +23,6 @@ import { applyEdit } from '../../edits/edit-auction.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edits/plan-edit.ts'
 import { isPastClose } from '../../lifecycle.ts'
 import { recordConditions } from '../../versions.ts'
-import { visibleCount } from '../../visibility.ts'
 import { type SaleTerms, saleTermsShape } from '../commands.ts'
 import { needsStaffJobs, saleFault } from '../create-sale.ts'
 import { findGuestFeature, guestTermsShape } from '../guest-terms.ts'
@@ -34,6 +34,9 @@ import { followsSchedule, postpones, reschedule } from '../schedule.ts'
 import { refusePastSection, refuseSectionEdit } from '../sections/edit-sections.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { followEdit, isCorrectable } from '../whole-sale/follow-edit.ts'
+import { compareCloses, findNoticeEnd, listAdvanced, refuseClose } from '../whole-sale/move-back.ts'
+import { hasPublicBids, moveDraftLots, moveTerms, refuseShifts, takeCloses } from '../whole-sale/move-date.ts'
+import { dateMove } from '../whole-sale/task.ts'
 import { byStaff, type SalePatch, salePatch, version } from './commands.ts'
 
 type EditSale = CommandOf<'edit_sale'>
@@ -85,8 +88,10 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   version,
   ...resent,
   reason,
+  move: added(dateMove),
 }).as({
-  feature: ({ patch }) => {
+  feature: ({ move, patch }) => {
+    if (move !== undefined) return 'moved_dates'
     if (patch.charges?.taxesFee !== undefined) return 'traced_money'
     if (hasTaxRules(patch.charges)) return 'customer_accounts'
     const forGuests = findGuestFeature(patch)
@@ -98,7 +103,12 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
     return hasFineTaxRate(patch.charges) ? 'invoices' : 'catalogue'
   },
   request: {
-    content: ({ patch, saleId, version }) => [saleId, salePatch.encode(patch), version ?? null],
+    content: ({ move, patch, saleId, version }) => [
+      saleId,
+      salePatch.encode(patch),
+      version ?? null,
+      ...(move?.request ? [move.request.act, move.request.wish] : []),
+    ],
     isOwnRow: false,
     lastReply: () => undefined,
     noteLast: () => undefined,
@@ -107,29 +117,42 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   },
   run(context, command) {
     const { limits, sales } = context.state
-    const { operator, patch, saleId, subject, version } = command
+    const { move, operator, patch, saleId, subject, version } = command
     const sale = sales.getFor(saleId, command)
     if (sale === undefined) return refuse('sale_not_found')
     if (!sale.hasStaff(command)) return refuse('not_the_seller')
     if (sale.stage === 'publishing') return refuseField('state_changed', 'draft')
     if (version !== undefined && version !== sale.version) return refuseField('state_changed', 'version')
-    if (sale.isBusy) return refuseField('state_changed', 'busy')
-    const terms = patchSale(sale.terms, patch)
+    if (sale.isBusy || (move && move.seenVersion !== sale.version))
+      return refuseField('state_changed', 'busy')
+    const unusable = move && refuseShifts(context, move.shifts)
+    if (unusable !== undefined) return unusable
+    const moved = move
+      ? moveTerms(sale, move.shifts, listLots(context.state, sale), context.atMs)
+      : sale.terms
+    const terms = patchSale(moved, patch)
     const fault = saleFault(terms, limits)
     if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
     const fields = listChanges(sale.terms, terms)
     const done: Reply = { ok: true, type: 'sale', saleId }
-    if (fields.length === 0) return done
+    if (fields.length === 0 && move === undefined) return done
     if (fields.includes('auctioneers') && !operator && subject !== sale.sellerId)
       return refuseField('not_the_seller', 'auctioneers')
     if (sale.lots.size > mostLots(terms, limits)) return refuse('limit_exceeded')
     if (context.state.office.isLocked(context.state, sale, 'classes', terms))
       return refuseField('terms_locked', 'classes')
-    if (sale.stage === undefined) return editPublished(context, sale, terms, fields, command) ?? done
+    if (sale.stage === undefined)
+      return editPublished(context, sale, { moved, terms, fields }, command) ?? done
     const before = sale.terms
     replaceTerms(context.state, sale, terms)
+    if (move !== undefined) moveDraftLots(context, sale, move.shifts)
     context.state.office.followSaleEdit(context, sale, { before, fields, by: subject })
-    publishSaleAct(context, 'edit_draft', { subject, requestId: command.requestId, operator, saleId })
+    publishSaleAct(context, move?.request?.act ?? 'edit_draft', {
+      subject,
+      requestId: command.requestId,
+      operator,
+      saleId,
+    })
     return done
   },
 })
@@ -140,27 +163,48 @@ function replaceTerms({ changes }: DomainState, sale: Sale, terms: SaleTerms): v
   changes.touch(sale)
 }
 
+const listLots = ({ auctions }: DomainState, sale: Sale): Auction[] =>
+  sale.lotsAfter(undefined, sale.lots.size).flatMap((id) => auctions.inMemory(id) ?? [])
+
+interface NewTerms {
+  /** On the new date, without the patch. */
+  readonly moved: SaleTerms
+  readonly terms: SaleTerms
+  readonly fields: readonly string[]
+}
+
 function editPublished(
   context: ApplyContext,
   sale: Sale,
-  terms: SaleTerms,
-  fields: readonly string[],
+  { fields, moved, terms }: NewTerms,
   command: EditSale,
 ): Rejected | undefined {
   const { atMs, state } = context
-  const { reason } = command
-  const lots = sale.lotsAfter(undefined, sale.lots.size).flatMap((id) => state.auctions.inMemory(id) ?? [])
+  const { move, reason } = command
+  const lots = listLots(state, sale)
   context.searched(sale.lots.size)
-  const unfit = refuseSectionEdit(sale.terms, terms, lots) ?? refusePastSection(terms, atMs, sale.terms)
-  if (unfit !== undefined) return unfit
   const hasBids = hasPublicBid(sale, lots)
+  const closes = compareCloses(sale.terms, terms)
+  const advanced = state.group.has('moved_dates') ? listAdvanced(closes, lots, hasBids) : []
+  const isMove = move !== undefined || advanced.length > 0
+  const noticeEndMs = findNoticeEnd(sale, advanced, atMs)
+  if (typeof noticeEndMs !== 'number') return noticeEndMs
+  const past = isMove && closes.find(({ fromMs, toMs }) => toMs < fromMs && toMs <= atMs)
+  if (past) return refuseClose('terms_invalid', past)
+  // A move has its own rules for the times that it changes. The rules of an edit apply to the rest.
+  const base = isMove ? takeCloses(moved, terms) : sale.terms
+  const edited = listChanges(base, terms)
+  const unfit = refuseSectionEdit(base, terms, lots) ?? refusePastSection(terms, atMs, base)
+  if (unfit !== undefined) return unfit
   if (hasBids) {
-    const locked = fields.find(
+    const locked = edited.find(
       (field) =>
-        !descriptive.includes(field) && !isCorrectable(state, field) && !postpones(field, sale.terms, terms),
+        !descriptive.includes(field) && !isCorrectable(state, field) && !postpones(field, base, terms),
     )
     if (locked !== undefined) return refuseField('terms_locked', locked)
-    const isHarmless = state.group.has('sale_day') && fields.every((field) => harmless.includes(field))
+    const isHarmless = move?.request
+      ? move.shifts.every(({ byMs }) => byMs >= 0)
+      : state.group.has('sale_day') && fields.every((field) => harmless.includes(field))
     if (!reason && !isHarmless) return refuseField('reason_required', 'reason')
   }
   if (sale.lots.size > 0 && fields.includes('mode')) return refuseField('terms_locked', 'mode')
@@ -169,7 +213,7 @@ function editPublished(
   if (fields.includes('currency') && state.office.isLocked(state, sale, 'currency', terms))
     return refuseField('terms_locked', 'currency')
   if (sale.deposits.length > 0 && terms.deposit === undefined) return refuseField('terms_locked', 'deposit')
-  if (fields.includes('closesAt')) {
+  if (fields.includes('closesAt') && move?.request === undefined) {
     const { closesAtMs } = terms
     const isNeeded = (lot: Auction): boolean =>
       followsSchedule(lot) && !lot.hasEnded && lot.terms.section === undefined
@@ -180,13 +224,14 @@ function editPublished(
   if (!Array.isArray(plans)) return plans
   const before = sale.terms
   replaceTerms(state, sale, terms)
-  reschedule(context, sale, before, !hasBids)
+  reschedule(context, sale, base, !hasBids)
   if (fields.includes('conditions') || fields.includes('charges')) {
     sale.conditionsVersion++
     recordConditions(context, sale, reason)
   }
-  publishSaleAct(context, command.type, command)
-  const shown = fields.filter((field) => field !== 'auctioneers')
+  publishSaleAct(context, move?.request?.act ?? command.type, command)
+  // A sale may have no times but those of its lots.
+  const shown = fields.length === 0 ? ['closesAt'] : fields.filter((field) => field !== 'auctioneers')
   const { conditionsVersion, id: saleId, version } = sale
   if (shown.length > 0)
     context.publish({
@@ -198,17 +243,14 @@ function editPublished(
     applyEdit(context, lot, plan, reason)
     publishSaleAct(context, 'edit_auction', command, lot.id)
   }
-  followEdit(context, sale, { before, fields, lots, sender: command })
+  const moving = isMove ? { sinceMs: noticeEndMs, move: { shifts: move?.shifts ?? [], closes } } : undefined
+  followEdit(context, sale, { before, fields, lots, moving, sender: command })
   return undefined
 }
 
 /** `hadBids` covers archived lots, and `won` covers those that ended before the feature `catalogue` was on. */
 function hasPublicBid({ hadBids, paddles }: Sale, lots: readonly Auction[]): boolean {
-  return (
-    hadBids === true ||
-    paddles.some(({ won }) => won > 0) ||
-    lots.some((lot) => isLocked(lot) || visibleCount(lot) > 0)
-  )
+  return hadBids === true || paddles.some(({ won }) => won > 0) || lots.some(hasPublicBids)
 }
 
 /**

@@ -19,7 +19,7 @@ import type { Sale } from '../sales.ts'
 import { followsSchedule, makeRoom } from '../schedule.ts'
 import { postponeSections } from '../sections/edit-sections.ts'
 import { findSection, noSection } from '../sections/terms.ts'
-import type { ControlSale } from './commands.ts'
+import { moveLotDate } from './move-date.ts'
 import { tellOfNewTimes } from './new-times.ts'
 import type { SaleTask } from './task.ts'
 
@@ -30,7 +30,11 @@ const done: Reply = { ok: true, type: 'done' }
 /** Returns `undefined` if the task does not concern the lot. */
 type Change = (context: ApplyContext, lot: Auction, task: SaleTask, sale: Sale) => Reply | undefined
 
-const changes: Readonly<Record<ControlSale['action'], Change>> = {
+type Action = Exclude<SaleTask['action'], 'reprice'>
+
+const changes: Readonly<Record<Action, Change>> = {
+  move: moveLotDate,
+
   extend: (context, lot, { spanMs }) => postponeLot(context, lot, lot.closesAtMs + spanMs),
 
   pause(context, lot, { sender, startedMs }) {
@@ -85,7 +89,7 @@ export function postponeLot(context: ApplyContext, lot: Auction, closesAtMs: num
 /** Takes one step, and returns the task's new progress. */
 export function changeSomeLots(context: ApplyContext, sale: Sale, task: SaleTask): SaleTask {
   const { auctions, limits } = context.state
-  const change = changes[task.action as ControlSale['action']]
+  const change = changes[task.action as Action]
   const eventsMax = context.events.length + limits.workPerEntryMax
   const ids = sale.lotsAfter(task.afterLot, limits.movedLotsMax)
   const next = { ...task, skipped: [...task.skipped] }
@@ -101,8 +105,10 @@ export function changeSomeLots(context: ApplyContext, sale: Sale, task: SaleTask
     if (context.events.length >= eventsMax) break
   }
   next.isDone = sale.lotsAfter(next.afterLot, 1).length === 0
-  if (next.isDone) updateSale(context, sale, next)
-  return next
+  if (!next.isDone) return next
+  // The edit that started a move has already changed the sale.
+  if (task.move === undefined) updateSale(context, sale, next)
+  return task.move?.reprices ? { ...next, action: 'reprice', isDone: false } : next
 }
 
 /** Moves the sale's own closing time with its lots, and tells its followers. */

@@ -1,7 +1,7 @@
 /**
- * Carries an edit of a published sale over to its extended lots, waiting paddles and purchases.
+ * Carries an edit of a published sale over to its lots, waiting paddles and purchases.
  *
- * Source: docs/reference/spec.md SCHEDULE4, RATES1 to RATES3.
+ * Source: docs/reference/spec.md SCHEDULE4, DATE3, RATES1 to RATES3.
  */
 
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
@@ -9,7 +9,7 @@ import type { Auction } from '../../auction.ts'
 import { isPastClose } from '../../lifecycle.ts'
 import type { SaleTerms } from '../commands.ts'
 import type { Sale } from '../sales.ts'
-import { followsSchedule } from '../schedule.ts'
+import { followsSchedule, restartArrangement } from '../schedule.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { postponeLot } from './change-lots.ts'
 import { tellOfNewTimes } from './new-times.ts'
@@ -29,14 +29,20 @@ interface Edit {
   readonly fields: readonly string[]
   readonly lots: readonly Auction[]
   readonly sender: SaleTask['sender']
+  /** Set if the lots move with the sale's date. */
+  readonly moving: (Pick<SaleTask, 'sinceMs'> & Required<Pick<SaleTask, 'move'>>) | undefined
 }
 
 /** Call once the sale has its new terms and versions. */
-export function followEdit(context: ApplyContext, sale: Sale, { before, fields, lots, sender }: Edit): void {
+export function followEdit(
+  context: ApplyContext,
+  sale: Sale,
+  { before, fields, lots, moving, sender }: Edit,
+): void {
   const { atMs, state } = context
   if (!state.group.has('corrections')) return
   tellOfNewTimes(context, sale, before)
-  if (fields.includes('closesAt') || fields.includes('sections'))
+  if (moving === undefined && (fields.includes('closesAt') || fields.includes('sections')))
     for (const lot of lots) {
       const [fromMs, toMs] = [before, sale.terms].map(
         (one) => termsOfSection(one, lot.terms.section).closesAtMs,
@@ -46,6 +52,10 @@ export function followEdit(context: ApplyContext, sale: Sale, { before, fields, 
       if (wasExtended && !followsSchedule(lot) && !isPastClose(lot, atMs))
         postponeLot(context, lot, lot.closesAtMs + (toMs ?? fromMs) - fromMs)
     }
-  if (state.office.followSaleEdit(context, sale, { before, fields, by: sender.subject }))
-    startTask(context, sale, 'reprice', sender)
+  const reprices = state.office.followSaleEdit(context, sale, { before, fields, by: sender.subject })
+  if (moving !== undefined) {
+    restartArrangement(context, sale)
+    const move = { ...moving.move, ...(reprices && { reprices }) }
+    startTask(context, sale, 'move', sender, { spanMs: 0, sinceMs: moving.sinceMs, move })
+  } else if (reprices) startTask(context, sale, 'reprice', sender)
 }

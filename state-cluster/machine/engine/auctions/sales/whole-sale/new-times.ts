@@ -1,8 +1,9 @@
-/** Tells a published sale's guests that its times have moved. Source: docs/reference/spec.md NOTICE4. */
+/** Records that a published sale's times have moved, and tells its guests. Source: docs/reference/spec.md NOTICE4, DATE4. */
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Sale } from '../sales.ts'
 import { termsOfSection } from '../sections/terms.ts'
+import { notePostponement } from './move-back.ts'
 
 declare module '../../../../core/domain.ts' {
   interface OutboxKinds {
@@ -23,8 +24,10 @@ function hasMoved(before: SaleTerms, after: SaleTerms, sectionId: string | undef
 }
 
 /** Call once the sale has its new terms. The publisher finds the recipients. */
-export function tellOfNewTimes(context: ApplyContext, { id, terms }: Sale, before: SaleTerms): void {
+export function tellOfNewTimes(context: ApplyContext, sale: Sale, before: SaleTerms): void {
   const { atMs, state } = context
+  const { id, terms } = sale
+  notePostponement(context, sale, before)
   const owner = state.group.has('own_records') ? state.servers.leastLoaded()?.id : undefined
   const parts = [undefined, ...(terms.sections ?? []).map((section) => section.id)]
   if (owner === undefined || !parts.some((part) => hasMoved(before, terms, part))) return

@@ -22,7 +22,7 @@ export function startTask(
   sale: Sale,
   action: SaleTask['action'],
   { operator, reason, requestId, subject }: SaleTask['sender'],
-  times: Pick<SaleTask, 'spanMs' | 'sinceMs' | 'section'> = { spanMs: 0, sinceMs: 0 },
+  times: Pick<SaleTask, 'spanMs' | 'sinceMs' | 'section' | 'move'> = { spanMs: 0, sinceMs: 0 },
 ): Reply {
   const sender = { subject, requestId, operator, ...(reason !== undefined && { reason }) }
   const task = { action, sender, startedMs: context.atMs, ...times, ...noProgress, isDone: false }

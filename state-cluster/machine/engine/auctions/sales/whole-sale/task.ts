@@ -5,6 +5,8 @@ import {
   flag,
   id,
   list,
+  mark,
+  number,
   optional,
   record,
   text,
@@ -24,8 +26,28 @@ export const progressShape = {
   skipped: list(record('skipped lot', { lot: text(8), code: text() })),
 }
 
+/** A step function of time, in order: times from `fromMs` on move by `byMs`. */
+const shifts = list(record('shift', { fromMs: count, byMs: number }))
+export type Shifts = ValueOf<typeof shifts>
+
+/** The close of a section, or of the sale itself, before and after a change. */
+const movedClose = record('moved close', { section: text(), fromMs: count, toMs: count })
+export type MovedClose = ValueOf<typeof movedClose>
+
+export const postponement = record('postponement', { atMs: count, closes: list(movedClose) })
+export type Postponement = ValueOf<typeof postponement>
+
+/** The part of `edit_sale` that gives the whole sale a new date. */
+export const dateMove = record('new date', {
+  shifts,
+  /** The version of the sale from which the shifts were worked out. */
+  seenVersion: count,
+  /** Set if the move is the whole request. `wish` identifies it, because a retry may have other shifts. */
+  request: optional(record('request to move', { act: word({ move_sale: 1, extend_sale: 2 }), wish: text() })),
+})
+
 export const saleTask = record('task on a sale', {
-  action: word({ ...controlCodes, reprice: 6 }),
+  action: word({ ...controlCodes, reprice: 6, move: 7 }),
   sender: record('sender', {
     subject: id<SubjectId>(),
     requestId: id<RequestId>(),
@@ -35,7 +57,7 @@ export const saleTask = record('task on a sale', {
   startedMs: count,
   /** The extension, the length of the pause that is ending, or the time for which lots reopen. */
   spanMs: count,
-  /** The start of the pause that is ending, or the earliest end that is undone. */
+  /** The start of the pause that is ending, the earliest end that is undone, or the end of a move's notice to bidders. */
   sinceMs: count,
   ...progressShape,
   /** The number of the last lot that was examined. */
@@ -43,5 +65,7 @@ export const saleTask = record('task on a sale', {
   /** For `reprice`: the index of the next paddle and of its next purchase, and that paddle's last credited invoice. */
   cursor: optional(record('repricing', { paddle: count, purchase: count, invoiceId: optional(text()) })),
   section: added(text()),
+  /** With `reprices`, the task continues as `reprice`. */
+  move: added(record('move of lots', { shifts, closes: list(movedClose), reprices: optional(mark) })),
 })
 export type SaleTask = ValueOf<typeof saleTask>

@@ -1,0 +1,87 @@
+/**
+ * Works out a sale's new date in its time zone, so that the state machine receives only numbers.
+ *
+ * Source: docs/reference/spec.md DATE1, DATE5.
+ */
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { addLocalTime, shiftLocalTime } from '../../../protocol/local-time.ts'
+import { type Cluster, type Command, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { readIssuer } from '../billing/invoice-reader.ts'
+import { readPages } from '../billing/read-pages.ts'
+import { lotsPerPage } from './routes.ts'
+
+export type DateMove = NonNullable<Extract<Command, { type: 'edit_sale' }>['move']>
+
+const dayMs = 86_400_000
+/** The day on which the clocks go forward. */
+const shortestDayMs = 23 * 3_600_000
+
+export const findZone = async (cluster: Cluster, { terms }: SaleView): Promise<string> =>
+  terms.timeZone ?? (await readIssuer(cluster)).timeZone
+
+async function listTimes(cluster: Cluster, { id: saleId, stage, terms }: SaleView): Promise<number[]> {
+  const pages = await readPages(async (after?: string) => {
+    const page = { saleId, limit: lotsPerPage, ...(after !== undefined && { after }) }
+    return (await cluster.read(stage === 'draft' ? reads.previews : reads.lots, page)) ?? { lots: [] }
+  })
+  const times = [
+    ...[terms, ...(terms.sections ?? [])].flatMap(({ closesAtMs, opensAtMs }) => [opensAtMs, closesAtMs]),
+    ...pages.flatMap(({ lots }) => lots.flatMap((lot) => (lot.live ? [] : [lot.opensAt, lot.closesAt]))),
+  ]
+  return [...new Set(times)].filter((atMs) => atMs !== undefined).sort((a, b) => a - b)
+}
+
+/** Has one step for each run of the sale's times that move equally far. */
+async function tabulate(
+  cluster: Cluster,
+  sale: SaleView,
+  shift: (atMs: number) => number,
+): Promise<DateMove> {
+  const shifts = (await listTimes(cluster, sale))
+    .map((fromMs) => ({ fromMs, byMs: shift(fromMs) - fromMs }))
+    .filter(({ byMs }, at, all) => byMs !== all[at - 1]?.byMs)
+  return { shifts, seenVersion: sale.version ?? 1 }
+}
+
+/** The move in which `fromMs` becomes `toMs`. */
+export async function planMove(
+  cluster: Cluster,
+  sale: SaleView,
+  fromMs: number,
+  toMs: number,
+): Promise<DateMove> {
+  const zone = await findZone(cluster, sale)
+  return tabulate(cluster, sale, (atMs) => shiftLocalTime(atMs, { fromMs, toMs }, zone))
+}
+
+/** The move that an edit asks for by changing the sale's close, or the start of a live sale. */
+export async function planEditedDate(
+  cluster: Cluster,
+  sale: SaleView,
+  { closesAt, moveAll, opensAt, sections }: HttpBodyOf<'editSale'>,
+): Promise<DateMove | undefined> {
+  const { terms } = sale
+  const [fromMs, toMs] = terms.mode === 'live' ? [terms.opensAtMs, opensAt] : [terms.closesAtMs, closesAt]
+  if (fromMs === undefined || typeof toMs !== 'number' || toMs === fromMs) return undefined
+  const leavesSections = terms.sections !== undefined && sections === undefined
+  const movesAll = moveAll ?? (leavesSections && Math.abs(toMs - fromMs) >= shortestDayMs)
+  return movesAll && (await isFeatureOn(cluster, 'moved_dates'))
+    ? planMove(cluster, sale, fromMs, toMs)
+    : undefined
+}
+
+/** Extending an event by a day or more puts it off. Whole days are calendar days. */
+export async function planExtension(
+  cluster: Cluster,
+  sale: SaleView,
+  byMs: number,
+): Promise<DateMove | undefined> {
+  const { stage, terms } = sale
+  const isEvent = stage === undefined && (terms.sections !== undefined || terms.mode === 'live')
+  if (!isEvent || byMs < shortestDayMs || !(await isFeatureOn(cluster, 'moved_dates'))) return undefined
+  const zone = await findZone(cluster, sale)
+  return tabulate(cluster, sale, (atMs) =>
+    byMs % dayMs === 0 ? addLocalTime(atMs, byMs, zone) : atMs + byMs,
+  )
+}
