@@ -9,7 +9,6 @@ import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { sumLots } from '../auction/sale-lots.ts'
-import { hasLiveLots } from '../auction/sale-words.ts'
 import { sentenceFor } from '../base/app.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
@@ -55,8 +54,8 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
   const clerk = useMemo(() => new Clerk(http, rostrum), [rostrum])
   const tabs = [
     ['console', t`Rostrum`],
-    ...(hasLiveLots(sale) ? [['written', t`Written bids`] as const] : []),
-    ['paper', t`Paper results`],
+    ['written', t`Written bids`],
+    ...((sale.mode ?? sale.sections) === undefined ? [] : [['paper', t`Paper results`] as const]),
   ] as const
   const tab = useSignal<(typeof tabs)[number][0]>('console')
   const results = useResults(sale, rostrum, tab.value)
@@ -68,18 +67,17 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
           <Progress sale={sale} rostrum={rostrum} results={results} />
         </div>
         <nav class="desk-tabs" aria-label={t`Desk`}>
-          {(sale.mode ?? sale.sections) !== undefined &&
-            tabs.map(([name, label]) => (
-              <button
-                key={name}
-                type="button"
-                class="button"
-                aria-pressed={tab.value === name}
-                onClick={() => (tab.value = name)}
-              >
-                {label}
-              </button>
-            ))}
+          {tabs.map(([name, label]) => (
+            <button
+              key={name}
+              type="button"
+              class="button"
+              aria-pressed={tab.value === name}
+              onClick={() => (tab.value = name)}
+            >
+              {label}
+            </button>
+          ))}
           <a
             class="button button-quiet"
             href={hashOf({ page: 'room', id: sale.id })}

@@ -72,13 +72,16 @@ const noSecondChanceWords: Readonly<Record<NoSecondChance, string>> = {
   bids_removed: t`The bids on this lot are no longer stored.`,
 }
 
-export function SecondChanceForm(props: {
+interface SecondChanceProps {
   readonly purchase: Pick<RecordedPurchase, 'id' | 'status'>
   readonly onDone: () => void
-}): JSX.Element {
-  const { purchase, onDone } = props
+}
+
+type Underbid = Exclude<Awaited<ReturnType<typeof findSecondChance>>, { readonly none: unknown }>
+
+export function SecondChanceForm(props: SecondChanceProps): JSX.Element {
   const { http } = useApp()
-  const replay = useLoad(() => findSecondChance(http, purchase.id))
+  const replay = useLoad(() => findSecondChance(http, props.purchase.id))
   return (
     <Loaded from={replay}>
       {(found) =>
@@ -89,35 +92,52 @@ export function SecondChanceForm(props: {
               t`You can relist it, or cancel the purchase and offer it to anyone.`}
           </p>
         ) : (
-          <OfferForm
-            auctionId={found.auctionId}
-            readOffer={() => ({
-              bidderId: found.bidderId,
-              price: found.price,
-              quantity: found.quantity,
-              replaces: purchase.id,
-            })}
-            onDone={onDone}
-          >
-            <p>{t`Without this buyer’s bids, the lot would have gone to:`}</p>
-            <Figures
-              figures={[
-                [
-                  found.paddle === undefined ? t`Name` : t`Paddle ${found.paddle}`,
-                  <Name key="name" name={found.name ?? found.bidderId} />,
-                ],
-                found.quantity > 1 && [t`Quantity`, found.quantity],
-                [t`Hammer price`, money(found.price, found.currency)],
-                [t`Total`, money(found.total, found.currency)],
-              ]}
-            />
-            {isLive(purchase) && (
-              <p class="hint">{t`The first purchase is cancelled only when the offer is accepted.`}</p>
-            )}
-          </OfferForm>
+          <UnderbidderForm {...props} found={found} />
         )
       }
     </Loaded>
+  )
+}
+
+function UnderbidderForm({
+  found,
+  purchase,
+  onDone,
+}: SecondChanceProps & { readonly found: Underbid }): JSX.Element {
+  const price = useSignal(formatAmountField(found.price, found.currency))
+  return (
+    <OfferForm
+      auctionId={found.auctionId}
+      readOffer={() => ({
+        bidderId: found.bidderId,
+        price: requireAmount('price', price, found.currency),
+        quantity: found.quantity,
+        replaces: purchase.id,
+      })}
+      onDone={onDone}
+    >
+      <p>{t`Without this buyer’s bids, the lot would have gone to:`}</p>
+      <Figures
+        figures={[
+          [
+            found.paddle === undefined ? t`Name` : t`Paddle ${found.paddle}`,
+            <Name key="name" name={found.name ?? found.bidderId} />,
+          ],
+          found.quantity > 1 && [t`Quantity`, found.quantity],
+          [t`Hammer price`, money(found.price, found.currency)],
+          [t`Total`, money(found.total, found.currency)],
+        ]}
+      />
+      <AmountField
+        label={t`Price to offer`}
+        name="price"
+        value={price}
+        hint={t`Premium, tax and fees are added.`}
+      />
+      {isLive(purchase) && (
+        <p class="hint">{t`The first purchase is cancelled only when the offer is accepted.`}</p>
+      )}
+    </OfferForm>
   )
 }
 

@@ -1,16 +1,18 @@
-/** Places a bid for a guest who has no working phone. */
+/** Places a bid, or leaves a maximum, for a guest who has no working phone. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { AuctionView } from '../../../../protocol/auction-view.ts'
 import { isLotNumber, lotIdOf } from '../../../../protocol/lots.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import { placeFloorBid } from '../../../core/live-sales.ts'
+import { enterWrittenBid, placeFloorBid } from '../../../core/live-sales.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { explainRefusal } from '../../staff/desk-words.ts'
+import { isRefusal } from '../../staff/lot-entry.tsx'
 import { readAmountField } from '../../staff/typed-values.ts'
 import { readHolders } from '../../staff/use-lot-details.ts'
 
@@ -25,10 +27,37 @@ export function StaffBidForm({
   const { currency, id } = sale
   const typedLot = useSignal('')
   const typedAmount = useSignal('')
+  const isMaximum = useSignal(false)
+  async function leaveMaximum(lot: AuctionView): Promise<string | undefined> {
+    const amount = readAmountField('amount', typedAmount.value, currency)
+    if (amount === null) throw new FieldError('amount', t`Enter an amount.`)
+    const sum = money(amount, currency)
+    if (!(await app.ask(t`Bid up to ${sum} on “${lot.title}” for paddle ${paddle}?`, t`Bid up to ${sum}`)))
+      return undefined
+    const { auction, current } = await enterWrittenBid(app.http, lot.id, {
+      paddle,
+      kind: 'written',
+      amount,
+    }).catch((error: unknown) => {
+      if (isRefusal(error, 'would_lower') || isRefusal(error, 'state_changed'))
+        throw new FieldError('amount', t`This guest has already left a higher maximum.`)
+      if (isRefusal(error, 'bid_too_low'))
+        throw new FieldError('amount', t`The next bid is ${money(lot.askingBid, currency)}.`)
+      if (isRefusal(error, 'bid_binding')) throw new FieldError('lot', t`This lot takes no maximum bids.`)
+      throw new InputError(explainRefusal(error))
+    })
+    typedAmount.value = ''
+    if (current !== undefined && current.paddle !== paddle && !auction.live)
+      throw new InputError(
+        t`Another bidder’s maximum is higher. The next bid is ${money(auction.askingBid, currency)}.`,
+      )
+    return t`Paddle ${paddle} bids up to ${sum}.`
+  }
   async function bid(): Promise<string | undefined> {
     const number = typedLot.value.trim().toUpperCase()
     const lot = isLotNumber(number) && (await app.http.auction(lotIdOf(id, number)).catch(ifMissing))
     if (!lot) throw new FieldError('lot', t`This sale has no lot with that number.`)
+    if (isMaximum.value) return leaveMaximum(lot)
     const amount = readAmountField('amount', typedAmount.value, currency) ?? lot.askingBid
     const sum = money(amount, currency)
     if (!(await app.ask(t`Bid ${sum} on “${lot.title}” for paddle ${paddle}?`, t`Bid ${sum}`)))
@@ -52,9 +81,14 @@ export function StaffBidForm({
         name="amount"
         value={typedAmount}
         inputMode="decimal"
-        optional
-        hint={t`Leave it empty for the next bid.`}
+        optional={!isMaximum.value}
+        hint={
+          isMaximum.value
+            ? t`The guest bids only as much as it takes to lead, up to this.`
+            : t`Leave it empty for the next bid.`
+        }
       />
+      <Checkbox label={t`This is the guest’s maximum`} checked={isMaximum} />
     </Form>
   )
 }
