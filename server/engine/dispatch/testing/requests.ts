@@ -81,7 +81,7 @@ const special: Readonly<Record<string, Describe>> = {
   announceSale: withBody({ text: 'Ten minutes left' }),
   switchProjector: withBody({ screen: 'lot' }),
   extendSale: withBody({ byMs: 60_000 }),
-  moveSale: withBody({ from: 0, to: 60_000 }),
+  moveSale: withBody({ from: Date.UTC(2040, 0, 1), to: Date.UTC(2040, 0, 2) }),
   reopenSale: withBody({ forMs: 60_000, reason: 'Closed too early' }),
   async resumeSale(scene) {
     await scene.server.send('seller', 'POST', `/sales/${await scene.sale()}/pause`, {})
