@@ -11,11 +11,12 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { momentInWords } from '../../base/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
-import { formatMoment, formatTimeField, formatZone, readTimeField } from '../../staff/typed-values.ts'
+import { formatTimeField, formatZone, readTimeField } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
 import { changeSale, listSkipped, refuseEarlierClose } from './whole-sale.ts'
@@ -122,7 +123,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, reload, onDone
   const fromMs = main.atMs - (main.atMs % 60_000)
   const typedMs = parseLocalTime(typed.value, zone)?.atMs ?? fromMs
   const formatMoved = (atMs: number): string =>
-    formatMoment(shiftLocalTime(atMs, { fromMs, toMs: typedMs }, zone), zone)
+    momentInWords(shiftLocalTime(atMs, { fromMs, toMs: typedMs }, zone), zone)
   const needsReason = typedMs < fromMs && lots.some(({ terms }) => terms.hasBids)
   const ownWords = useSignal<string | undefined>(undefined)
   const words = {
@@ -170,7 +171,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, reload, onDone
         empty=""
         columns={[
           [t`What moves`, ({ label }) => label],
-          [t`Until now`, ({ atMs }) => formatMoment(atMs, zone)],
+          [t`Until now`, ({ atMs }) => momentInWords(atMs, zone)],
           [t`New date`, ({ atMs }) => <strong>{formatMoved(atMs)}</strong>],
         ]}
       />
