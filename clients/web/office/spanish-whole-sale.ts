@@ -14,8 +14,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Lots extended: {0}.': 'Lotes prolongados: {0}.',
   'Minutes to add': 'Minutos adicionales',
   'Lots to extend: {0}. The first will close: {1}.': 'Lotes por prolongar: {0}. El primero cerrará: {1}.',
-  'Bidders see the new time immediately. After a bid, only “Close now” ends the sale sooner.':
-    'Los postores ven la nueva hora de inmediato. Tras una puja, solo «Cerrar ahora» adelanta el final.',
+  'Bidders see the new time immediately. To take an extension back, use “Change the date” soon.':
+    'Los postores ven la nueva hora de inmediato. Para deshacer una prórroga, usa pronto «Cambiar la fecha».',
   'Lots reopened: {0}.': 'Lotes reabiertos: {0}.',
   'These lots stay closed: {0}.': 'Estos lotes siguen cerrados: {0}.',
   'No lot closed in that time.': 'Ningún lote cerró en ese plazo.',
@@ -37,8 +37,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Premium, fee and tax': 'Comisión, cargo e impuesto',
   'You cannot take that back.': 'No podrás deshacerlo.',
   'Fee per lot': 'Cargo por lote',
-  'After a bid, the close can only be postponed. To end early, use “Close now”.':
-    'Tras una puja, el cierre solo se puede aplazar. Para terminar antes, usa «Cerrar ahora».',
+  'After a bid, the close can be postponed, or go back to an earlier date that it had. To end early, use “Close now”.':
+    'Tras una puja, el cierre se puede aplazar, o volver a una fecha anterior que ya tuvo. Para terminar antes, usa «Cerrar ahora».',
   'Lots already sold are recalculated, and their invoices are replaced and sent again. Payments carry over. A higher premium or fee applies only to new bids; the tax applies to all.':
     'Se recalculan los lotes ya vendidos, y sus facturas se sustituyen y se envían de nuevo. Los pagos se conservan. Una comisión o un cargo mayor solo se aplica a las pujas nuevas; el impuesto se aplica a todas.',
   'A change applies to new paddles. Existing paddles and bids stay valid.':

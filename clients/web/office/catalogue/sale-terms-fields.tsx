@@ -142,7 +142,7 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
         title={t`Schedule`}
         hint={
           hasBids && kind !== 'live'
-            ? t`After a bid, the close can only be postponed. To end early, use “Close now”.`
+            ? t`After a bid, the close can be postponed, or go back to an earlier date that it had. To end early, use “Close now”.`
             : undefined
         }
       >

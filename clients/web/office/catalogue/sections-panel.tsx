@@ -112,11 +112,8 @@ function SectionForm({ catalogue, zone, reload, edited, unsaved }: FormProps): J
   const reason = useSignal('')
   async function save(): Promise<void> {
     const section = readSection(edits.values, sale, old, zone, app.session.serverNowMs())
-    if (isBidOn && (section.closesAt ?? sale.closesAt ?? 0) < (old.closesAt ?? sale.closesAt ?? 0))
-      throw new FieldError(
-        'closesAt',
-        t`After a bid, the close can only be postponed. To end early, use “Close now”.`,
-      )
+    const isEarlier =
+      isBidOn && (section.closesAt ?? sale.closesAt ?? 0) < (old.closesAt ?? sale.closesAt ?? 0)
     const picked = pickLots(
       edits.values.lots,
       lots.map(({ terms }) => terms.lot),
@@ -135,6 +132,7 @@ function SectionForm({ catalogue, zone, reload, edited, unsaved }: FormProps): J
         why,
       )
     } catch (error) {
+      if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
       throw isConflict(error) ? new InputError(describeConflict('')) : error
     } finally {
       await reload()

@@ -120,7 +120,7 @@ function ExtendDialog({
         {closes.length > 0 && (
           <p>{t`Lots to extend: ${closes.length}. The first will close: ${momentInWords(Math.min(...closes) + parseMinutes(minutes.value), zone)}.`}</p>
         )}
-        <p class="hint">{t`Bidders see the new time immediately. After a bid, only “Close now” ends the sale sooner.`}</p>
+        <p class="hint">{t`Bidders see the new time immediately. To take an extension back, use “Change the date” soon.`}</p>
       </Form>
     </Dialog>
   )
