@@ -32,7 +32,7 @@ function describeResults({ hasMore, results: { length } }: Found): string {
 }
 
 export function OfficeSearch(): JSX.Element {
-  const { http } = useApp()
+  const { go, http } = useApp()
   const root = useRef<HTMLDivElement>(null)
   const statusId = `search-${useId()}`
   const typed = useSignal('')
@@ -61,6 +61,12 @@ export function OfficeSearch(): JSX.Element {
   function clear(): void {
     typed.value = ''
     isEnterWaiting.value = false
+  }
+
+  function follow(href: string): void {
+    clear()
+    // The browser ignores a link to the present address, whose filter may have been changed since.
+    if (href === location.hash) go(href)
   }
 
   function onKeyDown(event: KeyboardEvent): void {
@@ -114,18 +120,18 @@ export function OfficeSearch(): JSX.Element {
       {/* Safari does not focus a link that is pressed, so the list would close before the click. */}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: it only keeps the focus where it is */}
       <div class="office-search-results" hidden={!isShown} onMouseDown={(event) => event.preventDefault()}>
+        <p class="hint" id={statusId} aria-live="polite">
+          {isShown && (found ? describeResults(found) : (load.error ?? t`Searching…`))}
+        </p>
         <ul>
           {found?.results.map(({ detail, href, key, name }) => (
             <li key={key}>
-              <a href={href} onClick={clear}>
+              <a href={href} onClick={() => follow(href)}>
                 <strong>{name}</strong> <span>{detail}</span>
               </a>
             </li>
           ))}
         </ul>
-        <p class="hint" id={statusId} aria-live="polite">
-          {isShown && (found ? describeResults(found) : (load.error ?? t`Searching…`))}
-        </p>
       </div>
     </div>
   )

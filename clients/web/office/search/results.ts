@@ -48,9 +48,11 @@ const describeLot = ({ id, lot, sale, title }: FoundLot): Result => ({
   detail: sale.title,
 })
 
-/** Invoices come first, because a number names few of them, but a paddle and a lot in every sale. */
+/** A number names few invoices, but a paddle and a lot in every sale. Those alternate, so that the best of each is in view. */
 export const listResults = ({ invoices, lots, people }: OfficeSearchBody): Result[] => [
   ...invoices.map(describeInvoice),
-  ...people.map(describePerson),
-  ...lots.map(describeLot),
+  ...[people.map(describePerson), lots.map(describeLot)]
+    .flatMap((results) => results.map((result, rank) => ({ result, rank })))
+    .sort((one, other) => one.rank - other.rank)
+    .map(({ result }) => result),
 ]
