@@ -46,11 +46,10 @@ async function openGala() {
   })
   for (const [index, { id: section }] of sections.entries())
     await http.createLot(id, { lot: `${index + 1}`, title: 'Hamper', openingBid: 10_000, section })
-  for (const name of ['ann', 'bob']) {
-    const guest = houseHttp(house.url, await tokenFor(house, name, 'bidder'))
-    await guest.enterSale(id)
-    if (name === 'ann') await guest.placeBid({ auctionId: lotIdOf(id, '1'), amount: 10_000 })
-  }
+  const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
+  await ann.enterSale(id)
+  await ann.placeBid({ auctionId: lotIdOf(id, '1'), amount: 10_000 })
+  await http.send('POST', '/people', { name: 'Bob Brown', saleId: id, paddle: 2 })
   const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce' })
   page.on('pageerror', (error) => pageErrors.push(String(error)))
   await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
@@ -98,7 +97,7 @@ test.runIf(here)('a gala with early bids is put off too far, and then moved back
   expect(await readTimes()).toEqual(['2040-11-10 19:30', '2040-11-10 18:00', '2040-11-10 21:00'])
   await expect
     .poll(() => http.get(`/sales/${id}/evening`))
-    .toMatchObject({ announcement: { text: expect.stringMatching(/new date.*Nov 10, 2040/) } })
+    .toMatchObject({ announcement: { text: expect.stringMatching(/now on Nov 10, 2040/) } })
 })
 
 test.runIf(here)(
@@ -106,8 +105,7 @@ test.runIf(here)(
   async () => {
     const { id, page } = await openGala()
     await page.goto(`${house.url}/#/manage/${id}/door`)
-    await page.getByRole('searchbox').last().fill('2')
-    await page.getByRole('button', { name: /bob/ }).click()
+    await page.getByRole('button', { name: /Bob Brown/ }).click()
     await findButton(page, 'Bid for this guest').click()
     await page.getByLabel('Lot number').fill('1')
     await page.getByLabel('This is the guest’s maximum').check()

@@ -6,8 +6,8 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} closes': 'Cierre de {0}',
   'Resume the sale first. Otherwise the pause would be added to the new date.':
     'Reanuda primero el remate. Si no, la pausa se sumaría a la nueva fecha.',
-  'We have a new date. {0}: {1}. All bids still count.':
-    'Tenemos una nueva fecha. {0}: {1}. Todas las pujas siguen vigentes.',
+  'The sale is now on {0}. Its page has the new times. All bids still count.':
+    'El remate será ahora el {0}. Su página tiene los nuevos horarios. Todas las pujas siguen vigentes.',
   'There are bids, so the sale can only go back as far as a date that it had before. Bidders must get as much notice as the later date has stood, up to a day.':
     'Ya hay pujas, así que el remate solo puede volver hasta una fecha que tuvo antes. Los postores deben tener tanto aviso como tiempo estuvo vigente la fecha posterior, hasta un día.',
   'Choose a new date or time.': 'Elige otra fecha u otra hora.',
@@ -21,9 +21,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Todas las secciones y los lotes se mueven con ella, según la hora de {0}. Las pujas se conservan y los lotes abiertos siguen abiertos.',
   'Move the opening, sections and lots with the new date':
     'Mover la apertura, las secciones y los lotes con la nueva fecha',
-  'What moves': 'Qué se mueve',
-  'Until now': 'Hasta ahora',
-  'New date': 'Nueva fecha',
   'Tell the guests': 'Avisar a los invitados',
   'This e-mails your words to every guest, and cannot be taken back. Guests who were invited or have signed in also get the new times, if these move by an hour or more.':
     'Esto envía tu mensaje por correo a todos los invitados y no se puede deshacer. Quienes recibieron invitación o iniciaron sesión reciben además los nuevos horarios, si cambian una hora o más.',

@@ -15,7 +15,7 @@ import { momentInWords } from '../../base/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { useMay } from '../../staff/permissions.tsx'
-import { Table } from '../../staff/table.tsx'
+import { Figures } from '../../staff/settlement-parts.tsx'
 import { formatTimeField, formatZone, readTimeField } from '../../staff/typed-values.ts'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
@@ -130,7 +130,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, reload, onDone
     get value(): string {
       return (
         ownWords.value ??
-        t`We have a new date. ${main.label}: ${formatMoved(main.atMs)}. All bids still count.`
+        t`The sale is now on ${momentInWords(typedMs, zone, 'day')}. Its page has the new times. All bids still count.`
       )
     },
     set value(text: string) {
@@ -165,16 +165,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, reload, onDone
         value={typed}
         hint={t`All sections and lots move with it, by the clocks in ${formatZone(zone)}. Bids stay, and open lots stay open.`}
       />
-      <Table
-        rows={times}
-        keyOf={({ label }) => label}
-        empty=""
-        columns={[
-          [t`What moves`, ({ label }) => label],
-          [t`Until now`, ({ atMs }) => momentInWords(atMs, zone)],
-          [t`New date`, ({ atMs }) => <strong>{formatMoved(atMs)}</strong>],
-        ]}
-      />
+      <Figures figures={times.map(({ atMs, label }) => [label, formatMoved(atMs)])} />
       {!sale.draft && (
         <>
           <ReasonField reason={reason} isRequired={needsReason} />

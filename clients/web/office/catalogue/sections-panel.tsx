@@ -14,12 +14,14 @@ import { ActionButton, type Bound, Checkbox, FieldError, Form, TextField } from 
 import { momentInWords } from '../../base/words.ts'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
 import { type Edits, isConflict, useEdits } from '../../staff/edits.ts'
+import { isRefusal } from '../../staff/lot-entry.tsx'
 import { Name, Panel, SelectField } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
+import { refuseEarlierClose } from './whole-sale.ts'
 
 interface SectionsProps {
   readonly catalogue: Catalogue
