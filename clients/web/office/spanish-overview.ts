@@ -38,6 +38,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Guests so far: {0}.': 'Invitados hasta ahora: {0}.',
   'Import a list, or let guests register on their own phones.':
     'Importa una lista, o deja que se registren desde su teléfono.',
+  'Approve guests': 'Aprobar invitados',
+  'Enter written bids': 'Anota las pujas por escrito',
+  'The desk also runs the sale on the day.': 'La mesa también dirige el remate ese día.',
   'Add guests': 'Añadir invitados',
   'Give your staff their jobs': 'Asigna funciones al personal',
   'Each person sees only the pages of their job.': 'Cada persona ve solo las páginas de su función.',

@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -27,6 +28,8 @@ function Lots(props: CatalogueProps): JSX.Element {
   const { sale } = catalogue
   const edited = useSignal<Lot | undefined>(undefined)
   const lot = edited.value
+  // The panel keeps its place while the page is open, because moving it would close its dialog.
+  const [sectionsComeFirst] = useState(sale.sections !== undefined)
   function edit(next: Lot): void {
     edited.value = next
   }
@@ -43,9 +46,10 @@ function Lots(props: CatalogueProps): JSX.Element {
   )
   return (
     <SaleFrame saleId={sale.id} sale={sale} current="catalogue" actions={actions}>
+      {sectionsComeFirst && <SectionsPanel {...props} />}
       <LotsPanel {...props} onEdit={edit} />
       <CatalogueImport app={app} sale={sale} onImported={reload} />
-      <SectionsPanel {...props} />
+      {!sectionsComeFirst && <SectionsPanel {...props} />}
       {sale.mode !== 'silent' && (
         <Permitted to="results.import">
           <PlatformExport sale={sale} />

@@ -177,21 +177,23 @@ function TradeFields(props: FieldProps): JSX.Element {
     ({ ...bindField(props, name), inputMode: 'decimal', whyDisabled: lock }) as const
   return (
     <>
-      {isLeft(props, 'premium') && <PremiumField {...props} />}
-      <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} whyDisabled={lock} />
-      <div class="field-pair">
-        <TextField {...number('fee')} optional />
-        <TextField {...number('tax')} />
-        <SelectField
-          {...bindField(props, 'taxOn')}
-          whyDisabled={lock}
-          options={[
-            ['both', t`Both`],
-            ['premium', t`Premium only`],
-            ['hammer', t`Hammer price only`],
-          ]}
-        />
-      </div>
+      <Section title={t`Premium, fee and tax`}>
+        {isLeft(props, 'premium') && <PremiumField {...props} />}
+        <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} whyDisabled={lock} />
+        <div class="field-pair">
+          <TextField {...number('fee')} optional />
+          <TextField {...number('tax')} />
+          <SelectField
+            {...bindField(props, 'taxOn')}
+            whyDisabled={lock}
+            options={[
+              ['both', t`Both`],
+              ['premium', t`Premium only`],
+              ['hammer', t`Hammer price only`],
+            ]}
+          />
+        </div>
+      </Section>
       <TaxFields edits={edits} />
       <Checkbox
         label={saleLabels.consignorsMayBid}

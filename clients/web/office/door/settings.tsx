@@ -16,6 +16,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { More } from '../../staff/parts.tsx'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 
 interface SettingsProps {
@@ -42,29 +43,31 @@ export function GuestSettings({ sale, onSaved }: SettingsProps): JSX.Element {
     return t`Saved.`
   }
   return (
-    <details class="panel stack">
-      <summary>{t`Numbers and limits for guests`}</summary>
-      <Form submit={t`Save`} onSubmit={save}>
-        <TextField
-          label={t`First number for guests who register themselves`}
-          name="first"
-          value={first}
-          inputMode="numeric"
-          optional
-          hint={t`Choose a number above your printed paddles.`}
-        />
-        <TextField
-          label={t`Pledges wait for staff above`}
-          name="plausible"
-          value={plausible}
-          inputMode="decimal"
-          optional
-          hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
-        />
-        <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
-        <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.`}</p>
-      </Form>
-    </details>
+    <More title={t`Numbers and limits for guests`}>
+      <div class="panel">
+        {' '}
+        <Form submit={t`Save`} onSubmit={save}>
+          <TextField
+            label={t`First number for guests who register themselves`}
+            name="first"
+            value={first}
+            inputMode="numeric"
+            optional
+            hint={t`Choose a number above your printed paddles.`}
+          />
+          <TextField
+            label={t`Pledges wait for staff above`}
+            name="plausible"
+            value={plausible}
+            inputMode="decimal"
+            optional
+            hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
+          />
+          <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
+          <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.`}</p>
+        </Form>
+      </div>
+    </More>
   )
 }
 

@@ -101,7 +101,8 @@ async function loadRows({ http }: App, sale: SaleBody | undefined, isOperator: b
     rows.set(member.id, { ...member, takesJobs: true })
   for (const invited of all?.staff ?? [])
     rows.set(invited.id, { ...rows.get(invited.id), id: invited.id, name: invited.name, invited })
-  return [...rows.values()]
+  // A sale still names the people who were removed from the staff.
+  return [...rows.values()].filter(({ invited, name }) => !isOperator || invited || name === undefined)
 }
 
 function Staff({ sale }: { readonly sale: SaleBody | undefined }): JSX.Element {

@@ -1,5 +1,6 @@
 /** What is left to do in each stage of a sale. The first open step has the primary button. */
 import type { ComponentChildren, JSX } from 'preact'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { money } from '../../base/money-text.ts'
@@ -83,10 +84,21 @@ function SetupStep(): JSX.Element | false {
   )
 }
 
+/** Returns an empty text if nothing waits for staff. */
+function useWaitingText(id: SaleId): string {
+  const { http } = useApp()
+  const hasDoor = useIsFeatureOn('one_account')
+  const door = useReloaded('office', id, async () => (hasDoor ? apiOf(http).showDoor({ id }) : null)).data
+  const count = (door?.waitingPaddles.length ?? 0) + (door?.waitingPledges.length ?? 0)
+  return count > 0 ? t`Paddles and pledges that wait for approval: ${count}.` : ''
+}
+
 function PrepareSteps(props: CatalogueProps): JSX.Element {
   const { sale, lots } = props.catalogue
   const { id, draft, paddles } = sale
   const hasLots = lots.length > 0
+  const waiting = useWaitingText(id)
+  const takesWrittenBids = !draft && hasLots && sale.mode === 'live'
   const isUnpublished = draft || sale.unpublishedLots !== undefined
   return (
     <>
@@ -102,15 +114,24 @@ function PrepareSteps(props: CatalogueProps): JSX.Element {
         title={t`Add and invite guests`}
         text={
           paddles > 0
-            ? t`Guests so far: ${paddles}.`
+            ? `${t`Guests so far: ${paddles}.`} ${waiting}`
             : t`Import a list, or let guests register on their own phones.`
         }
-        isDone={paddles > 0}
+        isDone={paddles > 0 && waiting === ''}
       >
-        <Go to={routeToSalePage(id, 'guests')} label={t`Add guests`} isPrimary={!isUnpublished && hasLots} />
+        <Go
+          to={routeToSalePage(id, 'guests')}
+          label={waiting === '' ? t`Add guests` : t`Approve guests`}
+          isPrimary={!isUnpublished && hasLots}
+        />
       </Step>
+      {takesWrittenBids && (
+        <Step title={t`Enter written bids`} text={t`The desk also runs the sale on the day.`}>
+          <Go to={{ page: 'desk', id }} label={t`Desk`} />
+        </Step>
+      )}
       <Permitted to="sale.staff">
-        {(draft || hasLots) && (
+        {(draft || hasLots) && !takesWrittenBids && (
           <Step title={t`Give your staff their jobs`} text={t`Each person sees only the pages of their job.`}>
             <Go to={routeToSalePage(id, 'jobs')} label={t`Choose staff`} />
           </Step>
@@ -127,18 +148,15 @@ function PrepareSteps(props: CatalogueProps): JSX.Element {
 }
 
 function RunSteps(props: CatalogueProps): JSX.Element {
-  const { http } = useApp()
   const { sale, lots } = props.catalogue
   const { id } = sale
   const progress = usePushed('progress', id)
-  const hasDoor = useIsFeatureOn('one_account')
-  const door = useReloaded('office', id, async () => (hasDoor ? apiOf(http).showDoor({ id }) : null)).data
   const ended = lots.filter(({ terms }) => hasEnded(terms)).length
-  const waiting = (door?.waitingPaddles.length ?? 0) + (door?.waitingPledges.length ?? 0)
+  const waiting = useWaitingText(id)
   const text = [
     t`Lots closed: ${ended} of ${lots.length}.`,
     progress && t`Total so far: ${money(progress.raised, progress.currency)}.`,
-    waiting > 0 && t`Paddles and pledges that wait for approval: ${waiting}.`,
+    waiting,
     sale.pausedAt !== undefined && t`Bidding is paused. Each lot keeps the time that it had left.`,
   ]
   return (
