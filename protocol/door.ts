@@ -1,5 +1,6 @@
 /** Schemas of check-in and self-checkout. Source: docs/reference/spec.md GUEST1 to GUEST7. */
 import { z } from 'zod'
+import { savedCardBody } from './billing/cards.ts'
 import { pledgeBody } from './billing/giving.ts'
 import { invoiceLineBody } from './billing/invoices.ts'
 import { amount, count, currency, instantMs, integer, list, saleId, subjectId } from './fields.ts'
@@ -48,9 +49,15 @@ const billBody = z.strictObject({
 })
 export type BillBody = z.infer<typeof billBody>
 
+const cardSaleBody = z.strictObject({ id: saleId, title: text, card: savedCardBody.exactOptional() })
+export type CardSaleBody = z.infer<typeof cardSaleBody>
+
 /** 200 of GET /buyers/:id/bills. */
 export const billsBody = z.strictObject({
   bills: list(billBody).describe('One for each sale. Of the settled ones, the last 20'),
+  cardSales: list(cardSaleBody)
+    .exactOptional()
+    .describe('The current sales for which the caller can save a card, or has. Absent if there is none'),
 })
 export type BillsBody = z.infer<typeof billsBody>
 

@@ -32,12 +32,15 @@ export const mailKinds = [
   'SALE_RESCHEDULED',
   'PADDLE_SHARED',
   'PADDLE_UNSHARED',
+  'PADDLE_SWAPPED',
   ...billingMailKinds,
 ] as const
 
 export type MailKind = (typeof mailKinds)[number]
 
-export const isLinkMail = (kind: MailKind): boolean => kind === 'PADDLE_SHARED' || kind === 'PADDLE_UNSHARED'
+/** News that somebody else's bids and charges may now be on the reader's bill, or have left it. */
+export const isLinkMail = (kind: MailKind): boolean =>
+  kind === 'PADDLE_SHARED' || kind === 'PADDLE_UNSHARED' || kind === 'PADDLE_SWAPPED'
 
 /** Unsubscribing does not stop records of money, requests to pay, or news of who shares a bill. */
 export const isAlwaysSent = (kind: MailKind): boolean =>

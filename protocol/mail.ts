@@ -114,6 +114,8 @@ export interface MailNotice {
   readonly payUrl?: string
   /** For INVITATION: the part of its link that signs the recipient in, once. */
   readonly invitationKey?: string
+  /** For INVITATION to a sale: a card can be saved for it. */
+  readonly offersCard?: true
   /** For REMINDER: the same, by invoice id. */
   readonly payUrls?: Readonly<Record<string, string | undefined>>
   /** For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time. */

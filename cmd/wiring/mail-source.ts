@@ -21,6 +21,18 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       ])
       return sale && { ...sale.terms, id: saleId, ...(own?.status === 'approved' && { paddle: own.paddle }) }
     },
+    async readInvitation(saleId, bidderId) {
+      const [letter, paddle, cards] = await Promise.all([
+        (await isOn('moved_dates'))
+          ? cluster.read(reads.letter, { bookId: saleId, kind: 'invitation' })
+          : undefined,
+        cluster.read(reads.paddle, { saleId, bidderId }),
+        (await isOn('cards'))
+          ? cluster.read(reads.savedCards, { bookId: saleId, payerIds: [bidderId] })
+          : undefined,
+      ])
+      return { wording: letter?.wording, lacksCard: cards?.length === 0 && paddle?.linkedTo === undefined }
+    },
     async readPartnerNames(saleId, bidderId) {
       const paddle = await cluster.read(reads.paddle, { saleId, bidderId })
       return paddle ? (await import('../../server/index.ts')).readPartnerNames(cluster, paddle) : []

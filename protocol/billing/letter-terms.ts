@@ -4,6 +4,10 @@
 export const letterKinds = ['reminder', 'buyers', 'donors'] as const
 export type LetterKind = (typeof letterKinds)[number]
 
+/** The messages that the organiser can word. An invitation is sent to one person at a time, and is never printed. */
+export const wordedKinds = [...letterKinds, 'invitation'] as const
+export type WordedKind = (typeof wordedKinds)[number]
+
 /** The subject of a letter. */
 export const letterSubjectLengthMax = 150
 /** The text of a letter. */
@@ -21,3 +25,17 @@ export function isLetterDue(kind: LetterKind, sinceMs: number | undefined, again
   // The time is negative after the clock was set back.
   return again ? Math.abs(sinceMs) >= repeatGapMs : kind === 'reminder' && Math.abs(sinceMs) >= reminderGapMs
 }
+
+export const splitParagraphs = (text: string): string[] =>
+  text
+    .replace(/\r\n?/g, '\n')
+    .trim()
+    .split(/\n\s*\n/)
+
+/** A value that contains braces is not filled in again. */
+export const fillWording = (pattern: string, fields: Readonly<Record<string, string>>): string =>
+  pattern.replace(/\{(name|sale|amount)\}/g, (whole, name: string) => fields[name] ?? whole)
+
+/** Whether the organiser's words greet the reader, so that the standard greeting is left out. */
+export const hasGreeting = (text: string): boolean =>
+  text.includes('{name}') || /^\s*(dear|hello|hi|hola|querid\S+|estimad\S+)[ ,]/i.test(text)

@@ -1,5 +1,5 @@
 /** Operations for reminders and thank-you letters. See docs/guides/letters.md. */
-import { letterKinds } from '../billing/letter-terms.ts'
+import { letterKinds, wordedKinds } from '../billing/letter-terms.ts'
 import { letterBody, letterPreview, lettersQueued, lotDonor } from '../billing/letters.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
@@ -24,22 +24,27 @@ const change = {
   refusals: [...decided, 'sale_not_found', 'not_the_seller'],
 } as const
 
+const worded = { parts: { kind: wordedKinds } } as const
+
 export const letterOperations = {
   showLetter: {
     ...read,
+    ...worded,
     summary: "Shows a letter's words and recipients. Letters to donors also need `results.export`",
     answer: letterBody,
   },
   setLetter: {
     ...change,
+    ...worded,
     method: 'PUT',
-    summary: "Saves the organiser's own words for a letter",
+    summary: "Saves the organiser's own words for a letter or the invitation",
     body: 'setLetter',
     status: 204,
     audit: byDispatcher('Saved a letter', plain),
   },
   resetLetter: {
     ...change,
+    ...worded,
     method: 'DELETE',
     summary: "Restores a letter's standard words",
     status: 204,

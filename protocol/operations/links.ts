@@ -1,5 +1,5 @@
-/** Operations that let people share a paddle and a bill. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
-import { linkBody } from '../billing/links.ts'
+/** Operations that let people share a paddle and a bill, or swap paddles. Source: docs/reference/spec.md COUPLE1 to COUPLE7, GUEST9. */
+import { linkBody, swapBody } from '../billing/links.ts'
 import { purchaseChangeBody } from '../billing/resale.ts'
 import { byCommand, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
@@ -34,5 +34,16 @@ export const linkOperations = {
     answer: purchaseChangeBody,
     refusals,
     audit: byCommand({ unlink_paddle: 'Undid a link' }, plain),
+  },
+  swapPaddles: {
+    ...onPaddles,
+    method: 'POST',
+    path: '/sales/:id/paddles/swap',
+    summary:
+      "Swaps two guests' numbers, and moves the chosen entries of staff, which needs `purchases.correct`. Swap again to undo it",
+    body: 'swapPaddles',
+    answer: swapBody,
+    refusals: [...refusals, 'state_changed', 'bidder_blocked', 'related_account', 'over_limit'],
+    audit: byCommand({ swap_paddles: 'Swapped two paddles' }, plain),
   },
 } as const satisfies Record<string, Operation>

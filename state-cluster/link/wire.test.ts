@@ -372,6 +372,7 @@ describe('the link on the wire', () => {
       payerAccounts: { bookId: 'spring', payerIds: ['bob' as SubjectId] },
       waitingSuppliers: { bookId: 'spring' },
       linkPreview: { bookId: 'spring', bidderId: 'ann' as SubjectId, intoId: 'bob' as SubjectId },
+      swapPreview: { bookId: 'spring', paddle: 1, withPaddle: 2 },
       siteWebhooks: {},
       arrivals: { bookId: 'spring' },
       waitingPledges: { bookId: 'spring' },

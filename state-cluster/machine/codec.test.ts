@@ -30,6 +30,7 @@ import { letterCommands } from './testing/letters.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { recordOwnRecords } from './testing/own-records.ts'
+import { recordPaddleSwap } from './testing/paddle-swap.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
 import { restored } from './testing/restored.ts'
@@ -95,7 +96,7 @@ function entries(count = 1_500, seed = 1) {
       ...letterCommands,
       ...premiumCommands,
       ...linkCommands,
-      ...recordOwnRecords().flatMap((entry) => decodeEntry(entry).commands),
+      ...[...recordOwnRecords(), ...recordPaddleSwap()].flatMap((entry) => decodeEntry(entry).commands),
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
         .filter((command) => 'bookId' in command),
@@ -412,6 +413,7 @@ describe('entries', () => {
       approve_pledge: 577,
       cover_card_fee: 578,
       link_paddles: 544,
+      swap_paddles: 546,
       unlink_paddle: 545,
       save_site_webhook: 560,
       record_attempt: 305,

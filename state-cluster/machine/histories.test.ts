@@ -35,6 +35,7 @@ import { playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { recordOwnRecords } from './testing/own-records.ts'
+import { recordPaddleSwap } from './testing/paddle-swap.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
 import { saleId, standard } from './testing/room.ts'
@@ -699,6 +700,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-charge-classes': recordChargeClasses,
   'v1-held-wins': recordHeldWins,
   'v1-own-records': recordOwnRecords,
+  'v1-paddle-swap': recordPaddleSwap,
   'v1-working-lists': () => withFeatures(21, recordResale),
   'v1-live': recordLiveSale,
   'v1-bid-corrections': () => recordLiveSale(true),

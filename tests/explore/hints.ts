@@ -121,6 +121,11 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   },
   revealBid: set('body', () => sealedBid),
   linkPeople: set('body', (values) => ({ bidderId: values.recall('buyer'), withId: values.recall('buyer') })),
+  swapPaddles: set('body', (values) => ({
+    paddle: 1 + values.random.below(4),
+    withPaddle: 1 + values.random.below(4),
+    move: values.random.chance(0.5) ? [] : [values.recall('donation') ?? 'none'],
+  })),
   unlinkPerson: set('params', (values) => ({ subject: values.recall('buyer') })),
   listSellerStatements: set('params', (values) => ({ subject: values.recall('buyer') })),
   copySale({ body }, { random }) {

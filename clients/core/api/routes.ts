@@ -109,6 +109,7 @@ export const routes: Readonly<Record<string, Route>> = {
   mergePaddles: ['POST', '/sales/:id/paddles/merge', 'json'],
   linkPeople: ['POST', '/sales/:id/links', 'json'],
   unlinkPerson: ['DELETE', '/sales/:id/links/:subject', 'json'],
+  swapPaddles: ['POST', '/sales/:id/paddles/swap', 'json'],
   showPlatformFee: ['GET', '/marketplace/fee', 'json'],
   setPlatformFee: ['POST', '/marketplace/fee', 'json'],
   listSellers: ['GET', '/marketplace/sellers', 'json'],

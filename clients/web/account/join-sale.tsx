@@ -5,8 +5,10 @@
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { lacksAcceptance, lacksCard, paddleLine } from '../auction/paddle-words.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
+import { takesCards } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -82,6 +84,10 @@ function Partners({ visit }: JoinSaleProps): JSX.Element | null {
   return names ? <span> {t`You share your paddle, bill and maximum bids with ${names}.`}</span> : null
 }
 
+/** A shared bill is charged only to the card of its payer. */
+const maySaveCard = ({ practice }: SaleBody, { card, linkedTo, status }: PaddleBody): boolean =>
+  takesCards.value && !practice && status === 'approved' && card === undefined && linkedTo === undefined
+
 /** The paddle's status, with the button for the next step. */
 export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
   const { identity } = useApp()
@@ -108,6 +114,9 @@ export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
         </span>
       </p>
       <JoinButton visit={visit} />
+      {paddle !== null && maySaveCard(sale, paddle) && (
+        <a class="button" href={hashOf({ page: 'card', id: sale.id })}>{t`Save a card`}</a>
+      )}
     </section>
   )
 }

@@ -10,6 +10,7 @@ import type { OidcStartedBody } from '../../../protocol/page-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { identityOf, usesOffice } from '../base/identity.ts'
+import { hashOf } from '../base/route.ts'
 import { sessionStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 
@@ -23,7 +24,9 @@ export async function redeemCode(app: App, code: string, asksFirst: boolean): Pr
   if (asksFirst && !(await app.ask(t`Sign in on this device? The link works only once.`, t`Sign in`))) return
   try {
     const { name, token } = await app.http.redeemSignInCode(code)
-    app.signIn(token, name, usesOffice(identityOf(token)) ? '#/office' : '#/')
+    const identity = identityOf(token)
+    const start = identity?.saleId === undefined ? '#/' : hashOf({ page: 'sale', id: identity.saleId })
+    app.signIn(token, name, usesOffice(identity) ? '#/office' : start)
     app.say(t`You are signed in.`, 'good')
   } catch (error) {
     const used = t`This sign-in link has expired, has already been used or only works on another computer. Please ask for a new one.`

@@ -16,6 +16,8 @@ export interface Identity {
   readonly issuedAtMs?: number
   /** A volunteer has jobs in other people's sales, and creates none. */
   readonly jobsOnly?: true
+  /** The one sale in which a token from a clerk's link works. */
+  readonly saleId?: string
   /** The display name given at registration. */
   readonly name?: string
 }
@@ -48,11 +50,13 @@ export function identityOf(token: string, name?: string): Identity | undefined {
     ? claims['roles'].filter((role): role is string => typeof role === 'string')
     : []
   const { exp: expires, iat: issued } = claims
+  const { saleId } = Object(claims['link'])
   return {
     token: trimmed,
     id: claims['sub'],
     roles,
     ...(claims['jobsOnly'] === true && { jobsOnly: true }),
+    ...(typeof saleId === 'string' && { saleId }),
     ...(typeof expires === 'number' ? { expiresAtMs: expires * 1_000 } : {}),
     ...(typeof issued === 'number' ? { issuedAtMs: issued * 1_000 } : {}),
     ...(name === undefined || name === '' ? {} : { name }),

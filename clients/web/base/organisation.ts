@@ -18,6 +18,9 @@ export const isCharity = (): boolean => organisation.value?.kind === 'charity'
 /** The address that guests use, if one is configured. The organiser's own browser may be on `localhost`. */
 export const publicUrl = signal<string | undefined>(undefined)
 
+/** Whether guests can save a card and pay by card. */
+export const takesCards = signal(false)
+
 /** Pages set it with `useTitle`. */
 export const pageTitle = signal('')
 
@@ -27,6 +30,7 @@ export async function loadOrganisation(http: HouseHttp): Promise<void> {
     const site = await http.signInMethods()
     organisation.value = site.organisation
     publicUrl.value = site.publicUrl
+    takesCards.value = site.cards === true
   } catch (error) {
     // Rethrows programming errors.
     sentenceFor(error)

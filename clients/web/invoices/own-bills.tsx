@@ -14,6 +14,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
 import { useReloaded } from '../base/ui/use-pushed.ts'
+import { CardOffer } from './card-offer.tsx'
 import { buildReturnAddress, goToStripe } from './card-payment.tsx'
 import { findCode } from './giving-words.ts'
 import { AmountRow, Balance, Collection, LineRow } from './invoice-parts.tsx'
@@ -26,11 +27,20 @@ export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element
   )
   return (
     <Loaded from={load}>
-      {({ bills }) =>
-        bills
-          .filter(({ id }) => isShownHere(id))
-          .map((bill) => <Bill key={bill.id} bill={bill} reload={load.reload} />)
-      }
+      {({ bills, cardSales = [] }) => (
+        <>
+          {bills
+            .filter(({ id }) => isShownHere(id))
+            .map((bill) => (
+              <Bill key={bill.id} bill={bill} reload={load.reload} />
+            ))}
+          {cardSales
+            .filter(({ id }) => isShownHere(id))
+            .map((sale) => (
+              <CardOffer key={sale.id} {...sale} />
+            ))}
+        </>
+      )}
     </Loaded>
   )
 }

@@ -1,4 +1,4 @@
-/** Saving a card for a sale that requires one. The page states what the bidder agrees to before Stripe asks for the card. */
+/** Saving a card for a sale. The page states what the bidder agrees to before Stripe asks for the card. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../protocol/ids.ts'

@@ -1,5 +1,8 @@
 /** Spanish for card payments, as buyers see them. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Save a card for “{0}”, and skip the checkout. Nothing is charged now.':
+    'Guarda una tarjeta para «{0}» y evita pasar por caja. Ahora no se cobra nada.',
+  'Your invoices for “{0}” can be charged to {1}.': 'Tus facturas de «{0}» se pueden cargar a {1}.',
   'This cannot be done by card at the moment.': 'Ahora no se puede hacer esto con tarjeta.',
   'Stripe is not responding. Please try again shortly.':
     'Stripe no responde. Inténtalo de nuevo en un momento.',

@@ -15,6 +15,7 @@ import { billingGuards } from './guards.ts'
 import { invoiceHandlers } from './invoice-routes.ts'
 import { letterHandlers } from './letters/routes.ts'
 import { linkHandlers } from './paddle-links.ts'
+import { swapHandlers } from './paddle-swap.ts'
 import { paymentProblemHandlers } from './payment-problem-routes.ts'
 import { billingRules } from './policy.ts'
 import { purchaseHandlers } from './purchase-routes.ts'
@@ -32,6 +33,7 @@ export const billing = {
     cardHandlers,
     resaleHandlers,
     linkHandlers,
+    swapHandlers,
     givingHandlers,
     customerHandlers,
     accountsHandlers,

@@ -41,7 +41,7 @@ const featureOff = (): HttpAnswer =>
   })
 
 /** Runs `change`, and invoices these people again if it has credited an invoice of theirs. */
-async function withNewInvoices(
+export async function withNewInvoices(
   { config }: Context,
   call: Call,
   bookId: string,

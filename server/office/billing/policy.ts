@@ -15,6 +15,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { explainLinkRefusal, refuseLinking, refuseUnlinking } from '../directory/link-rules.ts'
 import { findScope } from './consignor-scope.ts'
 import { findBook } from './find-book.ts'
+import { refuseSwap } from './paddle-swap.ts'
 
 /** The papers that show more than the public may see. */
 const alsoNeeded: Partial<Record<PaperKind, SalePermission>> = {
@@ -78,6 +79,7 @@ export const billingRules: Rules = {
     const refusal = await refuseUnlinking(call.cluster, identityOf(call), { bookId, bidderId })
     return refusal && refuseStaff(explainLinkRefusal(refusal))
   },
+  swapPaddles: refuseSwap,
   async relistAuction(call, changes) {
     const fault = await findReserveEditFault(call, call.params['id'] as AuctionId, changes)
     return fault === undefined ? undefined : refuseStaff(fault)

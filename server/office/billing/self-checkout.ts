@@ -1,30 +1,41 @@
 /** HTTP handlers with which guests read their own total and have it invoiced. Source: docs/reference/spec.md GUEST6, GUEST7. */
 
 import { maxBy } from 'es-toolkit'
+import type { Clock } from '../../../lib/runtime/clock.ts'
 import { findChargeFault } from '../../../lib/stripe/amounts.ts'
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
-import type { BillBody, BillsBody, CheckedOutBody } from '../../../protocol/door.ts'
+import type { BillBody, BillsBody, CardSaleBody, CheckedOutBody } from '../../../protocol/door.ts'
 import { computeFeeCover, findCardFee } from '../../../protocol/guest-terms.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { type BillingBookView, type PayerAccountView, reads } from '../../../state-cluster/index.ts'
+import { listCloses } from '../../../protocol/sale-modes.ts'
+import {
+  type BillingBookView,
+  type PayerAccountView,
+  reads,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { readJoinedSales } from '../directory/account-use.ts'
 import { capSum } from './capped-sums.ts'
 import { type Cards, findCards } from './cards/cards.ts'
 import { sumAccount } from './checkout-routes.ts'
 import { readBookIdsOf, sendToBook } from './find-book.ts'
 import { readIssuer } from './invoice-reader.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
+import { areCardsOn, describeCard, readSavedCards } from './provider-payments.ts'
 
 interface Context extends Pick<Issuer, 'config'> {
   readonly cards: Cards | undefined
+  readonly clock: Clock
 }
 
 const settledShown = 20
+const dayMs = 86_400_000
 
 export function selfCheckoutHandlers(context: Context) {
   return {
@@ -84,7 +95,34 @@ async function listBills(context: Context, call: Call): Promise<HttpAnswer> {
   }
   const settled = all.filter(({ balance, lines }) => balance === 0 && lines.length > 0)
   const bills = [...all.filter(({ balance }) => balance !== 0), ...settled.slice(0, settledShown)]
-  return jsonAnswer(200, { bills } satisfies BillsBody)
+  const cardSales = await listCardSales(context, call)
+  return jsonAnswer(200, { bills, ...(cardSales.length > 0 && { cardSales }) } satisfies BillsBody)
+}
+
+/** A sale counts until three days after its last date. Without dates, it counts for 90 days after it was made. */
+function isCurrent({ madeMs, terms }: SaleView, nowMs: number): boolean {
+  const opens = [terms, ...(terms.sections ?? [])].flatMap(({ opensAtMs }) => opensAtMs ?? [])
+  const dates = [...opens, ...listCloses(terms)]
+  return dates.length === 0 ? nowMs < madeMs + 90 * dayMs : nowMs < Math.max(...dates) + 3 * dayMs
+}
+
+/** A shared bill is charged only to the card of its payer, so a partner is offered none. */
+async function listCardSales(context: Context, call: Call): Promise<CardSaleBody[]> {
+  const { cluster } = call
+  const { subject: bidderId } = identityOf(call)
+  if (context.cards === undefined || !(await areCardsOn(cluster))) return []
+  const found: CardSaleBody[] = []
+  for (const sale of await readJoinedSales(cluster, bidderId)) {
+    const { id, stage, terms } = sale
+    if (stage === 'draft' || findCards(context, id) === undefined || !isCurrent(sale, context.clock.nowMs()))
+      continue
+    const paddle = await cluster.read(reads.paddle, { saleId: id, bidderId })
+    if (paddle?.linkedTo !== undefined || paddle?.status === 'refused' || paddle?.status === 'blocked')
+      continue
+    const card = (await readSavedCards(cluster, id, [bidderId])).get(bidderId)
+    found.push({ id, title: terms.title, ...(card && { card: describeCard(card) }) })
+  }
+  return found
 }
 
 const balanceChanged = (): HttpAnswer =>

@@ -48,11 +48,13 @@ export class MailLinks {
     return this.#isKey(`/unsubscribe/${buyerId}`, key)
   }
 
-  /** Returns `undefined` without a Stripe key, and for a practice sale. */
+  /** For a sale or an invoice. False without a Stripe key, and in a practice sale. */
+  takesCards(id: string): boolean {
+    return this.#config.stripeKey !== undefined && !isPractice(id)
+  }
+
   readonly buildPayUrl = (invoiceId: string): string | undefined =>
-    this.#config.stripeKey === undefined || isPractice(invoiceId)
-      ? undefined
-      : this.baseUrl + this.buildPayPath(invoiceId)
+    this.takesCards(invoiceId) ? this.baseUrl + this.buildPayPath(invoiceId) : undefined
 
   buildPayPath(invoiceId: string): string {
     return `/pay/${encodeURIComponent(invoiceId)}.${this.computeKey(`/pay/${invoiceId}`)}`

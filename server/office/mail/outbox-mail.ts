@@ -51,6 +51,7 @@ async function* prepareMail(
   const kind = findMailKind(entry.kind)
   if (mailLinks === undefined || kind === undefined) return
   const payUrl = kind === 'INVOICE' && about !== undefined ? mailLinks.buildPayUrl(about) : undefined
+  const offersCard = kind === 'INVITATION' && about !== undefined && mailLinks.takesCards(about)
   const reached = new Set<SubjectId>()
   for await (const recipient of listRecipients(context, entry)) {
     const person = await facts.person(recipient)
@@ -71,6 +72,7 @@ async function* prepareMail(
         ...(about !== undefined && { about }),
         ...(payUrl !== undefined && { payUrl }),
         ...(email && { invitationKey: mailLinks.signInvitation({ buyerId: recipient, email, atMs }) }),
+        ...(offersCard && { offersCard }),
         ...(seq !== undefined && { seq }),
         ...(kind === 'REMINDER' && {
           payUrls: await buildPayUrls(context, mailLinks, about ?? '', recipient),

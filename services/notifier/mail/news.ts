@@ -9,7 +9,7 @@ import { lotOfId } from '../../../protocol/lots.ts'
 import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
 import { isLinkMail } from '../../../protocol/mail-kinds.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
-import type { Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
+import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
 import { addTold, findStandingNews, isStandingNotice, type StandingNews, takesBids } from './standing.ts'
 
 export const outbidPaceMs = 60_000
@@ -17,7 +17,7 @@ export const outbidPaceMs = 60_000
 const groupSkewMs = 5_000
 
 export type News =
-  | { readonly kind: 'INVITATION'; readonly sale: Sale | undefined }
+  | ({ readonly kind: 'INVITATION'; readonly sale: Sale | undefined } & Partial<InvitationDetails>)
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
   | { readonly kind: 'OUTBID' | 'CLOSING_SOON'; readonly lots: readonly Lot[] }
   | {
@@ -29,7 +29,7 @@ export type News =
   | StandingNews
   | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
-  | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED'; readonly sale: Sale }
+  | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED' | 'PADDLE_SWAPPED'; readonly sale: Sale }
 
 /**
  * The result of looking for news, or `undefined` if there is nothing to send. `remember` gives the history to
@@ -65,7 +65,11 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     return own?.you.corrected?.version !== undefined && isLatest ? { news: { kind, own } } : undefined
   }
   const sale = about === undefined ? undefined : await source.readSale(about as SaleId, recipient)
-  if (kind === 'INVITATION') return about !== undefined && !sale ? undefined : { news: { kind, sale } }
+  if (kind === 'INVITATION') {
+    const details = sale && (await source.readInvitation?.(sale.id, recipient))
+    return about !== undefined && !sale ? undefined : { news: { kind, sale, ...details } }
+  }
+  if (kind === 'PADDLE_SWAPPED') return sale && { news: { kind, sale } }
   if (sale !== undefined && isLinkMail(kind)) {
     const partners = await source.readPartnerNames(sale.id, recipient)
     // A merge of one person's records joins paddles too.

@@ -62,6 +62,7 @@ export interface Sale extends SaleCloses {
   readonly place?: string
   readonly charges?: Charges
   readonly mode?: SaleMode
+  readonly requiresCard?: boolean
   readonly timeZone?: string
   readonly opensAtMs?: number
   readonly sections?: readonly {
@@ -71,6 +72,13 @@ export interface Sale extends SaleCloses {
   }[]
   /** The reader's paddle number, if it is approved. */
   readonly paddle?: number
+}
+
+export interface InvitationDetails {
+  /** The organiser's own. */
+  readonly wording?: { readonly subject: string; readonly text: string } | undefined
+  /** The reader pays their own bill, and has saved no card for it. */
+  readonly lacksCard: boolean
 }
 
 export interface MailHistory {
@@ -108,6 +116,7 @@ export interface MailSource {
   readOrganisation(): Promise<Organisation>
   readLook(): Promise<MailLook>
   readSale(saleId: SaleId, buyerId: SubjectId): Promise<Sale | undefined>
+  readInvitation?(saleId: SaleId, buyerId: SubjectId): Promise<InvitationDetails>
   /** The names of the other accounts on the buyer's paddle. */
   readPartnerNames(saleId: SaleId, buyerId: SubjectId): Promise<readonly string[]>
   readOwnBid(auctionId: AuctionId, buyerId: SubjectId): Promise<OwnBid | undefined>

@@ -8,6 +8,7 @@ import {
   type MailDraft,
   nameMail,
 } from '../../../lib/mail/layout.ts'
+import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/billing/letter-terms.ts'
 import { formatMoney, formatTime } from '../../../protocol/local-formats.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
@@ -17,7 +18,7 @@ import type { Lot, Organisation, Reader, Sale } from './source.ts'
 
 type Language = NonNullable<Reader['language']>
 type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks'>
-type Notice = Pick<MailNotice, 'atMs' | 'baseUrl' | 'invitationKey' | 'unsubscribeUrl'>
+type Notice = Pick<MailNotice, 'atMs' | 'baseUrl' | 'invitationKey' | 'offersCard' | 'unsubscribeUrl'>
 type SaleNews = Extract<News, { readonly sale: unknown }>
 
 const lotsListed = 20
@@ -40,6 +41,9 @@ const english = {
     'You already have an account. Sign in with this e-mail address, and we will send you a code to type. There is no password.',
   linkSignsIn:
     'Your account is ready, and the button below signs you in. It is for you alone, so please do not forward this message.',
+  skipCheckout: 'You can save a card now, and skip the checkout. Nothing is charged until you owe something.',
+  cardRequired: 'This sale requires a saved card. Nothing is charged until you owe something.',
+  saveCard: 'Save a card',
   openSale: 'Open the sale',
   openSite: 'See the auctions',
   approved: (sale: string) => `Your paddle for ${sale} is approved`,
@@ -89,6 +93,10 @@ const english = {
     `You share your paddle and your bill with ${names}. Each of you sees the other’s bids, and can add to the bill.`,
   unshared: (sale: string) => `You no longer share a paddle in ${sale}`,
   readUnshared: 'You now have a paddle and a bill of your own.',
+  swapped: (sale: string) => `Your paddle number in ${sale} has changed`,
+  readSwapped:
+    'Your paddle was mixed up with another guest’s, and the organisers have corrected that. Bids and pledges that they entered by number may have moved, so please check your bill. What you did on your own phone is still yours.',
+  openBids: 'Open My bids',
   notAsked: 'If you did not expect this, contact the organisers now.',
   corrected: (lot: string) => `A lot that you bid on was corrected: ${lot}`,
   readCorrection: 'This lot was corrected after you placed your bid. Its page shows what changed.',
@@ -118,6 +126,10 @@ const spanish: typeof english = {
     'Ya tienes una cuenta. Inicia sesión con esta dirección de correo y te enviaremos un código. No necesitas contraseña.',
   linkSignsIn:
     'Tu cuenta está lista, y con el botón de abajo iniciarás sesión. Es solo para ti, así que no reenvíes este mensaje.',
+  skipCheckout:
+    'Puedes guardar una tarjeta ahora y evitar pasar por caja. No se cobra nada hasta que debas algo.',
+  cardRequired: 'Esta venta exige guardar una tarjeta. No se cobra nada hasta que debas algo.',
+  saveCard: 'Guardar una tarjeta',
   openSale: 'Abrir la venta',
   openSite: 'Ver las subastas',
   approved: (sale) => `Tu paleta para ${sale} está aprobada`,
@@ -166,6 +178,10 @@ const spanish: typeof english = {
     `Compartes tu paleta y tu cuenta con ${names}. Cada persona ve las pujas de las demás y puede añadir cargos a la cuenta.`,
   unshared: (sale) => `Ya no compartes paleta en ${sale}`,
   readUnshared: 'Ahora tienes tu propia paleta y tu propia cuenta.',
+  swapped: (sale) => `Ha cambiado tu número de paleta en ${sale}`,
+  readSwapped:
+    'Tu paleta se confundió con la de otra persona, y la organización lo ha corregido. Las pujas y los donativos que anotó por número pueden haber cambiado de cuenta, así que revisa la tuya. Lo que hiciste desde tu teléfono sigue siendo tuyo.',
+  openBids: 'Abrir Mis pujas',
   notAsked: 'Si no lo esperabas, ponte en contacto con la organización cuanto antes.',
   corrected: (lot) => `Se ha corregido un lote por el que pujaste: ${lot}`,
   readCorrection: 'Este lote se corrigió después de tu puja. Su página muestra qué ha cambiado.',
@@ -220,13 +236,31 @@ export function writeMail(
     'sale' in news
       ? writeAboutSale(news, language, notice, timeZone)
       : writeAboutLots(news, language, baseUrl, findTimeZone)
-  return layOutMail({ ...letter, language, organisation, name, baseUrl, unsubscribeUrl })
+  return layOutMail({
+    ...addOwnWords({ ...letter, name }, news),
+    language,
+    organisation,
+    baseUrl,
+    unsubscribeUrl,
+  })
+}
+
+/** The organiser's words go first. The layout escapes them like all other text. */
+function addOwnWords(letter: Letter & Pick<MailDraft, 'name'>, news: News): typeof letter {
+  if (news.kind !== 'INVITATION' || news.wording === undefined) return letter
+  const { subject, text } = news.wording
+  const fields = { name: isolate(letter.name ?? ''), sale: isolate(news.sale?.title ?? '') }
+  return {
+    name: hasGreeting(text) ? undefined : letter.name,
+    subject: fillWording(subject, fields),
+    blocks: [...splitParagraphs(fillWording(text, fields)), ...letter.blocks],
+  }
 }
 
 function writeAboutSale(
   news: SaleNews,
   language: Language,
-  { atMs, baseUrl, invitationKey }: Notice,
+  { atMs, baseUrl, invitationKey, offersCard }: Notice,
   timeZone: string,
 ): Letter {
   const words = language === 'es' ? spanish : english
@@ -239,6 +273,16 @@ function writeAboutSale(
   if (kind === 'CONDITIONS_CORRECTED')
     return { subject: words.conditionsChanged(isolate(sale.title)), blocks: [words.readConditions, button] }
   const paddle = sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]
+  if (kind === 'PADDLE_SWAPPED')
+    return {
+      subject: words.swapped(isolate(sale.title)),
+      blocks: [
+        ...paddle,
+        words.readSwapped,
+        words.notAsked,
+        { button: words.openBids, url: `${baseUrl}/#/bids` },
+      ],
+    }
   if (news.kind === 'PADDLE_SHARED') {
     const names = new Intl.ListFormat(language).format(news.partners.map(isolate))
     const [subject, lead] = names
@@ -253,6 +297,11 @@ function writeAboutSale(
       blocks: [words.readRescheduled, ...schedule, button],
     }
   const isInvitation = kind === 'INVITATION'
+  const card = {
+    title: words.saveCard,
+    url: `${baseUrl}/#/card/${encodeURIComponent(sale.id)}${query}`,
+    details: [sale.requiresCard ? words.cardRequired : words.skipCheckout],
+  }
   return {
     subject: (isInvitation ? words.invited : words.approved)(isolate(sale.title)),
     blocks: [
@@ -261,6 +310,7 @@ function writeAboutSale(
       ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
       isInvitation ? howToSignIn : words.mayBid,
       button,
+      ...(offersCard && isInvitation && news.lacksCard ? [card] : []),
     ],
   }
 }

@@ -157,6 +157,9 @@ export class StoryValues extends Values {
       auctionId: () => this.lot?.id,
       paddle: () => (/^\/people|arrivals/.test(path) ? 100 + random.below(900) : findNumber(named)),
       withId: () => this.#findPerson(other),
+      withPaddle: () => findNumber(other),
+      move: () =>
+        random.chance(0.3) ? [] : [random.pick([this.purchase?.id, this.recall('donation')]) ?? 'none'],
       duplicateId: () => this.#findPerson(other),
       from: () => findNumber(guest),
       into: () => findNumber(other),

@@ -434,6 +434,10 @@ class Api:
         """Undoes a link: the person gets back their own paddle, bids and unpaid charges."""
         return cast(models.PurchaseChangeBody, await self._house.request("DELETE", path_of("sales", id, "links", subject), result="json", key=idempotency_key, headers=headers))
 
+    async def swap_paddles(self, id: str, body: models.SwapPaddlesRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SwapPaddlesResponse:
+        """Swaps two guests' numbers, and moves the chosen entries of staff, which needs purchases.correct. Swap again to undo it."""
+        return cast(models.SwapPaddlesResponse, await self._house.request("POST", path_of("sales", id, "paddles", "swap"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
     async def show_platform_fee(self) -> models.ShowPlatformFeeResponse:
         """The platform fee."""
         return cast(models.ShowPlatformFeeResponse, await self._house.request("GET", path_of("marketplace", "fee"), result="json"))
@@ -954,15 +958,15 @@ class Api:
         """A consignor's statement as PDF."""
         return cast(bytes, await self._house.request("GET", path_of("sales", id, "statements", consignor_id, "pdf"), result="bytes", query={"language": language}))
 
-    async def show_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], *, language: Literal['en', 'es'] | None = None, recipient_id: str | None = None, only: Literal['without-email'] | None = None) -> models.ShowLetterResponse:
+    async def show_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors', 'invitation'], *, language: Literal['en', 'es'] | None = None, recipient_id: str | None = None, only: Literal['without-email'] | None = None) -> models.ShowLetterResponse:
         """Shows a letter's words and recipients. Letters to donors also need results.export."""
         return cast(models.ShowLetterResponse, await self._house.request("GET", path_of("sales", id, "letters", kind), result="json", query={"language": language, "recipientId": recipient_id, "only": only}))
 
-    async def set_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], body: models.SetLetterRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
-        """Saves the organiser's own words for a letter."""
+    async def set_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors', 'invitation'], body: models.SetLetterRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
+        """Saves the organiser's own words for a letter or the invitation."""
         return cast(None, await self._house.request("PUT", path_of("sales", id, "letters", kind), result="none", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def reset_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors'], *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
+    async def reset_letter(self, id: str, kind: Literal['reminder', 'buyers', 'donors', 'invitation'], *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
         """Restores a letter's standard words."""
         return cast(None, await self._house.request("DELETE", path_of("sales", id, "letters", kind), result="none", key=idempotency_key, headers=headers))
 

@@ -1431,6 +1431,31 @@ LinkPeopleResponse = TypedDict("LinkPeopleResponse", {
     "ignoredFields": "NotRequired[list[str]]",
 })
 
+SwapPaddlesRequest = TypedDict("SwapPaddlesRequest", {
+    "paddle": "int",
+    "withPaddle": "int",
+    "move": "NotRequired[list[str]]",
+    "dryRun": "NotRequired[bool]",
+})
+
+_SwapPaddlesResponse_entries = TypedDict("_SwapPaddlesResponse_entries", {
+    "id": "str",
+    "kind": "Literal['purchase', 'pledge', 'bid']",
+    "paddle": "int",
+    "title": "str",
+    "lot": "NotRequired[str]",
+    "amount": "int",
+    "isSinceArrival": "bool",
+    "obstacle": "NotRequired[Literal['paid', 'running']]",
+})
+
+SwapPaddlesResponse = TypedDict("SwapPaddlesResponse", {
+    "bidderId": "str",
+    "withId": "str",
+    "entries": "list[_SwapPaddlesResponse_entries]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
 _ShowPlatformFeeResponse_fee1 = TypedDict("_ShowPlatformFeeResponse_fee1", {
     "bands": "list[_SaleBody_charges_premium]",
     "minimum": "NotRequired[int]",
@@ -2715,8 +2740,15 @@ _ListBillsResponse_bills = TypedDict("_ListBillsResponse_bills", {
     "paymentInstructions": "NotRequired[str]",
 })
 
+_ListBillsResponse_cardSales = TypedDict("_ListBillsResponse_cardSales", {
+    "id": "str",
+    "title": "str",
+    "card": "NotRequired[SavedCardBody]",
+})
+
 ListBillsResponse = TypedDict("ListBillsResponse", {
     "bills": "list[_ListBillsResponse_bills]",
+    "cardSales": "NotRequired[list[_ListBillsResponse_cardSales]]",
 })
 
 CheckOutRequest = TypedDict("CheckOutRequest", {

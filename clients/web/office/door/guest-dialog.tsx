@@ -10,6 +10,7 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { foldWords, isStandIn, sharesWord } from '../../../../protocol/same-guest.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
+import { takesCards } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -25,6 +26,7 @@ import { useSendOnce } from '../../staff/use-send-once.ts'
 import { blameField, readDetails, readPaddle, useDetails } from '../people/fields.tsx'
 import { describeSeat } from '../people/people-list.tsx'
 import { confirmNumber, nameSharers, offerSignOut } from '../people/questions.ts'
+import { SwapPaddles } from '../people/swap-paddles.tsx'
 import { StaffBidForm } from './staff-bid.tsx'
 
 interface GuestProps {
@@ -39,7 +41,9 @@ export function GuestDialog({
 }: GuestProps & { readonly onClose: () => void }): JSX.Element {
   const app = useApp()
   const current = useSignal(first)
-  const step = useSignal<'details' | 'code' | 'bid'>(first.arrivedAt === undefined ? 'details' : 'code')
+  const step = useSignal<'details' | 'code' | 'bid' | 'swap'>(
+    first.arrivedAt === undefined ? 'details' : 'code',
+  )
   const guest = current.value
   const goTo = (next: typeof step.value) => async (): Promise<void> => {
     step.value = next
@@ -65,6 +69,7 @@ export function GuestDialog({
       <Substitution guest={guest} />
       {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
       {step.value === 'bid' && <StaffBidForm sale={sale} paddle={guest.paddle ?? 0} />}
+      {step.value === 'swap' && <SwapPaddles sale={sale} first={guest.paddle} onChanged={onClose} />}
       {step.value === 'code' && (
         <>
           <div class="door-bar">
@@ -75,9 +80,13 @@ export function GuestDialog({
             <button type="button" class="button button-primary" onClick={onClose}>{t`Next guest`}</button>
           </div>
           <WayIn sale={sale} guest={guest} />
+          {takesCards.value && !sale.practice && (
+            <p class="hint">{t`To skip the checkout, they then tap “Save a card”.`}</p>
+          )}
           <div class="actions">
             <ActionButton label={t`Edit`} onPress={goTo('details')} />
             <ActionButton label={t`Undo check-in`} onPress={undo} />
+            <ActionButton label={t`Swap two paddles`} onPress={goTo('swap')} />
           </div>
         </>
       )}

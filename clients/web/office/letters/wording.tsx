@@ -38,11 +38,12 @@ export function LetterPreview({ address, letter }: LetterProps): JSX.Element {
 
 interface WordingProps extends LetterProps {
   readonly title: string
+  readonly hint?: string
   readonly reload: () => Promise<void>
   readonly onClose: () => void
 }
 
-export function WordingDialog({ address, letter, onClose, reload, title }: WordingProps): JSX.Element {
+export function WordingDialog({ address, hint, letter, onClose, reload, title }: WordingProps): JSX.Element {
   const app = useApp()
   const [subject, text] = [useSignal(letter.subject), useSignal(letter.text)]
   const isChanged = (): boolean => subject.value !== letter.subject || text.value !== letter.text
@@ -82,7 +83,10 @@ export function WordingDialog({ address, letter, onClose, reload, title }: Wordi
           value={text}
           rows={9}
           maxLength={letterTextLengthMax}
-          hint={t`Plain text. {name}, {sale} and {amount} are filled in for each reader. Their lots or invoices are listed below your words.`}
+          hint={
+            hint ??
+            t`Plain text. {name}, {sale} and {amount} are filled in for each reader. Their lots or invoices are listed below your words.`
+          }
           required
         />
       </Form>

@@ -86,11 +86,11 @@ export function PaddleField({
 }
 
 /** Returns `undefined` for an empty field. */
-export function readPaddle(typed: Signal<string>): number | undefined {
+export function readPaddle(typed: Signal<string>, field = 'paddle'): number | undefined {
   const text = typed.value.normalize('NFKC').trim()
   if (text === '') return undefined
   if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= paddleNumberMax) return Number(text)
-  throw new FieldError('paddle', t`Enter a whole number from 1 to ${paddleNumberMax}.`)
+  throw new FieldError(field, t`Enter a whole number from 1 to ${paddleNumberMax}.`)
 }
 
 /** Rethrows a refusal, under the field that it concerns if there is one. */

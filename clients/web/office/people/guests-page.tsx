@@ -29,6 +29,7 @@ import { paddleStatusWords } from '../paddle-changes.ts'
 import { type Guest, GuestActions, holderOf } from './paddle-actions.tsx'
 import { describeSeat, describeStatus, readWantedText } from './people-list.tsx'
 import { AddButtons, type Dialogs, DuplicatesButton, MailHint, useDialogs } from './person-actions.tsx'
+import { SwapPaddlesButton } from './swap-paddles.tsx'
 
 /** Waiting requests come first. */
 async function loadGuests({ http }: App, saleId: SaleId, hasPeople: boolean): Promise<Guest[]> {
@@ -86,6 +87,7 @@ function Guests({ sale, reloadSale }: { readonly sale: SaleBody; reloadSale(): P
         />
         <div class="actions">
           <LinkButton saleId={sale.id} onClosed={list.reload} />
+          <SwapPaddlesButton sale={sale} onChanged={list.reload} />
           {hasGuestTerms && <DuplicatesButton dialogs={dialogs} />}
           <ActionButton label={t`Refresh`} onPress={list.reload} />
         </div>

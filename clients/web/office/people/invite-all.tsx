@@ -14,6 +14,7 @@ import { Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { Name } from '../../staff/parts.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
+import { InvitationWords } from './invitation-words.tsx'
 
 export const canInvite = ({ email, blocked }: PersonBody): boolean => email !== undefined && !blocked
 
@@ -63,6 +64,7 @@ export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element 
         )}
       </Loaded>
       {sale?.practice && <p>{t`In a practice sale, only staff get e-mail.`}</p>}
+      {sale !== undefined && handled.value === 0 && <InvitationWords sale={sale} />}
       {guests.length > 0 && !isDone && (
         <Form submit={t`Send invitations`} onSubmit={inviteAll}>
           <QuotaWarning of="noticesLeft" count={() => guests.length} />

@@ -122,6 +122,7 @@ const special: Readonly<Record<string, Describe>> = {
   correctPurchase: withBody({ price: 900 }),
   makeOffer: on((scene) => scene.unsoldLot(), { bidderId: 'buyer' }),
   relistAuction: on((scene) => scene.unsoldLot(), { durationMs: 60_000 }),
+  swapPaddles: withBody({ paddle: 1, withPaddle: 2, dryRun: true }),
   linkPeople: withBody({ bidderId: 'rival', withId: 'buyer', dryRun: true }),
   hideSale: withBody({ hidden: false }),
   moveLots: async (scene) => ({ body: { to: await scene.emptySale() } }),

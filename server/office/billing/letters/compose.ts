@@ -1,7 +1,12 @@
 /** Writes a reminder or a thank-you letter for one addressee. The preview, the e-mail and the printed letter all come from here. */
 import { isolate, type MailBlock, type MailDraft } from '../../../../lib/mail/layout.ts'
 import type { Block, Sheet } from '../../../../lib/pdf/index.ts'
-import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
+import {
+  fillWording,
+  hasGreeting,
+  type LetterKind,
+  splitParagraphs,
+} from '../../../../protocol/billing/letter-terms.ts'
 import { formatMoney } from '../../../../protocol/local-formats.ts'
 import type { Stationery } from '../documents/stationery.ts'
 import type { Addressee } from './addressees.ts'
@@ -14,12 +19,6 @@ export interface Mailing {
   /** Default: the standard words. */
   readonly wording?: { readonly subject: string; readonly text: string } | undefined
 }
-
-export const splitParagraphs = (text: string): string[] =>
-  text
-    .replace(/\r\n?/g, '\n')
-    .trim()
-    .split(/\n\s*\n/)
 
 /** The first block is the greeting, unless the organiser's own words name the reader. */
 export function composeLetter(
@@ -35,14 +34,11 @@ export function composeLetter(
     sale: isolate(mailing.saleTitle),
     amount: formatMoney(to.amount, currency, language),
   }
-  const fill = (pattern: string): string =>
-    pattern.replace(/\{(name|sale|amount)\}/g, (_, name: keyof typeof fields) => fields[name])
-  const isGreeted = text.includes('{name}') || /^\s*(dear|hello|hi|hola|querid\S+|estimad\S+)[ ,]/i.test(text)
   return {
-    subject: fill(subject),
+    subject: fillWording(subject, fields),
     blocks: [
-      ...(isGreeted || fields.name === '' ? [] : [greeting(fields.name)]),
-      ...splitParagraphs(fill(text)),
+      ...(hasGreeting(text) || fields.name === '' ? [] : [greeting(fields.name)]),
+      ...splitParagraphs(fillWording(text, fields)),
       ...(mailing.kind === 'reminder' ? askForPayment(paper, mailing, to) : listGifts(paper, mailing, to)),
       ...(issuer.email === undefined ? [] : [words.mail.questions(issuer.email)]),
     ],

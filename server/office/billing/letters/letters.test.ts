@@ -453,3 +453,33 @@ it('LETTER3: thanking all donors reads the catalogue as often for twelve as for 
   read.mockRestore()
   expect(counts).toEqual([2, 2])
 })
+
+it("GUEST11 an invitation carries the organiser's words as text, until they are reset", async () => {
+  const { addGuest, path } = await openGala()
+  const [ana, bea] = [await addGuest(), await addGuest()]
+  const invite = ({ bidderId }: typeof ana) =>
+    operate(`/buyers/${bidderId}/invitation`, { saleId: path.slice(7) })
+  const words = `${path}/letters/invitation`
+  expect((await ask(words, { subject: 'Come', text: 'Bring {amount}' }, 'PUT')).status).toBe(400)
+  const wording = { subject: 'Join us at {sale}', text: 'Dear {name},\n\n<b>Black tie</b> & $& dancing.' }
+  await operate(words, wording, 'PUT')
+  expect(await operate(words)).toMatchObject({ ...wording, standard: false })
+  await invite(ana)
+  const { html, text } = await ana.next(/^Join us at Gala$/)
+  expect(text).toMatch(/^Dear Ana \d+,\s+<b>Black tie<\/b> & \$& dancing\.\s+Your paddle number is 1\./)
+  expect(html).not.toContain('<b>')
+  expect(text).not.toContain('Save a card')
+  await operate(words, undefined, 'DELETE')
+  await invite(bea)
+  expect((await bea.next(/^You are invited to Gala$/)).text).not.toContain('Black tie')
+})
+
+it('GUEST9 both guests are told their new numbers after a swap', async () => {
+  const { addGuest, path } = await openGala()
+  const [ana, bea] = [await addGuest(), await addGuest()]
+  await operate(`/buyers/${ana.bidderId}/invitation`, { saleId: path.slice(7) })
+  const { id } = await operate(`${path}/donations`, { paddle: 1, amount: 5_000 })
+  await operate(`${path}/paddles/swap`, { paddle: 1, withPaddle: 2, move: [id] })
+  expect((await ana.next(/paddle number in Gala has changed/)).text).toContain('Your paddle number is 2.')
+  expect((await bea.next(/paddle number in Gala has changed/)).text).toContain('Your paddle number is 1.')
+})

@@ -1,7 +1,9 @@
 /** Writes receipts, winners' messages, announcements, reminders and thanks. It runs at delivery, so nothing outdated is sent. */
+
 import { sumBy } from 'es-toolkit'
 import { isolate, nameMail } from '../../../../lib/mail/layout.ts'
 import type { MailAttachment } from '../../../../lib/mail/mailer.ts'
+import { splitParagraphs } from '../../../../protocol/billing/letter-terms.ts'
 import { formatMoney } from '../../../../protocol/local-formats.ts'
 import type { MailNotice } from '../../../../protocol/mail.ts'
 import { isLetterMail } from '../../../../protocol/mail-kinds.ts'
@@ -17,7 +19,7 @@ import { type Receipt, readReceipt } from '../documents/receipts.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { findInvoice, type Reader, readIssuer } from '../invoice-reader.ts'
 import { readAddressees, readMailedDonor } from './addressees.ts'
-import { composeLetter, splitParagraphs } from './compose.ts'
+import { composeLetter } from './compose.ts'
 import { letterWords } from './words.ts'
 
 /** Returns `undefined` if there is nothing to send any more, as for a reminder of a bill that is paid now. */

@@ -38,6 +38,7 @@ import { noteSent } from '../note-sent.ts'
 import { readAddressees } from './addressees.ts'
 import { composeLetter, composePrintedLetter, type Mailing } from './compose.ts'
 import { readDonorCredit } from './donor-credit.ts'
+import { isInvitation, refuseAmount, showInvitation } from './invitation.ts'
 import { letterWords } from './words.ts'
 
 interface Context {
@@ -59,13 +60,15 @@ const noRecipient = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'this letter has no such recipient' })
 
 async function findRefusal(call: Call): Promise<HttpAnswer | undefined> {
-  if (await isFeatureOn(call.cluster, 'whole_gala')) return undefined
+  if (await isFeatureOn(call.cluster, isInvitation(call) ? 'moved_dates' : 'whole_gala')) return undefined
   return refuse('letters need a feature that is not enabled yet: run `martillo house configure --upgrade`')
 }
 
 export function letterHandlers(context: Context) {
   return {
-    showLetter: async (call, _, book) => (await findRefusal(call)) ?? show(context, call, book),
+    showLetter: async (call, _, book) =>
+      (await findRefusal(call)) ??
+      (isInvitation(call) ? showInvitation(call, book) : show(context, call, book)),
     setLetter: async (call, body, book) => (await findRefusal(call)) ?? save(call, book, body),
     resetLetter: async (call, _, book) => (await findRefusal(call)) ?? save(call, book),
     previewLetter: async (call, _, book) => (await findRefusal(call)) ?? preview(context, call, book),
@@ -134,8 +137,10 @@ async function save(
   book: BillingBookView,
   wording?: HttpBodyOf<'setLetter'>,
 ): Promise<HttpAnswer> {
+  const refusal = wording && isInvitation(call) ? refuseAmount(wording) : undefined
+  if (refusal !== undefined) return refusal
   const reply = await sendToBook(call, book, 'set_letter', {
-    kind: readKind(call),
+    kind: isInvitation(call) ? 'invitation' : readKind(call),
     ...(wording && { wording }),
   })
   return reply.ok ? { status: 204, headers: {}, body: '' } : rejectionAnswer(reply)

@@ -11,6 +11,8 @@ import { lot, saleId } from '../../testing/room.ts'
 import { terms } from '../../testing/sale.ts'
 import { violationsOf } from '../../violations.ts'
 import { listCharges } from './move-charges.ts'
+import { listStaffEntries } from './staff-entries.ts'
+import { findSwapped } from './swap-paddles.ts'
 
 const guests = ['ann', 'bob', 'eve', 'gus', 'ida']
 const auctionId = lot('1') as AuctionId
@@ -25,11 +27,12 @@ function checkParties(room: BillingRoom, where: string): void {
   }
 }
 
-/** Returns how often bids changed hands. */
-function play(seed: number): number {
+/** Returns how often bids changed hands. With `swaps`, it counts the entries of staff that were moved. */
+function play(seed: number, swaps = false): number {
   const random = new Random(seed)
   const room = new BillingRoom(random.pick([{}, { mode: 'silent' }, { mode: 'live' }] as const))
   const events: StreamEvent[] = []
+  let swapped = 0
   const send = (type: string, fields: object = {}, by = 'sam') => {
     const command = {
       type,
@@ -59,25 +62,43 @@ function play(seed: number): number {
     const [bidderId, intoId, paddle] = [random.pick(guests), random.pick(guests), random.below(5)]
     const bid = () => send('place_bid', { amount, kind: random.pick(['max', 'exact']) }, bidderId)
     const unlink = () => send('unlink_paddle', { bidderId })
+    const swap = () => {
+      const numbers = { paddle, withPaddle: 1 + random.below(4) }
+      const pair = findSwapped(room.book(), numbers)
+      const entries = pair ? listStaffEntries(room.state, room.book(), pair, room.atMs) : []
+      const move = entries.filter(({ obstacle }) => !obstacle && random.chance(0.8)).map(({ id }) => id)
+      send('swap_paddles', { ...numbers, move })
+      if (pair?.[0].number !== paddle) swapped += move.length
+    }
+    const floorBid = () => send('place_floor_bid', { amount, paddle })
     if (status !== 'open' && random.chance(0.2)) send(status === 'scheduled' ? 'open_lot' : 'reopen_lot')
     random.pick([
       ...[bid, bid, bid, bid, bid, unlink, unlink],
       () => send('link_paddles', { bidderId, intoId, ...(random.chance(0.15) && { isMerge: true }) }),
       () => send(random.pick(['retract_bid', 'remove_bids', 'close_auction']), { bidderId }),
-      () => send('place_floor_bid', { amount, paddle }),
+      floorBid,
       () => send('enter_written_bid', { amount, paddle, kind: 'written' }),
       () => send(random.pick(['withdraw_bid', 'donate']), { amount, again: true }, bidderId),
+      ...(swaps
+        ? [swap, swap, swap, floorBid, floorBid, () => send('donate', { amount, paddle, again: true })]
+        : []),
     ])()
     if (random.chance(0.03)) room.check()
   }
   room.check()
   const recorded = events.find((one): one is TermsRecorded => one.type === 'terms_recorded')
   expect(replayAuction(recorded as TermsRecorded, events), `seed ${seed}`).toMatchObject({ ok: true })
-  return events.filter((one) => 'movedTo' in one).length
+  return swaps ? swapped : events.filter((one) => 'movedTo' in one).length
 }
 
 it('COUPLE2 a party has one bid on a lot and one bill, after restarts too, and the ledger replays every price', () => {
   let moves = 0
   for (let seed = 1; seed <= Number(process.env['MARTILLO_CASES'] ?? 20); seed++) moves += play(seed)
+  expect(moves).toBeGreaterThan(10)
+})
+
+it('GUEST9 swapped paddles keep the books and the ledger right, among links and corrections', () => {
+  let moves = 0
+  for (let seed = 1; seed <= Number(process.env['MARTILLO_CASES'] ?? 12); seed++) moves += play(seed, true)
   expect(moves).toBeGreaterThan(10)
 })

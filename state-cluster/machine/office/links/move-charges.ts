@@ -18,7 +18,7 @@ import { applyChanges, findMovedCharges } from '../billing/resale/corrections.ts
 
 export type Charge = Purchase | InvoiceLineAdded
 
-const isPurchase = (charge: Charge): charge is Purchase => 'via' in charge
+export const isPurchase = (charge: Charge): charge is Purchase => 'via' in charge
 
 export const isInvoiced = (book: Book, { id }: Charge): boolean => invoicesOf(book).placements.has(id)
 

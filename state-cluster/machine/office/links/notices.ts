@@ -1,4 +1,4 @@
-/** Tells the people on a paddle that somebody has joined or left it. Source: docs/reference/spec.md RECORD3. */
+/** Tells the people on a paddle that somebody has joined or left it, or that it was swapped. Source: docs/reference/spec.md RECORD3, GUEST9. */
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
@@ -7,6 +7,7 @@ declare module '../../core/domain.ts' {
   interface OutboxKinds {
     readonly PADDLE_SHARED: true
     readonly PADDLE_UNSHARED: true
+    readonly PADDLE_SWAPPED: true
   }
 }
 
@@ -15,6 +16,7 @@ const always = { isReplaceable: false, isDroppable: false }
 export const linkOutboxKinds = {
   PADDLE_SHARED: { code: 544, ...always },
   PADDLE_UNSHARED: { code: 545, ...always },
+  PADDLE_SWAPPED: { code: 546, ...always },
 }
 
 export function tellParty(

@@ -1,15 +1,18 @@
-/** The reads of links. A preview uses public bids only. */
-import { count, flag, id, list, message, optional, record, text } from '../../../../lib/wire/codec.ts'
+/** The reads of links and swaps. A preview uses public bids only. */
+import { count, flag, id, list, message, optional, record, text, word } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { paddleView, paddleViewCodec } from '../../engine/auctions/sales/view.ts'
+import { listArrivals } from '../billing/guests/arrivals.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
 import { invoicesOf } from '../billing/invoices/invoice.ts'
 import { listSharers } from '../billing/shared-bills.ts'
 import { countPublicBidders, listOpenLots } from './link-paddles.ts'
 import { isSettling, listCharges } from './move-charges.ts'
+import { listStaffEntries, type StaffEntry } from './staff-entries.ts'
+import { findSwapped, swappedNumbers } from './swap-paddles.ts'
 
 const linkPreview = readOfGroup({
   code: 544,
@@ -133,4 +136,62 @@ const billedPayers = readOfGroup({
   },
 })
 
-export const linkReads = { billedPayers, linkStakes, paddleHolder, linkPreview }
+function nameEntry(entry: StaffEntry): { readonly title: string; readonly lot?: string } {
+  if (entry.kind === 'pledge') {
+    const { description, quantity = 1 } = entry.line
+    return { title: quantity > 1 ? `${quantity} × ${description}` : description }
+  }
+  const { auctionId, title } =
+    entry.kind === 'bid' ? { auctionId: entry.auction.id, title: entry.auction.terms.title } : entry.purchase
+  return { title, lot: lotOfId(auctionId)?.number ?? '' }
+}
+
+/** The holders of two numbers, and what staff have entered under them. */
+const swapPreview = readOfGroup({
+  code: 548,
+  args: record('swap preview', { bookId, ...swappedNumbers }),
+  answer: optional(
+    message('swap preview', {
+      bidderId: id<SubjectId>(),
+      withId: id<SubjectId>(),
+      entries: list(
+        message('entry of staff', {
+          id: text(),
+          kind: word({ purchase: 1, pledge: 2, bid: 3 }),
+          paddle: count,
+          title: text(),
+          lot: optional(text()),
+          amount: count,
+          isSinceArrival: flag,
+          obstacle: optional(word({ paid: 1, running: 2 })),
+        }),
+      ),
+    }),
+  ),
+  scope: ofBook,
+  run({ state }, { bookId, ...numbers }) {
+    const book = state.books.get(bookId)
+    const pair = findSwapped(book, numbers)
+    if (book === undefined || pair === undefined) return undefined
+    const arrivals = listArrivals(book)
+      .filter(({ guestId }) => pair.some((paddle) => book.paddleOf(guestId)?.main === paddle))
+      .map(({ atMs }) => atMs)
+    const sinceMs = arrivals.length === 0 ? 0 : Math.min(...arrivals)
+    const entries = listStaffEntries(state, book, pair, state.group.lastAtMs).map((entry) => {
+      const { amount, atMs = sinceMs, from, id, kind, obstacle } = entry
+      const isSinceArrival = atMs >= sinceMs
+      return {
+        id,
+        kind,
+        paddle: from.number,
+        ...nameEntry(entry),
+        amount,
+        isSinceArrival,
+        ...(obstacle && { obstacle }),
+      }
+    })
+    return { bidderId: pair[0].bidderId, withId: pair[1].bidderId, entries }
+  },
+})
+
+export const linkReads = { billedPayers, linkStakes, paddleHolder, linkPreview, swapPreview }

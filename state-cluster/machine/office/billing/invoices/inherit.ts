@@ -34,6 +34,10 @@ const moves: BookPart<Moves> = {
 export const isExemptOn = (book: Book, auctionId: AuctionId, bidderId: SubjectId): boolean =>
   book.part(moves).exemptions.get(bidderId)?.get(auctionId) ?? isTaxExempt(book, bidderId)
 
+/** Whether a merge or a link brought this purchase from another bill. */
+export const wasMoved = (book: Book, { id }: Pick<Purchase, 'id'>): boolean =>
+  book.part(moves).purchaseIds.has(id)
+
 export const hasOtherExemption = (book: Book, bidderId: SubjectId, isExempt: boolean): boolean =>
   [...(book.part(moves).exemptions.get(bidderId)?.values() ?? [])].includes(!isExempt)
 
@@ -68,7 +72,7 @@ function findPredecessor(book: Book, line: Line): Invoice | undefined {
     const isSameDebt =
       later.type === 'invoice_line_added' ||
       (later.via !== 'relisting' && earlier.payerId === later.payerId) ||
-      book.part(moves).purchaseIds.has(later.id)
+      wasMoved(book, later)
     if (!isSameDebt) return undefined
     const invoice = placements.get(earlier.id)?.invoice
     if (invoice !== undefined) return invoice

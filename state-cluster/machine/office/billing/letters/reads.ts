@@ -24,13 +24,13 @@ import { bookId, ofBook, recordId } from '../ids.ts'
 import { fundsOf } from '../invoices/funds.ts'
 import { type Account, freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
-import { findLetter, letterKind, wording } from './records.ts'
+import { findLetter, wordedKind, wording } from './records.ts'
 
 const accountsPerPage = 200
 
 const letter = readOfGroup({
   code: 640,
-  args: record('letter', { bookId, kind: letterKind }),
+  args: record('letter', { bookId, kind: wordedKind }),
   answer: message('letter', {
     wording: optional(wording),
     queuedAtMs: list(pair(id<SubjectId>(), count)),

@@ -11,9 +11,9 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import {
-  type LetterKind,
   letterTextLengthMax,
   recipientsPerMailing,
+  type WordedKind,
 } from '../../../../../protocol/billing/letter-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ByType } from '../../../core/command.ts'
@@ -22,7 +22,10 @@ import type { Book, BookPart } from '../book.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
-export const letterKind = word({ reminder: 1, buyers: 2, donors: 3 })
+const letterCodes = { reminder: 1, buyers: 2, donors: 3 }
+export const letterKind = word(letterCodes)
+/** `invitation` needs the feature `moved_dates`. */
+export const wordedKind = word({ ...letterCodes, invitation: 4 })
 /** The protocol counts characters, and one character can be two UTF-16 units. */
 const words = text(2 * letterTextLengthMax)
 export const wording = record('wording', { subject: words, text: words })
@@ -30,14 +33,14 @@ export type Wording = ValueOf<typeof wording>
 
 const by = id<SubjectId>()
 /** Without `wording`, each reader gets the standard words in their own language. */
-export const letter = { kind: letterKind, wording: optional(wording) }
+export const letter = { kind: wordedKind, wording: optional(wording) }
 /** A donor of lots has no account, and is named by the id of one of these lots. */
 export const recipients = list(id<SubjectId>(), recipientsPerMailing)
 
 export const lettersCounted = accepted('letters_counted', 640, { queued: count })
 
 export const letterSet = bookEvent('letter_set', 640, { by, ...letter })
-export const lettersQueued = bookEvent('letters_queued', 641, { by, ...letter, recipients })
+export const lettersQueued = bookEvent('letters_queued', 641, { by, ...letter, kind: letterKind, recipients })
 export const announcementQueued = bookEvent('announcement_queued', 642, { by, wording })
 export const winsAnnounced = bookEvent('wins_announced', 643, { title: text(), purchaseIds: list(recordId) })
 
@@ -66,8 +69,13 @@ interface Letter {
 
 const createLetter = (): Letter => ({ wording: undefined, queuedAtMs: new Map() })
 
-const letters: BookPart<Record<LetterKind, Letter>> = {
-  create: () => ({ reminder: createLetter(), buyers: createLetter(), donors: createLetter() }),
+const letters: BookPart<Record<WordedKind, Letter>> = {
+  create: () => ({
+    reminder: createLetter(),
+    buyers: createLetter(),
+    donors: createLetter(),
+    invitation: createLetter(),
+  }),
   fold(part, event) {
     if (event.type === 'giving_cleared') Object.assign(part, letters.create())
     else if (event.type === 'letter_set') part[event.kind].wording = event.wording
@@ -76,4 +84,4 @@ const letters: BookPart<Record<LetterKind, Letter>> = {
   },
 }
 
-export const findLetter = (book: Book, kind: LetterKind): Letter => book.part(letters)[kind]
+export const findLetter = (book: Book, kind: WordedKind): Letter => book.part(letters)[kind]

@@ -55,7 +55,7 @@ export function queueLetters(
 }
 
 const setLetterCommand = declareBookCommand('set_letter', 640, letter).as({
-  feature: 'whole_gala',
+  feature: ({ kind }) => (kind === 'invitation' ? 'moved_dates' : 'whole_gala'),
   run(context, command) {
     const { kind, subject: by, wording } = command
     return withStaffBook(context, command, (book) => {

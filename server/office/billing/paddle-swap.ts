@@ -1,0 +1,63 @@
+/** Swaps the paddles of two guests, and previews what could move with them. Source: docs/reference/spec.md GUEST9. */
+import type { SwapBody } from '../../../protocol/billing/links.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { type BillingBookView, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { may } from '../../engine/access/policy.ts'
+import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'
+import { jsonAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import type { Call, Handlers } from '../../engine/http/route.ts'
+import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { sendToBook } from './find-book.ts'
+import { withNewInvoices } from './paddle-links.ts'
+
+type Swap = HttpBodyOf<'swapPaddles'>
+
+const readPreview = ({ cluster }: Call, { id: bookId }: BillingBookView, { paddle, withPaddle }: Swap) =>
+  cluster.read(reads.swapPreview, { bookId, paddle, withPaddle })
+
+/** Whoever may not move the staff's entries must not leave them with the wrong guest either. */
+export async function refuseSwap(call: Call, swap: Swap, book: BillingBookView): Promise<Verdict> {
+  if (may(call.identity, 'purchases.correct', book) || !(await isFeatureOn(call.cluster, 'moved_dates')))
+    return undefined
+  const { entries = [] } = (await readPreview(call, book, swap)) ?? {}
+  return swap.move.length > 0 || entries.some(({ isSinceArrival }) => isSinceArrival)
+    ? refuseStaff('staff have entered bids or pledges under these numbers: ask a manager of the sale')
+    : undefined
+}
+
+const explain = (reply: Rejected): HttpAnswer =>
+  rejectionAnswer(reply, {
+    details: {
+      terms_invalid: 'choose two different paddles',
+      not_admitted:
+        reply.field === 'paddle'
+          ? 'nobody in this sale has one of these numbers'
+          : 'a guest who would get an entry needs an approved paddle',
+      state_changed:
+        reply.field === 'bid'
+          ? 'a lot would not take the bid from the other guest: leave that bid out, and remove it afterwards'
+          : 'an entry has changed, or cannot move: preview the swap again',
+      over_limit: 'one of the guests would exceed their limit: raise it first',
+    },
+  })
+
+export function swapHandlers(context: Parameters<typeof withNewInvoices>[0]) {
+  return {
+    async swapPaddles(call, swap, book) {
+      if (!(await isFeatureOn(call.cluster, 'moved_dates'))) return featureOffAnswer('moved_dates')
+      const { dryRun, ...fields } = swap
+      if (swap.paddle === swap.withPaddle) return explain({ ok: false, code: 'terms_invalid' })
+      let preview = await readPreview(call, book, swap)
+      if (preview !== undefined && !dryRun) {
+        const send = () => sendToBook(call, book, 'swap_paddles', fields)
+        const reply = await withNewInvoices(context, call, book.id, [preview.bidderId, preview.withId], send)
+        if (!reply.ok) return explain(reply)
+        preview = await readPreview(call, book, swap)
+      }
+      if (preview === undefined) return explain({ ok: false, code: 'not_admitted', field: 'paddle' })
+      const entries = may(call.identity, 'purchases.correct', book) ? preview.entries : []
+      return jsonAnswer(200, { ...preview, entries } satisfies SwapBody)
+    },
+  } satisfies Partial<Handlers>
+}
