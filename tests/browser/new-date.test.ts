@@ -49,7 +49,7 @@ async function openGala() {
   const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
   await ann.enterSale(id)
   await ann.placeBid({ auctionId: lotIdOf(id, '1'), amount: 10_000 })
-  await http.send('POST', '/people', { name: 'Bob Brown', saleId: id, paddle: 2 })
+  await http.send('POST', '/people', { name: 'Bob Brown', saleId: id, paddle: 2, allowDuplicate: true })
   const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce' })
   page.on('pageerror', (error) => pageErrors.push(String(error)))
   await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
