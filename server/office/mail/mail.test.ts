@@ -650,6 +650,18 @@ it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and 
   expect([ana.subjects().length, listed.subjects()]).toEqual([4, []])
 })
 
+it('DATE4: a bidder is told of a close that is moved back', async () => {
+  const ana = await addPerson()
+  const { lot, sale } = await openSale([ana])
+  await ana.bid(lot, 1_000)
+  const [from, to] = [Date.UTC(2041, 0, 15, 11), Date.UTC(2040, 1, 20, 11)]
+  await operate(sale, { closesAt: from, reason: 'Snow' }, 'PATCH')
+  await operate(`${sale}/move`, { from, to, reason: 'The wrong year' })
+  const { text } = await ana.next(/Vase 1/)
+  expect(text).toMatch(/Closes: .*Feb 20/)
+  expect(text).toContain('The wrong year')
+})
+
 it('UNDO6: both partners hear of a new price', async () => {
   const [ana, partner] = [await addPerson(), await addPerson()]
   const { lot, sale } = await openSale([ana, partner])

@@ -43,7 +43,11 @@ export interface Lot {
   readonly section?: string
   readonly lotFee?: number
   readonly allocations?: readonly unknown[]
-  readonly corrections?: readonly { readonly atMs: number; readonly reason?: string }[]
+  readonly corrections?: readonly {
+    readonly atMs: number
+    readonly fields?: readonly string[]
+    readonly reason?: string
+  }[]
 }
 
 /** A lot, and the reader's own position in it. */

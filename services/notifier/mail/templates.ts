@@ -343,9 +343,14 @@ function writeAboutLots(
   if (news.kind === 'LOT_CORRECTED') {
     const { auction: lot, you } = news.own
     const reason = lot.corrections?.at(-1)?.reason
+    // This message also stands for earlier corrections, so any of them may have moved the close.
+    const isRetimed = lot.corrections?.some(({ fields }) => fields?.includes('durationMs'))
     return about(lot, words.corrected, [
       words.readCorrection,
-      listLot(lot, reason === undefined ? [] : [words.reason(isolate(reason))]),
+      listLot(lot, [
+        ...(isRetimed ? describeBidding(lot, findTimeZone(lot), language) : []),
+        ...(reason === undefined ? [] : [words.reason(isolate(reason))]),
+      ]),
       ...(you.corrected?.mayWithdraw ? [words.mayWithdraw] : []),
       ...(you.corrected?.isVoid ? [words.isVoid] : []),
     ])
