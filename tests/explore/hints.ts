@@ -131,6 +131,10 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   copySale({ body }, { random }) {
     for (const name of ['opensAt', 'closesAt']) if (random.chance(0.8)) delete body[name]
   },
+  moveSale: set('body', ({ random }) => {
+    const from = Date.now()
+    return { from, to: from + random.pick([-28, -1, 1, 28, 200]) * 86_400_000 }
+  }),
   moveLots(draft, values) {
     asOwner(draft, values)
     draft.body.to = values.recallAnywhere('sale')

@@ -148,6 +148,7 @@ export class StoryValues extends Values {
     const named = /^\/(purchases|invoices)|\/(offers|second)$/.test(path) ? other : guest
     const lotNumber = (): string => this.lot?.id.split(':')[1] ?? '1'
     const earlierDay = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10)
+    const [isNewDate, fromMs] = [path === '/sales/:id/move', Date.UTC(2030, 0, 1)]
     const isRefund = path.endsWith('/refunds')
     return {
       amount: () => this.#drawAmount(),
@@ -161,14 +162,17 @@ export class StoryValues extends Values {
       move: () =>
         random.chance(0.3) ? [] : [random.pick([this.purchase?.id, this.recall('donation')]) ?? 'none'],
       duplicateId: () => this.#findPerson(other),
-      from: () => findNumber(guest),
+      from: () => (isNewDate ? fromMs : findNumber(guest)),
       into: () => findNumber(other),
       subject: () =>
         path.includes('/letters/') ? 'A letter' : cast.findId(random.pick([guest, this.#move.colleague])),
       jobs: () => random.pick([[], ['manager'], ['manager'], ['cashier'], ['door']]),
       roles: () => ['bidder'],
       saleId: () => this.#saleId,
-      to: () => cast.findId(sale === 'gala' ? 'spring' : 'gala'),
+      to: () =>
+        isNewDate
+          ? fromMs + random.pick([-1, 1, 28]) * 86_400_000
+          : cast.findId(sale === 'gala' ? 'spring' : 'gala'),
       // A card that a cashier records is from the house's own terminal, which no story has.
       method: () => random.pick(isRefund ? ['card', 'card', 'cash'] : ['cash', 'cheque', 'transfer']),
       receivedOn: () => earlierDay,
