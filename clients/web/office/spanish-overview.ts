@@ -41,6 +41,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'Approve guests': 'Aprobar invitados',
   'Enter written bids': 'Anota las pujas por escrito',
   'The desk also runs the sale on the day.': 'La mesa también dirige el remate ese día.',
+  'To save a backup file now, go to Administration.':
+    'Para guardar ahora un archivo de copia, ve a Administración.',
+  'Bidding is open, but nobody has a paddle yet. Import a list, or put up the poster from Print.':
+    'Ya se puede pujar, pero nadie tiene paleta todavía. Importa una lista o cuelga el cartel de Imprimir.',
   'Add guests': 'Añadir invitados',
   'Give your staff their jobs': 'Asigna funciones al personal',
   'Each person sees only the pages of their job.': 'Cada persona ve solo las páginas de su función.',

@@ -125,7 +125,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Paddle to keep': 'Paleta que se conserva',
   'Paid out': 'Abonado',
   Payouts: 'Pagos al consignante',
-  'Premium, tax and fees are added.': 'Se suman la comisión, los impuestos y los cargos.',
+  'The sale’s charges, if it has any, are added.': 'Se añaden los cargos del remate, si los tiene.',
   Purchases: 'Compras',
   'Purchases moved to paddle {0}: {1}.': 'Compras pasadas a la paleta {0}: {1}.',
   Quantity: 'Cantidad',

@@ -132,7 +132,7 @@ function UnderbidderForm({
         label={t`Price to offer`}
         name="price"
         value={price}
-        hint={t`Premium, tax and fees are added.`}
+        hint={t`The sale’s charges, if it has any, are added.`}
       />
       {isLive(purchase) && (
         <p class="hint">{t`The first purchase is cancelled only when the offer is accepted.`}</p>
@@ -171,7 +171,7 @@ export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps
         hint={
           isBelowReserve()
             ? t`This is below the reserve of ${money(reserve ?? 0, sale.currency)}.`
-            : t`Premium, tax and fees are added.`
+            : t`The sale’s charges, if it has any, are added.`
         }
       />
     </OfferForm>

@@ -159,6 +159,21 @@ function RunSteps(props: CatalogueProps): JSX.Element {
     waiting,
     sale.pausedAt !== undefined && t`Bidding is paused. Each lot keeps the time that it had left.`,
   ]
+  // A sale is often published long before its guests are added.
+  if (sale.paddles === 0)
+    return (
+      <Step
+        title={t`Add and invite guests`}
+        text={t`Bidding is open, but nobody has a paddle yet. Import a list, or put up the poster from Print.`}
+      >
+        <Go to={routeToSalePage(id, 'guests')} label={t`Add guests`} isPrimary />
+        {sale.mode === 'live' ? (
+          <Go to={{ page: 'desk', id }} label={t`Desk`} />
+        ) : (
+          <TimeControls {...props} onlyExtends />
+        )}
+      </Step>
+    )
   return (
     <Step title={t`Follow the bidding`} text={text.filter(Boolean).join(' ')}>
       {sale.mode === 'live' ? (

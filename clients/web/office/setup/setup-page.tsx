@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import { listStripePermissions } from '../../../../protocol/stripe-permissions.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
@@ -22,6 +23,9 @@ export function SetupPage(): JSX.Element {
             <MailSetup status={mail} reload={setup.reload} />
             <CardsSetup status={cards} reload={setup.reload} />
             <BackupSetup status={backup} reload={setup.reload} />
+            <p class="hint">
+              <a href={hashOf({ page: 'house' })}>{t`To save a backup file now, go to Administration.`}</a>
+            </p>
           </>
         )}
       </Loaded>
