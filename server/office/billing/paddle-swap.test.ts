@@ -1,4 +1,5 @@
 /** Swapping two guests' paddles, over HTTP and three Raft groups. */
+import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SwapBody } from '../../../protocol/billing/links.ts'
 import { Venue } from '../people/identity/testing/venue.ts'
@@ -119,4 +120,13 @@ test('GUEST9 a door volunteer swaps numbers only until staff have entered someth
   expect(await ann.readOwed()).toBe(1_000)
   await pledge(12, 2_000)
   for (const dryRun of [true, false]) expect((await ask({ dryRun }, door)).status).toBe(403)
+})
+
+test('GUEST9 a swap that is sent again under its key happens once', async () => {
+  const { bob, pledge, sale } = await openGala()
+  const body = { paddle: 12, withPaddle: 13, move: [(await pledge(12, 1_000)).id] }
+  const request = { token: venue.house.operatorToken, body, headers: { 'Idempotency-Key': randomUUID() } }
+  for (let time = 0; time < 2; time++)
+    expect((await venue.house.ask(`${sale}/paddles/swap`, request)).body).toMatchObject({ bidderId: bob.id })
+  expect(await bob.readOwed()).toBe(1_000)
 })

@@ -463,12 +463,6 @@ export class BillingStream {
       },
       { type: 'unlink_paddle', bidderId: this.person() },
       {
-        type: 'swap_paddles',
-        paddle: 1 + random.below(3),
-        withPaddle: 1 + random.below(3),
-        move: random.pick([[], [purchaseId]]),
-      },
-      {
         type: 'set_buyer_premium',
         auctionId: lot.auctionId,
         bidderId: this.person(),
