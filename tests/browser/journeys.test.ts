@@ -204,7 +204,10 @@ test.runIf(here)('a whole purchase by keyboard alone', async () => {
   await reach(page.getByRole('link', { name: 'Keys' }))
   // The last row does not exist until the focus comes near it.
   await reach(page.locator('[aria-posinset="1"] a'), '')
-  for (let row = 1; row < 25; row++) await page.keyboard.press('Tab')
+  for (let row = 2; row <= 25; row++) {
+    await page.locator(`[aria-posinset="${row}"] a`).first().waitFor({ state: 'attached' })
+    await page.keyboard.press('Tab')
+  }
   await page.keyboard.press('Enter')
   await sees(page, 'Copy link')
   await reach(page.locator('#bid-amount'), '150\n')

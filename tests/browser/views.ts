@@ -170,7 +170,7 @@ export async function furnish(house: House): Promise<Views> {
     ['sell', 'sell', 'Title', 'Título'],
     ['office', 'office', 'Your sold items', 'Nuevo remate'],
     ['new-sale', 'office/new-sale', 'More options', 'Más opciones'],
-    ['overview', `manage/${id}`, 'wait for approval: 1', 'esperan aprobación: 1'],
+    ['overview', `manage/${id}`, 'Follow the bidding', 'Sigue las pujas'],
     ['guests', `manage/${id}/guests`, 'Pending', 'Pendiente'],
     ...(await catalogueViews(abe, id)),
   ]
