@@ -7,12 +7,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Add a row': 'Añadir una fila',
   'All lots close at this time.': 'Todos los lotes cierran a esta hora.',
   'An auctioneer calls each lot, and takes bids from the room, by telephone and online.':
-    'Un martillero anuncia cada lote y recibe pujas de la sala, por teléfono y en línea.',
+    'Un subastador anuncia cada lote y recibe pujas de la sala, por teléfono y en línea.',
   'An increment is an amount, or a percentage such as 10%.':
     'Un incremento es un importe o un porcentaje, como 10%.',
   'Another row starts at this price.': 'Otra fila empieza en este precio.',
   'Bidders can leave absentee bids from when you publish. Each lot opens when the auctioneer calls it.':
-    'Los postores pueden dejar pujas por anticipado desde que publiques. Cada lote se abre cuando el martillero lo anuncia.',
+    'Los postores pueden dejar pujas por anticipado desde que publiques. Cada lote se abre cuando el subastador lo anuncia.',
   'Change the increments': 'Cambiar los incrementos',
   'Cover picture': 'Foto de portada',
   'Enter a public address that starts with https:// or http://.':

@@ -5,6 +5,7 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../../protocol/sale-staff.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
+import { organisation } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, TextField } from '../../base/ui/form.tsx'
@@ -47,7 +48,7 @@ function toRow(entry: HistoryEntry, currency: string) {
 
 export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const { http } = useApp()
-  const zone = useLoad(() => http.sale(saleId as SaleId)).data?.timeZone
+  const zone = useLoad(() => http.sale(saleId as SaleId)).data?.timeZone ?? organisation.value?.timeZone
   const history = useLoad(async () => {
     const pages = await allPages<string, SaleHistoryBody>((query) =>
       apiOf(http).listSaleHistory({ id: saleId, query }),
