@@ -3,11 +3,18 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { enterCard, findButton, findLink, toStripeSettings, waitForText } from '../support/journey.ts'
+import {
+  enterCard,
+  findButton,
+  findLink,
+  submitDialog,
+  toStripeSettings,
+  waitForText,
+} from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
-import { findingsOn, screens } from './views.ts'
+import { findingsOn, screens, tokenFor } from './views.ts'
 
 describe.runIf(hasChromium())('listed guests', () => {
   const dataDir = temporaryFolder()
@@ -124,5 +131,34 @@ describe.runIf(hasChromium())('listed guests', () => {
       ]),
     )
     expect(await http.send('POST', `/sales/${saleId}/charges`, {})).toMatchObject({ charged: 2 })
+  })
+
+  test('GUEST9 two guests who bid under one number, before and after a swap, stay apart', async () => {
+    const terms = { lot: '2', title: 'A vase', openingBid: 5_000, durationMs: 3_600_000 }
+    const { id: auctionId } = await http.createLot(saleId, terms)
+    const [ivy, jon] = [await tokenFor(house, 'ivy', 'bidder'), await tokenFor(house, 'jon', 'bidder')]
+    for (const [bidderId, number] of [
+      ['ivy', 21],
+      ['jon', 22],
+    ])
+      await http.send('POST', `/sales/${saleId}/paddles`, { bidderId, number, status: 'approved' })
+    await houseHttp(house.url, ivy).placeBid({ auctionId, amount: 6_000 })
+    await http.send('POST', `/sales/${saleId}/paddles/swap`, { paddle: 21, withPaddle: 22, move: [] })
+    await houseHttp(house.url, jon).placeBid({ auctionId, amount: 10_000 })
+
+    const phone = await open(`${house.url}/#/sign-in/${ivy}`)
+    await waitForText(phone, 'You are signed in.')
+    await phone.goto(`${house.url}/#/auction/${auctionId}`)
+    await phone.locator('#bids-title').scrollIntoViewIfNeeded()
+    await expect
+      .poll(() => phone.locator('.history-who').allTextContents(), { timeout: 60_000 })
+      .toEqual(['Paddle 21', 'You'])
+    expect(await phone.locator('main').textContent()).toMatch(/outbid/i)
+
+    await office.goto(`${house.url}/#/auction/${auctionId}`)
+    await press(office, 'Remove bids…')
+    await office.getByLabel('Whose bids').selectOption({ label: 'Paddle 21, leading' })
+    await submitDialog(office, { Reason: 'A slip' }, 'Remove the bids')
+    expect((await houseHttp(house.url, ivy).auction(auctionId)).you?.status).toBe('winning')
   })
 })

@@ -29,6 +29,8 @@ export interface HistoryBid {
   readonly highBidder: string
   readonly retracted?: true
   readonly repricedBy?: NonNullable<BidEntry['repricedBy']>
+  /** Somebody else placed it under an alias of the reader's, as happens after two paddles are swapped. */
+  readonly isNamesake?: true
 }
 
 export interface PendingBid {
@@ -91,7 +93,13 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
     case 'standing':
       // This standing is older than the one already known.
       if (action.seq < state.youSeq) return state
-      return withStanding({ ...state, youSeq: action.seq }, action.you)
+      return withStanding(
+        {
+          ...(action.seq === state.auction?.seq ? learnAlias(state, action.you) : state),
+          youSeq: action.seq,
+        },
+        action.you,
+      )
     case 'history':
       return afterHistory(state, action.bids, action.hasEarlier)
     case 'history_removed':
@@ -124,7 +132,14 @@ function learnAlias(state: LotState, you: Standing | undefined): LotState {
   const { alias, ...rest } = state
   const { allocations, highBidder, price } = state.auction ?? {}
   if (you === undefined || highBidder == null || allocations) return state
-  if (you.status !== 'winning' && you.status !== 'won') return alias === highBidder ? rest : state
+  if (you.status !== 'winning' && you.status !== 'won') {
+    if (alias !== highBidder) return state
+    const leading = state.history.findLast(({ bidder }) => bidder === alias)
+    return {
+      ...rest,
+      history: state.history.map((bid) => (bid === leading ? { ...bid, isNamesake: true } : bid)),
+    }
+  }
   // A partner has raised the maximum that this page knew.
   const isRaised = state.auction?.format === 'english' && (state.you.maxBid ?? 0) < (price ?? 0)
   return { ...state, alias: highBidder, ...(isRaised && { you }) }
@@ -199,9 +214,17 @@ function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
 function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = state.hasEarlier): LotState {
   // A page of the withdrawn lot's bids may arrive after its number was reused.
   if (bids.some(({ seq }) => seq < (state.auction?.relistedSeq ?? 0))) return state
-  const alias = state.alias ?? bids.find(({ you }) => you !== undefined)?.bidder
-  const history = merged(state.history, bids.map(historyBid))
   const used = bids.flatMap(({ bidder, you }) => (you ? [bidder] : []))
+  // The server's standing outranks an alias, which somebody else may have by now.
+  const isTaken = used.at(-1) === state.auction?.highBidder && ['outbid', 'lost'].includes(state.you.status)
+  const alias = state.alias ?? (isTaken ? undefined : used.at(-1))
+  const marked = bids.map(
+    (bid): HistoryBid =>
+      bid.you === undefined && used.includes(bid.bidder)
+        ? { ...historyBid(bid), isNamesake: true }
+        : historyBid(bid),
+  )
+  const history = merged(state.history, marked)
   const next = { ...withUsed(state, used), history, hasEarlier: hasEarlier && history.length < historyMax }
   return alias === undefined ? next : inferred({ ...next, alias })
 }
@@ -211,8 +234,14 @@ function withUsed(state: LotState, aliases: readonly string[]): LotState {
   return { ...state, usedAliases: [...new Set([...(state.usedAliases ?? []), ...aliases])] }
 }
 
-export function isOwnAlias({ alias, usedAliases = [] }: LotState, bidder: string): boolean {
-  return bidder === alias || usedAliases.includes(bidder)
+/** Whether `bidder` meant the reader at `seq`. */
+export function isOwnAlias(
+  { alias, history, usedAliases = [] }: LotState,
+  bidder: string,
+  seq: number,
+): boolean {
+  if (bidder !== alias && !usedAliases.includes(bidder)) return false
+  return history.findLast((bid) => bid.seq <= seq && bid.bidder === bidder)?.isNamesake !== true
 }
 
 /** Whether a link, a partner or another phone may have changed the maximum, which events do not carry. */

@@ -72,11 +72,11 @@ export function BidHistory({
     <li
       key={`${seq} ${kind}`}
       class="history-row"
-      data-own={isOwnAlias(state, bidder) || undefined}
+      data-own={isOwnAlias(state, bidder, seq) || undefined}
       data-retracted={retracted}
     >
       <div class="history-name">
-        <span class="history-who">{isOwnAlias(state, bidder) ? t`You` : aliasInWords(bidder)}</span>
+        <span class="history-who">{isOwnAlias(state, bidder, seq) ? t`You` : aliasInWords(bidder)}</span>
         <span class="history-note">{retracted ? t`retracted` : notes[kind]}</span>
       </div>
       <span class="history-price">{amount !== undefined && money(amount, auction.currency)}</span>

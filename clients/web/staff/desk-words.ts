@@ -30,7 +30,8 @@ export interface Holder {
 export function nameBidder(bidder: string, holder: Holder = {}): string {
   const read = readBidderName(bidder)
   if (!('number' in read)) return sourceWords[read.kind]
-  const paddle = read.kind === 'paddle' ? read.number : holder.paddle
+  // A public name keeps the number that the paddle had at its last bid.
+  const paddle = holder.paddle ?? (read.kind === 'paddle' ? read.number : undefined)
   if (paddle === undefined) return t`Bidder ${read.number}`
   return holder.name === undefined ? t`Paddle ${paddle}` : `${t`Paddle ${paddle}`} (${holder.name})`
 }

@@ -14,7 +14,7 @@ import { isRunning } from './desk-model.ts'
 import { nameBidder } from './desk-words.ts'
 import { isRefusal } from './lot-entry.tsx'
 import { SelectField } from './parts.tsx'
-import { readHolders } from './use-lot-details.ts'
+import { findLeader, readLotPaddles } from './use-lot-details.ts'
 
 interface LotProps {
   readonly saleId: SaleId
@@ -40,21 +40,24 @@ export function RemoveBidsButton(props: LotProps & { readonly class: string }): 
 
 function LotDialog({ saleId, lot, onClose }: LotProps & { readonly onClose: () => void }): JSX.Element {
   const { http } = useApp()
-  const holders = useLoad(() => readHolders(http, saleId, lot))
+  const holders = useLoad(async () => {
+    const paddles = await readLotPaddles(http, saleId, lot)
+    const leader = await findLeader(http, lot, paddles)
+    return paddles.map((one) => {
+      const name = nameBidder(one.bidder ?? '', one)
+      return [one.bidderId, one.paddle === leader?.paddle ? t`${name}, leading` : name] as const
+    })
+  })
   return (
     <Dialog title={lot.title} onClose={onClose}>
       <Loaded from={holders}>
-        {(found) => {
-          const bidders = [...found].map(([alias, holder]) => {
-            const name = nameBidder(alias, holder)
-            return [holder.bidderId, alias === lot.highBidder ? t`${name}, leading` : name] as const
-          })
-          return bidders.length === 0 ? (
+        {(bidders) =>
+          bidders.length === 0 ? (
             <p>{t`No paddle has bid on this lot. Retract the room’s bids at the desk.`}</p>
           ) : (
             <RemovalForm saleId={saleId} lot={lot} bidders={bidders} onDone={onClose} />
           )
-        }}
+        }
       </Loaded>
     </Dialog>
   )

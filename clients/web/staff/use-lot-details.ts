@@ -27,16 +27,43 @@ export interface LotDetails {
   readonly holders: ReadonlyMap<string, Holder>
 }
 
-export async function readHolders(
+type LotPaddle = PaddlesBody['paddles'][number]
+
+/** The paddles that have bid on a lot. After a change of numbers, two of them can have the same public name. */
+export async function readLotPaddles(
   http: App['http'],
   saleId: SaleId,
   lot: AuctionView,
-): Promise<Map<string, PaddlesBody['paddles'][number]>> {
+): Promise<LotPaddle[]> {
   const pages = await allPages<number, PaddlesBody>((query) =>
     http.paddles(saleId, { ...query, lot: numberOf(lot) }),
   )
-  return new Map(pages.flatMap(({ paddles }) => paddles.map((one) => [one.bidder ?? '', one] as const)))
+  return pages.flatMap(({ paddles }) => paddles)
 }
+
+/** Asks the desk if the leader's public name belongs to several of the lot's `paddles`. */
+export async function findLeader(
+  http: App['http'],
+  lot: AuctionView,
+  paddles: readonly LotPaddle[],
+): Promise<Holder | undefined> {
+  const named = paddles.filter(({ bidder }) => bidder === lot.highBidder)
+  return named.length > 1 ? (await readDesk(http, lot.id)).current : named[0]
+}
+
+/** Leaves out a public name that two people have used. */
+function indexHolders(paddles: readonly LotPaddle[]): Map<string, LotPaddle> {
+  const holders = new Map(paddles.map((one) => [one.bidder ?? '', one]))
+  const shared = paddles.filter((one) => holders.get(one.bidder ?? '') !== one)
+  for (const { bidder = '' } of shared) holders.delete(bidder)
+  return holders
+}
+
+export const readHolders = (
+  http: App['http'],
+  saleId: SaleId,
+  lot: AuctionView,
+): Promise<Map<string, LotPaddle>> => readLotPaddles(http, saleId, lot).then(indexHolders)
 
 async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView): Promise<LotDetails> {
   const hasBids = lot.price !== null

@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -25,7 +26,11 @@ interface ScheduleProps {
 
 export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JSX.Element {
   const listed = lots.filter(({ view }) => view.status !== 'cancelled')
-  const closes = listed.flatMap(({ view }) => (view.live ? [] : [view.closesAt]))
+  // A lot that ended early keeps a closing time that no longer means anything.
+  const running = listed.filter(({ view }) => !isEnded(view))
+  const closes = (running.length > 0 ? running : listed).flatMap(({ view }) =>
+    view.live ? [] : [view.closesAt],
+  )
   const format = (atMs: number | undefined): string | undefined =>
     atMs === undefined ? undefined : momentInWords(atMs, zone)
   const times =

@@ -14,7 +14,7 @@ import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { explainRefusal } from '../../staff/desk-words.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
 import { readAmountField } from '../../staff/typed-values.ts'
-import { readHolders } from '../../staff/use-lot-details.ts'
+import { findLeader, readLotPaddles } from '../../staff/use-lot-details.ts'
 
 export function StaffBidForm({
   sale,
@@ -66,7 +66,7 @@ export function StaffBidForm({
       throw new InputError(explainRefusal(error))
     })
     typedAmount.value = ''
-    const leader = after.highBidder && (await readHolders(app.http, id, after)).get(after.highBidder)
+    const leader = await findLeader(app.http, after, await readLotPaddles(app.http, id, after))
     if (leader && leader.paddle !== paddle)
       throw new InputError(
         t`Another bidder’s maximum is higher. The next bid is ${money(after.askingBid, currency)}.`,
