@@ -4,7 +4,6 @@ import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import { type BillingBookView, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
-import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { jsonAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
@@ -17,13 +16,10 @@ const readPreview = ({ cluster }: Call, { id: bookId }: BillingBookView, { paddl
   cluster.read(reads.swapPreview, { bookId, paddle, withPaddle })
 
 /** Whoever may not move the staff's entries must not leave them with the wrong guest either. */
-export async function refuseSwap(call: Call, swap: Swap, book: BillingBookView): Promise<Verdict> {
-  if (may(call.identity, 'purchases.correct', book) || !(await isFeatureOn(call.cluster, 'moved_dates')))
-    return undefined
+export async function needsRightToCorrect(call: Call, swap: Swap, book: BillingBookView): Promise<boolean> {
+  if (!(await isFeatureOn(call.cluster, 'moved_dates'))) return false
   const { entries = [] } = (await readPreview(call, book, swap)) ?? {}
   return swap.move.length > 0 || entries.some(({ isSinceArrival }) => isSinceArrival)
-    ? refuseStaff('staff have entered bids or pledges under these numbers: ask a manager of the sale')
-    : undefined
 }
 
 const explain = (reply: Rejected): HttpAnswer =>

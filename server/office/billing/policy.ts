@@ -15,7 +15,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { explainLinkRefusal, refuseLinking, refuseUnlinking } from '../directory/link-rules.ts'
 import { findScope } from './consignor-scope.ts'
 import { findBook } from './find-book.ts'
-import { refuseSwap } from './paddle-swap.ts'
+import { needsRightToCorrect } from './paddle-swap.ts'
 
 /** The papers that show more than the public may see. */
 const alsoNeeded: Partial<Record<PaperKind, SalePermission>> = {
@@ -79,7 +79,10 @@ export const billingRules: Rules = {
     const refusal = await refuseUnlinking(call.cluster, identityOf(call), { bookId, bidderId })
     return refusal && refuseStaff(explainLinkRefusal(refusal))
   },
-  swapPaddles: refuseSwap,
+  swapPaddles: async (call, swap, book) =>
+    !may(call.identity, 'purchases.correct', book) && (await needsRightToCorrect(call, swap, book))
+      ? refuseStaff('staff have entered bids or pledges under these numbers: ask a manager of the sale')
+      : undefined,
   async relistAuction(call, changes) {
     const fault = await findReserveEditFault(call, call.params['id'] as AuctionId, changes)
     return fault === undefined ? undefined : refuseStaff(fault)

@@ -14,9 +14,17 @@ export const guestsBySale: Readonly<Record<string, readonly Guest[]>> = {
 const jobs = { vera: ['door', 'clerk'], carl: ['cashier'] }
 const charges = { premium: [{ from: 0, basisPoints: 2_000 }], taxBasisPoints: 1_000 }
 
+/** The stories of a round share a server, whose list of staff has a limit. */
+const earlierStaffMax = 60
+
 export async function setScene(stage: Stage): Promise<void> {
   const { cast } = stage
-  async function must(as: Name | undefined, path: string, body: Json, method = 'POST'): Promise<Json> {
+  async function must(
+    as: Name | undefined,
+    path: string,
+    body: Json | undefined,
+    method = 'POST',
+  ): Promise<Json> {
     const reply = await stage.send(as, method, path, body)
     if (reply.status >= 400) throw new Error(`The opening failed at ${path}: ${JSON.stringify(reply.body)}`)
     return reply.body
@@ -25,6 +33,9 @@ export async function setScene(stage: Stage): Promise<void> {
     void cast.keys.push({ kind: 'device', secret: token, holder, subject: cast.findId(holder) })
 
   await must('olga', '/house', { paymentDays: 30 })
+  const { staff } = await must('olga', '/staff', undefined, 'GET')
+  if (staff.length > earlierStaffMax)
+    for (const { id } of staff) await must('olga', `/staff/${id}`, undefined, 'DELETE')
   for (const name of ['omar', 'vera', 'carl'] as const) {
     const role = name === 'omar' ? 'operator' : 'seller'
     const { code, id } = await must('olga', '/staff', { name: cast.describe(name).name, role })
