@@ -88,7 +88,7 @@ function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void'
   const purchase = book.purchase(command.purchaseId ?? '')
   const payerId = (purchase ?? invoice?.issued)?.payerId
   if (payerId === undefined || isPractice(book.id)) return 'not_found'
-  if (purchase ? !isLive(purchase) : invoice?.status === 'credited') return 'void'
+  if (purchase ? !isLive(purchase) : invoice?.isVoid) return 'void'
   const amount = purchase ? dueFor(book, purchase) : (invoice as Invoice).balance
   const isLost = invoicesOf(book).lost.has(purchase?.id ?? '')
   if (amount <= 0 && (isLost || (invoice?.writtenOff ?? 0) > 0)) return 'parked'

@@ -17,6 +17,7 @@ import {
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type CommittedStatement, listCommittedExpenses } from '../../../../../protocol/ledger/statement.ts'
 import { placeOfLot } from '../../../../../protocol/lots.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
 import type { ByType } from '../../../core/command.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import { type ChargedTax, chargedTax, countShownTax } from '../../../engine/auctions/sales/charge-classes.ts'
@@ -123,6 +124,11 @@ export class ConsignorAccount {
 
   get due(): number {
     return this.sold - this.commission - this.expenseTotal - this.tax
+  }
+
+  /** How much more can be sold or repaid, such that the balance stays an exact number even if every expense is removed. */
+  get creditCapacity(): number {
+    return amountMax - this.sold + Math.min(0, this.paidOut)
   }
 
   /** What the consignor owes, written off or not. */

@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md CONSIGN2, CONSIGN3.
  */
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
-import { type Amount, amountMax } from '../../../../../protocol/money.ts'
+import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { findNetCommission } from '../tax/commission-tax.ts'
@@ -31,7 +31,7 @@ export function findConsignor(state: DomainState, book: Book, auctionId: Auction
 
 /** Whether a consignor's statement can take one more price without passing the largest amount. */
 export const hasRoomFor = (book: Book, consignorId: SubjectId, price: number): boolean =>
-  price <= amountMax - findAccount(book, consignorId).sold
+  price <= findAccount(book, consignorId).creditCapacity
 
 /** Computes a commission, and records the terms in the book if they are new there. */
 export function applyTerms(

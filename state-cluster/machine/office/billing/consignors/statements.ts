@@ -114,6 +114,9 @@ const removeExpenseCommand = declareBookCommand('remove_expense', 291, {
   },
 })
 
+export const canRepay = ({ creditCapacity, paidOut }: ConsignorAccount, amount: number): boolean =>
+  amount - Math.max(0, paidOut) <= creditCapacity
+
 /** With `again`, it counts even if an earlier payout has the same reference. */
 const recordPayoutCommand = declareBookCommand(
   'record_payout',
@@ -145,7 +148,8 @@ const recordPayoutCommand = declareBookCommand(
         }
         const most = kind === 'repayment' ? debt : overpays ? measureExpenseCapacity(account) : balance
         if (amount > most) return refuse('over_balance')
-        if (payouts.length >= limits.statementEntriesMax) return refuse('limit_exceeded')
+        const isFull = kind === 'repayment' && !canRepay(account, amount)
+        if (isFull || payouts.length >= limits.statementEntriesMax) return refuse('limit_exceeded')
         const id = books.newId(book, 'y')
         book.write(
           context,

@@ -23,7 +23,7 @@ import type { Book } from '../book.ts'
 import { withBook } from '../book-commands.ts'
 import { compact } from '../cards/views.ts'
 import { findAccount, payoutRecorded, payoutUndone } from '../consignors/accounts.ts'
-import { canUndoPayout } from '../consignors/statements.ts'
+import { canRepay, canUndoPayout } from '../consignors/statements.ts'
 import { bookId, recordId } from '../ids.ts'
 import { received, signed } from '../invoices/events.ts'
 import { fundsOf } from '../invoices/funds.ts'
@@ -123,9 +123,10 @@ function postToInvoices(context: ApplyContext, book: Book, command: PostLeg): vo
 function postToStatement(context: ApplyContext, book: Book, command: PostLeg): void {
   const { amount, by, direction, method, personId: consignorId, received, reference = '' } = command
   const { books, limits } = context.state
-  const { balance, paidOut, payouts, sold } = findAccount(book, consignorId)
+  const account = findAccount(book, consignorId)
+  const { balance, payouts } = account
   const isPossible =
-    amount <= (direction === 'draw' ? balance : Math.min(-balance, amountMax - sold + paidOut)) &&
+    (direction === 'draw' ? amount <= balance : amount <= -balance && canRepay(account, amount)) &&
     (command.balance ?? -balance) === -balance &&
     payouts.length < limits.statementEntriesMax
   decide(context, book, command, Number(isPossible))

@@ -45,8 +45,12 @@ export class Standing {
   readonly undone = new Map<string, PaymentUndone>()
   readonly acts: InvoiceAct[] = []
 
-  constructor(total: Amount) {
+  /** Discounts took off all that its lines cost. */
+  private readonly isWaived: boolean
+
+  constructor(total: Amount, lines: readonly Line[]) {
     this.total = total
+    this.isWaived = total === 0 && lines.some(isDiscount)
   }
 
   /** Negative if a refund is due. */
@@ -60,11 +64,17 @@ export class Standing {
   }
 
   get status(): InvoiceStatus {
-    const { balance, cancelled, credited, held, total } = this
+    const { balance, held } = this
     if (balance < 0) return 'refund_due'
     if (balance > 0) return held > 0 ? 'part_paid' : 'open'
     if (this.writtenOff > 0) return 'written_off'
-    return credited === total && (credited > 0 || cancelled.size > 0) ? 'credited' : 'paid'
+    return this.isVoid || this.isWaived ? 'credited' : 'paid'
+  }
+
+  /** Credit notes have taken back all of it, and no money is left to settle. */
+  get isVoid(): boolean {
+    const { balance, cancelled, credited, total, writtenOff } = this
+    return balance === 0 && writtenOff === 0 && credited === total && (credited > 0 || cancelled.size > 0)
   }
 
   apply(act: InvoiceAct): void {
@@ -104,7 +114,7 @@ export class Invoice extends Standing {
   private left: Map<number, Share> | undefined = undefined
 
   constructor(issued: InvoiceIssued, place: number, lines: readonly Line[]) {
-    super(issued.total)
+    super(issued.total, lines)
     this.id = issued.invoiceId
     this.issued = issued
     this.place = place

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../../../../lib/runtime/random.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
 import { featureNumberOf, knownFeatures } from '../../../core/features.ts'
 import { CardRoom } from '../../../testing/cards.ts'
 import { consignor } from '../../../testing/consignors.ts'
@@ -178,20 +179,24 @@ it('INVOICE20: a written-off debt is not paid, follows its correction, and comes
   expect(writeOff(room, invoice, false)).toMatchObject({ code: 'state_changed' })
 })
 
-function consign(): CardRoom {
-  const room = new CardRoom({ charges })
-  room.ask({ type: 'set_consignor', consignor: consignor('cleo', { names: ['Cleo'], terms: { bands: [] } }) })
-  room.lot('1', { openingBid: 1_000 })
+function sellForCleo(room: CardRoom, number: string): void {
+  room.lot(number, { openingBid: 1_000 })
   const edit = {
-    auctionId: lot('1') as AuctionId,
+    auctionId: lot(number) as AuctionId,
     operator: false,
     patch: {},
     private: [['consignor', 'Cleo']],
   } as const
   room.ask({ type: 'edit_auction', ...room.by('sam'), ...edit })
   room.enter('ann')
-  room.accept('ann', 1_000, 'max', lot('1'))
-  room.manage('close_auction', 'sam', lot('1'))
+  room.accept('ann', 1_000, 'max', lot(number))
+  room.manage('close_auction', 'sam', lot(number))
+}
+
+function consign(): CardRoom {
+  const room = new CardRoom({ charges })
+  room.ask({ type: 'set_consignor', consignor: consignor('cleo', { names: ['Cleo'], terms: { bands: [] } }) })
+  sellForCleo(room, '1')
   return room
 }
 
@@ -220,4 +225,25 @@ it('CONSIGN8: a payout above the balance is a debt, whose write-off shrinks with
   expect(read()).toEqual([0, 500])
   room.onBook('undo_payout', { consignorId: 'cleo', payoutId, reason })
   expect(read()).toEqual([1_200, 0])
+})
+
+it('a replacement that an earlier credit covers is credited, not paid', () => {
+  const room = new CardRoom()
+  room.sell('1', 'ann', 1_000)
+  room.credit(room.invoice('ann'), { amount: 600 })
+  expect(correctPrice(room, 400)).toMatchObject({ total: 0, balance: 0, status: 'credited' })
+})
+
+it("after a repayment, no sale takes a consignor's balance past the largest amount", () => {
+  const room = consign()
+  room.onBook('add_expense', { consignorId: 'cleo', description: 'Storage', amount: amountMax })
+  const read = () => findAccount(room.book(saleId), 'cleo' as never)
+  const repayment = { consignorId: 'cleo', kind: 'repayment', method: 'cash', reference: '' }
+  expect(room.onBook('record_payout', { ...repayment, amount: read().debt - 1_000 })).toMatchObject({
+    ok: true,
+  })
+  sellForCleo(room, '2')
+  expect(read().sold).toBe(2_000)
+  sellForCleo(room, '3')
+  expect(read().sold).toBe(2_000)
 })

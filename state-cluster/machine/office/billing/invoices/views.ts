@@ -157,8 +157,8 @@ function viewWriteOff({ acts, writtenOff }: Standing): Pick<InvoiceView, 'writeO
 const nameInvoice = (invoice: Invoice | undefined): InvoiceView['replaces'] =>
   invoice && { id: invoice.id, number: formatNumber(invoice.issued) }
 
-function standingUpTo({ acts, total }: Invoice, actId: string): Standing {
-  const standing = new Standing(total)
+function standingUpTo({ acts, lines, total }: Invoice, actId: string): Standing {
+  const standing = new Standing(total, lines)
   for (const act of acts) {
     standing.apply(act)
     if ('id' in act && act.id === actId) break
