@@ -78,12 +78,9 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
       [balance, sumOwed(now)].includes(told) || (balance < told && told <= 0 && /Carried over/.test(text))
     return isTrue ? undefined : `they were told ${told} for ${last.id}, and its balance is ${balance}`
   }
-  yield {
-    topic: `bill in ${last.saleId}`,
-    rule: 'the last balance that was mailed is the balance',
-    about: 'money',
-    refute,
-  }
+  const rule = 'the last balance that was mailed is the balance'
+  for (const saleId of new Set([last, ...named].map((one) => one.saleId)))
+    yield { topic: `bill in ${saleId}`, rule, about: 'money', refute }
 }
 
 interface Word extends Claim {

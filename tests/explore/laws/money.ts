@@ -65,7 +65,9 @@ export function* booksMatchWorld(scene: Scene): Generator<Breach> {
     sumNet(listReal(after.invoices).filter(isFromStripe)) + sumBy(unmatched, ({ amount }) => amount)
   if (booked !== sumAtStripe(scene))
     yield ['card money equals that at Stripe', `the books hold ${booked}, and Stripe ${sumAtStripe(scene)}`]
-  for (const invoice of after.invoices)
+  // With `overpay`, staff report money that has already left in another way.
+  const hasLeft = scene.acts.some(({ body }) => body?.overpay === true)
+  for (const invoice of hasLeft ? [] : after.invoices)
     for (const entry of listNew(before.findInvoice(invoice.id)?.payments ?? [], invoice.payments))
       if (entry.method === 'card' && !isFromStripe(entry) && hasOnlyCardMoney(before, invoice))
         yield [

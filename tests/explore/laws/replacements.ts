@@ -75,7 +75,8 @@ const sumOwed = ({ realSales }: View): number => sumBy(realSales, ({ totals }) =
 
 export function* previewIsEffect({ acts, after, before }: Scene): Generator<Breach> {
   for (const { name, preview, response } of acts) {
-    for (const surprise of listSurprises(preview, response, name))
+    // The response to a swap previews the way back.
+    for (const surprise of name === 'swapPaddles' ? [] : listSurprises(preview, response, name))
       yield ['a preview shows the result', surprise]
     if (!joinsPeople.test(name) && name !== 'reissueInvoice') continue
     const change = sumOwed(after) - sumOwed(before)
