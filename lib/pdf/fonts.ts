@@ -16,17 +16,19 @@ const builtIn = { regular: 'DejaVuSans', bold: 'DejaVuSans-Bold', serif: 'DejaVu
 const otherScript = /^(?![\p{sc=Latn}\p{sc=Grek}\p{sc=Cyrl}])\p{L}/u
 const invisible = /\p{Default_Ignorable_Code_Point}/u
 
-const files = new Map<string, Buffer>()
+/** `tables` is where fontkit keeps each table that it has decoded. Decoding them takes longer than drawing a page. */
+const files = new Map<string, { readonly bytes: Buffer; readonly tables: object }>()
 
-/** Only the bytes are cached. A parsed font remembers earlier texts, which would change later documents. */
+/** Each document gets its own font object, because one remembers earlier texts, which would change later documents. */
 async function openFont(path: string): Promise<Font> {
   try {
-    const bytes = files.get(path) ?? (await readFile(path))
-    const opened = create(bytes)
+    const file = files.get(path) ?? { bytes: await readFile(path), tables: {} }
+    const opened = create(file.bytes)
     const font = ('fonts' in opened ? opened.fonts[0] : opened) as Font
+    Object.assign(font, { _tables: file.tables })
     // Tables are parsed on first use, so this is what detects a damaged file.
     font.hasGlyphForCodePoint(0x20)
-    files.set(path, bytes)
+    files.set(path, file)
     return font
   } catch (cause) {
     throw new Error(`cannot read the font ${path}`, { cause })

@@ -49,6 +49,14 @@ async function render(parts: Partial<Sheet>, fonts: string[] = []) {
   return { items, missingGlyphs, pages: document.numPages }
 }
 
+test('a document does not depend on those that were printed before it', async () => {
+  const print = async (text: string) => (await render({ blocks: [{ text }] })).items
+  const before = await print('office ﬁle')
+  await print('ﬁle office محمد')
+  expect(await print('office ﬁle')).toEqual(before)
+  expect((await print('file'))[0]?.text).toBe('file')
+})
+
 test.each(['דוד בן כהן', 'محمد بن علي'])('the name %s is read back in reading order', async (name) => {
   const { items } = await render({ blocks: [{ text: name }] })
   expect(items[0]?.text).toBe(name)
