@@ -87,7 +87,8 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
     expect(hasPicture).toBe(true)
   }
 
-  // The restored deployment writes under a new prefix, which is the one that the next restore takes.
+  // Once it knows that its source is gone, it writes under a new prefix, which is the one that the next restore takes.
+  await untilShipped(restored.url)
   const later = await createLot(restored.url, token)
   await placeBid(restored.url, bidders[0] as string, later.id, 1_000)
   expect((await restored.stop()).code).toBe(0)

@@ -70,6 +70,7 @@ async function mistypeAnAmount(house: House): Promise<string> {
   return id
 }
 
+/** This build's responses have more fields than those of 0.4.0. */
 const readBooks = (house: House, sales: readonly string[]): Promise<unknown[]> =>
   Promise.all(
     sales.flatMap((id) => ['invoices', 'purchases'].map((list) => ask(house, 'GET', `/sales/${id}/${list}`))),
@@ -103,7 +104,7 @@ test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from i
   succeeded(await martillo(['restore', backup, '--data', restored]))
   for (const copy of [dataDir, restored]) {
     const house = await houseForTest({ dataDir: copy })
-    expect(await readBooks(house, sales)).toEqual(books)
+    expect(await readBooks(house, sales)).toMatchObject(books)
     // These fill the rounded block, which is then written again.
     const { id: bidderId } = await joinSale(house, sales[1] as string)
     for (let amount = 1; amount <= 30; amount++)
@@ -114,7 +115,7 @@ test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from i
 
   await spoilLedger(restored)
   const house = await houseForTest({ dataDir: restored })
-  expect(await readBooks(house, sales.slice(0, 1))).toEqual(books.slice(0, 2))
+  expect(await readBooks(house, sales.slice(0, 1))).toMatchObject(books.slice(0, 2))
   const spoiled = join(folder, 'spoiled.tar.gz')
   succeeded(await martillo(['backup', spoiled], { MARTILLO_URL: house.url, MARTILLO_DATA_DIR: restored }))
   expect(await martillo(['verify', spoiled])).toMatchObject({
@@ -131,5 +132,5 @@ test('STORE9: release 0.4.0 reads exactly the books that this build stores', asy
   const sales = [await sellAtFractionalTax(house), await mistypeAnAmount(house)]
   const books = await readBooks(house, sales)
   await house.stop()
-  expect(await readBooks(await houseForTest({ dataDir, main }), sales)).toEqual(books)
+  expect(books).toMatchObject(await readBooks(await houseForTest({ dataDir, main }), sales))
 }, 240_000)
