@@ -5,6 +5,7 @@
  * code or field that `protocol/operations` does not declare is an error. Source: docs/reference/spec.md
  * HTTP30.
  */
+import { memoize } from 'es-toolkit'
 import { operations } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'
 import { problemBody, statusesOf } from '../../protocol/problems.ts'
@@ -23,6 +24,9 @@ const shapes = Object.entries(operations).map(([id, operation]) => ({
   shape: new RegExp(`^${operation.path.replace(/:\w+/g, '[^/]*')}/?$`),
 }))
 
+/** A schema is compiled at its first use, which costs more than the request that it checks. */
+const findProblemSchema = memoize((operation: Operation) => problemBody(problemsOf(operation)))
+
 /**
  * Describes how a response violates the protocol. Returns `undefined` if it is valid or belongs to no
  * operation (pages, unknown paths).
@@ -38,8 +42,7 @@ export function answerFault({ body, method, path, status }: GivenAnswer): string
     const fault = operation.answer?.safeParse(operation.body === undefined ? body : own).error
     return fault && `${id}: its answer is not that of the contract: ${fault.message}`
   }
-  const codes = problemsOf(operation)
-  const read = problemBody(codes).safeParse(body)
+  const read = findProblemSchema(operation).safeParse(body)
   if (!read.success) return `${id}: status ${status} with ${JSON.stringify(body)}: ${read.error.message}`
   return statusesOf(read.data.code).includes(status) ? undefined : `${id}: ${read.data.code} with ${status}`
 }

@@ -124,7 +124,8 @@ export function spawnMartillo(
 ): ChildProcess {
   return spawn(process.execPath, [main, ...args], {
     cwd: root,
-    env: { ...process.env, ...clusterEnv, ...env },
+    // Node.js parses that file of certificates at every start, and no test reaches a public host.
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...clusterEnv, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
 }

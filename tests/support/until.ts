@@ -10,9 +10,11 @@ export async function until(
   ...args: [Condition] | [what: string, Condition, timeoutMs?: number]
 ): Promise<void> {
   const [what, condition, timeoutMs = 120_000] = args.length === 1 ? [String(args[0]), args[0]] : args
-  const deadline = performance.now() + timeoutMs
-  for (let delayMs = 2; !(await condition()); delayMs = Math.min(delayMs + 1, 10)) {
-    if (performance.now() > deadline) throw new Error(`Timed out after ${timeoutMs} ms waiting for: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, delayMs))
+  const startMs = performance.now()
+  while (!(await condition())) {
+    const waitedMs = performance.now() - startMs
+    if (waitedMs > timeoutMs) throw new Error(`Timed out after ${timeoutMs} ms waiting for: ${what}`)
+    // A long wait polls more rarely, so that it leaves the CPU to what it waits for.
+    await new Promise((resolve) => setTimeout(resolve, Math.min(2 + waitedMs / 20, 100)))
   }
 }
