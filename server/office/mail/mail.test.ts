@@ -662,6 +662,15 @@ it('DATE4: a bidder is told of a close that is moved back', async () => {
   expect(text).toContain('The wrong year')
 })
 
+it('SECOND1: the buyer of a second one is told their own price', async () => {
+  const [ana, bea] = [await addPerson(), await addPerson()]
+  const { lot } = await openSale([ana, bea])
+  await house.ask('/bids', { token: ana.token, body: { auctionId: lot, amount: 1_000 } })
+  await operate(`/auctions/${lot}/close`, {})
+  await operate(`/auctions/${lot}/second`, { paddle: 2, price: 77, accepted: true, reason: 'Doubled' })
+  expect((await bea.next(/^You won/)).text).toContain('$0.77')
+})
+
 it('UNDO6: both partners hear of a new price', async () => {
   const [ana, partner] = [await addPerson(), await addPerson()]
   const { lot, sale } = await openSale([ana, partner])

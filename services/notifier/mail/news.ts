@@ -51,9 +51,10 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
     if (own?.you.status !== 'won') return undefined
-    // A reopened lot may have been won again at another price. With many units, the notice has this winner's total.
+    // A reopened lot may have been won again at another price. With several buyers, the notice has this one's total.
     const { auction: lot } = own
-    const price = (lot.allocations === undefined ? lot.price : undefined) ?? notice.price ?? 0
+    const hasOneBuyer = lot.allocations === undefined && lot.hammerTotal === undefined
+    const price = (hasOneBuyer ? lot.price : undefined) ?? notice.price ?? 0
     // One message covers all of a section's lots, when the last of them has ended.
     if (kind === 'WON_AUCTION' && lot.section !== undefined) return undefined
     return { news: { kind, lot, price, hasCharges: await addsCharges(source, lot, price, notice) } }

@@ -43,6 +43,8 @@ export interface Lot {
   readonly section?: string
   readonly lotFee?: number
   readonly allocations?: readonly unknown[]
+  /** Present if a second one was sold too. */
+  readonly hammerTotal?: number
   readonly corrections?: readonly {
     readonly atMs: number
     readonly fields?: readonly string[]
