@@ -75,7 +75,8 @@ async function issueAndList(
   const by = identityOf(call).subject
   const issued = await issueInvoices({ cluster, config }, book.id, { by, payerId: bidderId })
   if (!issued.ok) return rejectionAnswer(issued)
-  if (send) await mailInvoices({ cluster, config }, book.id, issued)
+  const refusal = send ? await mailInvoices({ cluster, config }, book.id, issued) : undefined
+  if (refusal !== undefined) return rejectionAnswer(refusal)
   const page = pageOf(await readInvoices(call, book, { bidderId, limit: invoicesPerPageMax }))
   return jsonAnswer(201, { ...page, issued: issued.invoices.length } satisfies InvoicesIssuedBody)
 }

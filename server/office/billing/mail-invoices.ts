@@ -1,6 +1,6 @@
 /** Sends new invoices by e-mail. Source: docs/reference/spec.md INVOICE17. */
 import type { ServerId, SubjectId } from '../../../protocol/ids.ts'
-import { payersPerIssue, reads } from '../../../state-cluster/index.ts'
+import { payersPerIssue, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { propose } from '../../engine/http/call-parts.ts'
@@ -16,17 +16,19 @@ export async function mailInvoices(
   { cluster, config }: InvoiceSender,
   bookId: string,
   { invoices }: Issued,
-): Promise<void> {
+): Promise<Rejected | undefined> {
   const mail = { type: 'queue_mail', kind: 'INVOICE', serverId: config.serverId as ServerId } as const
   for (let from = 0; from < invoices.length; from += payersPerIssue) {
     const some = invoices.slice(from, from + payersPerIssue)
-    await noteSent(cluster, bookId, { invoiceIds: some.map(({ id }) => id) })
+    const refusal = await noteSent(cluster, bookId, { invoiceIds: some.map(({ id }) => id) })
+    if (refusal !== undefined) return refusal
     await Promise.all(
       some.map(({ id, payerId }) =>
         propose(cluster, firstGroup(cluster), { ...mail, buyerId: payerId, about: id }),
       ),
     )
   }
+  return undefined
 }
 
 /** Invoices a payer after a correction. The invoice is mailed if one of the former payers was told of a credit note. */

@@ -206,11 +206,12 @@ async function queueMail(
     return refuse(
       "this person's e-mail address is not verified: they must enter a code, or staff must vouch for it",
     )
-  await noteSent(
+  const refusal = await noteSent(
     cluster,
     bookIdOfRecord(about) ?? about,
     kind === 'INVOICE' ? { invoiceIds: [about] } : { consignorId: buyerId },
   )
+  if (refusal !== undefined) return rejectionAnswer(refusal)
   const serverId = config.serverId as ServerId
   const reply = await propose(cluster, firstGroup(cluster), {
     type: 'queue_mail',

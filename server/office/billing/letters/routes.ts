@@ -219,8 +219,10 @@ async function send(
   for (const some of chunk(
     due.flatMap(({ unpaid = [] }) => unpaid),
     payersPerIssue,
-  ))
-    await noteSent(cluster, book.id, { invoiceIds: some.map(({ id }) => id) })
+  )) {
+    const refusal = await noteSent(cluster, book.id, { invoiceIds: some.map(({ id }) => id) })
+    if (refusal !== undefined) return rejectionAnswer(refusal)
+  }
   let queued = 0
   for (const recipients of chunk(
     due.map(({ id }) => id),
