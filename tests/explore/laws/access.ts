@@ -91,12 +91,9 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
     if (actor === undefined || isGuest(actor) || before.findSale(saleId) === undefined) continue
     // A name on the guest list, with nothing bought, is still the organisers' own record.
     if (!before.purchases.some(({ bidderId }) => bidderId === cast.findId(owner))) continue
-    // Where only purchases move, the closed paddle stays in the list, and its holder gains nothing.
-    const pair = [cast.findId(owner), cast.findId(other)]
-    const isClosed = after
-      .findSale(saleId)
-      ?.paddles.some(({ bidderId, status }) => pair.includes(bidderId) && status !== 'approved')
-    if (name === 'mergePaddles' && isClosed) continue
+    // Where only purchases move, the holder of the closed paddle gains nothing.
+    const pair = [owner, other].map((guest) => after.resolve(cast.findId(guest)))
+    if (pair[0] !== pair[1] && !pair.every((id) => after.isApproved(saleId, id))) continue
     if (!(await holdsMoneyRight(scene, actor, saleId)))
       yield [
         'only staff with the right to money join two people',

@@ -54,7 +54,13 @@ export function* replacementInherits(scene: Scene): Generator<Breach> {
     for (const { bidderId, taxExempt } of paddles) {
       const paddle = after.findPaddle(id, bidderId)
       if (paddle === undefined || paddle.linkedTo || isNamed(['taxExempt', 'people', 'name'])) continue
-      if (taxExempt && !paddle.taxExempt && !before.findPaddle(id, bidderId).linkedTo)
+      // Where only purchases move, each keeps its own exemption.
+      if (
+        taxExempt &&
+        !paddle.taxExempt &&
+        after.isApproved(id, bidderId) &&
+        !before.findPaddle(id, bidderId).linkedTo
+      )
         yield ['a paddle keeps its exemption', `${bidderId} was exempt from tax in ${id}`]
       const { notes } = people.find((one) => one.id === bidderId) ?? {}
       const now = after.findSale(id)?.people.find((one) => one.id === after.resolve(bidderId))

@@ -127,6 +127,13 @@ export class View {
     return isJoined && own?.status !== 'approved' ? this.findPaddle(saleId, joinedTo, [...seen, id]) : own
   }
 
+  isApproved(saleId: string, id: string): boolean {
+    const paddles = this.findSale(saleId)?.paddles ?? []
+    return paddles.some(
+      ({ bidderId, status }) => status === 'approved' && this.resolve(bidderId) === this.resolve(id),
+    )
+  }
+
   /** Whether two records are merged, or have one paddle number in this sale. */
   shareBill(saleId: string, one: string, other: string): boolean {
     const number = this.findPaddle(saleId, one)?.paddle
