@@ -19,6 +19,7 @@ import {
   type Metrics,
 } from '../../lib/runtime/metrics.ts'
 import { serverMetrics } from '../../server/engine/metrics.ts'
+import { measureIntents } from '../../server/office/intents.ts'
 import { backlogGauges, deadLetterGauge, orderCounters } from '../../services/after-sale/after-sale.ts'
 import { notifierCounters } from '../../services/notifier/counters.ts'
 import { afterSaleRoles, formatCode, formatRoles, formatTable, generatedNote } from './markdown.ts'
@@ -42,6 +43,7 @@ const sources: readonly Source[] = [
     servedBy: ['start', 'server'],
     declare: (metrics) => serverMetrics(metrics, { sockets: unread, subscriptions: unread, ready: unread }),
   },
+  { topic: 'Servers', servedBy: ['start', 'server'], declare: (metrics) => measureIntents(metrics, unread) },
   { topic: 'Servers', servedBy: ['server'], declare: linkCounter },
   { topic: 'State nodes', servedBy: ['state'], declare: (metrics) => measureNode(metrics, unread) },
   { topic: 'State nodes', servedBy: ['start', 'state'], declare: rareCounters },

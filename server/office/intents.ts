@@ -82,6 +82,14 @@ interface IntentContext {
 
 type Saved = Progress<string> & { readonly id: string; readonly kind: string; readonly step: number }
 
+export function measureIntents(metrics: Metrics, readOldestAgeMs: () => number): void {
+  metrics.gauge({
+    name: 'martillo_server_unfinished_work_age_seconds',
+    help: 'Age of the oldest unfinished work across sales, such as a set-off; 0 if there is none',
+    read: () => readOldestAgeMs() / 1_000,
+  })
+}
+
 export class Intents {
   readonly #context: IntentContext
   readonly #kinds = new Map<string, IntentKind<unknown>>()
@@ -94,13 +102,9 @@ export class Intents {
 
   constructor(context: IntentContext) {
     this.#context = context
-    context.registry.gauge({
-      name: 'martillo_server_unfinished_work_age_seconds',
-      help: 'Age of the oldest unfinished work across sales, such as a set-off; 0 if there is none',
-      read: () => {
-        const nowMs = context.readAuctionTime()
-        return (nowMs - Math.min(nowMs, ...this.#startedAtMs.values())) / 1_000
-      },
+    measureIntents(context.registry, () => {
+      const nowMs = context.readAuctionTime()
+      return nowMs - Math.min(nowMs, ...this.#startedAtMs.values())
     })
   }
 
