@@ -29,6 +29,7 @@ export const unitFolders = [
  */
 const peers = [
   'services/after-sale/after-sale.test.ts',
+  'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/bus/pulsar.test.ts',
   'tests/browser/other-browsers.test.ts',
   'tests/chaos/after-sale-house.test.ts',
@@ -62,7 +63,6 @@ const slowUnit = [
   'server/engine/transport/node.test.ts',
   'server/engine/transport/tls.test.ts',
   'server/engine/transport/uws.test.ts',
-  'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/kit/',
   'services/notifier/notifier.test.ts',
   'state-cluster/link/client/',
