@@ -104,8 +104,8 @@ export class LastWords {
     const words = new Map(this.#words)
     for (const mail of arrived) {
       const ids = Object.keys(after.people).filter((id) => after.people[id]?.email === mail.to)
-      // A partner's lots become one's own, or stop being so, with the message about the shared paddle.
-      if (/share a paddle/.test(mail.subject))
+      // A partner's lots become one's own, or stop being so, with the message about the shared paddle or the merge.
+      if (/share a paddle|account was merged/.test(mail.subject))
         for (const [key, word] of words)
           if (word.about === 'news' && word.mail.to === mail.to) words.delete(key)
       for (const claim of [...readLotClaims(mail, after), ...readBillClaims(mail, after)]) {

@@ -22,7 +22,9 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breac
   if (!isInPractice || isMadeReal || acts.some(({ body }) => body.practice === false)) return
   const [difference] = listDifferences(readOutside(before, before), readOutside(after, before), '')
   if (difference !== undefined) yield [`${acts[0]?.name} in practice changes nothing outside`, difference[1]]
-  for (const { subject, to } of mail) yield ['practice mails no guest', `${to} got "${subject}"`]
+  // A notice about an account does not pass through the outbox, so one from an earlier episode can arrive late.
+  for (const { subject, to } of mail.filter((one) => !/your account/i.test(one.subject)))
+    yield ['practice mails no guest', `${to} got "${subject}"`]
   for (const { path } of webhooks) yield ['practice sends no webhook', `${path} was called`]
   for (const name of staff.filter((one) => !isOperator(one))) {
     const showsReserve = async (id: string): Promise<boolean> =>
