@@ -82,6 +82,7 @@ function checkSums(book: Book): void {
     const moved = acts.map((act) => {
       if (act.type === 'payment_recorded') return act.kind === 'payment' ? act.amount : -act.amount
       if (act.type === 'payment_undone') return act.kind === 'payment' ? -act.amount : act.amount
+      if (act.type === 'invoice_written_off') return act.amount
       return act.type === 'credit_note_issued' ? act.total : 0
     })
     assert.equal(BigInt(total), addUp(lines.map((line) => line.total)), `the total of ${id}`)
@@ -94,8 +95,9 @@ function checkSums(book: Book): void {
     }
   }
   for (const id of consignorIds) {
-    const { balance, expenses, payouts } = findAccount(book, id as SubjectId)
+    const { balance, expenses, payouts, writtenOff } = findAccount(book, id as SubjectId)
     const parts = [
+      writtenOff,
       ...book.purchases.flatMap((one) =>
         one.consignorId === id && isLive(one)
           ? one.price - one.commission - countShownTax(one.commissionTax)

@@ -383,6 +383,7 @@ export class BillingStream {
         ...{ type: 'add_invoice_line', kind: 'discount', payerId: lot.payerId, lineId: lot.id },
         ...{ amount, description: reason, isTaxable: true, ...part },
       },
+      { type: 'write_off_invoice', invoiceId, isWrittenOff: random.chance(0.7), reason },
       { type: 'note_sent', invoiceIds: [invoiceId], ...this.some(0.5, { consignorId }) },
       {
         type: 'undo_payout',
@@ -485,9 +486,11 @@ export class BillingStream {
     }
     const payout = { amount: this.amount(), method: 'transfer', reference: this.text() }
     // Random amounts rarely fit a statement, so some payouts are made to fit.
-    const { balance, payouts } = findAccount(book, consignorId as never)
+    const { balance, debt, payouts } = findAccount(book, consignorId as never)
     if (payouts[0] && random.chance(0.2))
       return { type: 'undo_payout', consignorId, payoutId: payouts[0].id, reason: '' }
+    if (debt > 0 && random.chance(0.3))
+      return { type: 'write_off_statement', consignorId, isWrittenOff: balance < 0, reason: this.text() }
     if (balance !== 0 && random.chance(0.3))
       return {
         type: 'record_payout',
@@ -502,6 +505,7 @@ export class BillingStream {
       { type: 'add_expense', consignorId, description: this.text(), amount: this.amount() },
       { type: 'remove_expense', consignorId, expenseId: this.recall(book, 'expense_added') },
       { type: 'record_payout', consignorId, kind: random.pick(['payout', 'payout', 'repayment']), ...payout },
+      { type: 'record_payout', consignorId, kind: 'payout', ...payout, overpays: true },
       { type: 'settle_statement', consignorId, salt: 'a'.repeat(32), groupId: 0, by: 'sam' },
     ])
   }
