@@ -205,20 +205,14 @@ describe('the simulator', { timeout: 600_000 }, () => {
   })
 
   it('SIM2, INCIDENT5 and INCIDENT7: bids throw on all nodes or on some, and nothing is lost', async () => {
-    const total = new Map<string, number>()
-    for (const seed of [3, 4]) {
+    let unseen = ['rare.incident.command', 'rare.entry_kept', 'bugs.crashesInRecovery', 'bugs.withoutFeature']
+    // Each change of the workload changes what a seed produces, so the rare cases may need further seeds.
+    for (let seed = 3; seed <= 30 && unseen.length > 0; seed++) {
       const result = await play({ seed, minutes: 0.5, world: plantNamed('failure-mark-not-kept') })
       expect(result.violation, `${again(result)} --world failure-mark-not-kept`).toBeNull()
-      for (const [name, count] of Object.entries(result.counts))
-        total.set(name, (total.get(name) ?? 0) + count)
+      unseen = unseen.filter((name) => !result.counts[name])
     }
-    for (const name of [
-      'rare.incident.command',
-      'rare.entry_kept',
-      'bugs.crashesInRecovery',
-      'bugs.withoutFeature',
-    ])
-      expect(total.get(name), name).toBeGreaterThan(0)
+    expect(unseen).toEqual([])
   })
 
   it('SIM3: each planted fault has its own name, and needs only faults that exist', () => {
