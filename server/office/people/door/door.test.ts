@@ -311,6 +311,21 @@ test('GUEST6 one payment covers an invoice and a later pledge, while another bid
   })
 })
 
+test('GUEST6 each invoice of a whole bill can be refunded to the card', async () => {
+  const { sale, join, close } = await openSale()
+  const ann = await join('Ann')
+  await ann.bid(1, 15_000)
+  await close(1)
+  await ann.openPage()
+  await ann.give(5_000)
+  const page = await ann.openPage()
+  stripe.submitPage(page.url)
+  await page.check()
+  for (const { id, total: amount } of (await staff(`GET ${sale}/invoices`)).invoices)
+    await staff(`POST /invoices/${id}/refunds`, { amount, method: 'card' })
+  expect(stripe.all('refund').slice(-2)).toMatchObject([{ amount: 15_000 }, { amount: 5_000 }])
+})
+
 test('GUEST6 a couple arrives apart, and has one bill that either can pay', async () => {
   const { sale, join, close } = await openSale()
   const [ann, bob] = [await join('Ann'), await join('Bob')]
