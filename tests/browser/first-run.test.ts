@@ -21,11 +21,19 @@ const listFields = (page: Page): Promise<string[]> =>
     .filter({ visible: true })
     .evaluateAll((fields) => [...new Set(fields.map((field) => field.getAttribute('name') ?? ''))])
 
-/** Counts the links, buttons and folds that are on the screen before any scrolling. */
-async function countControls(page: Page): Promise<number> {
-  const controls = await page.locator('a, button, summary').filter({ visible: true }).all()
-  const boxes = await Promise.all(controls.map((control) => control.boundingBox()))
-  return boxes.filter((box) => box !== null && box.y + box.height > 0 && box.y < 800).length
+/** Limits the links, buttons and folds that are on the screen before any scrolling. */
+async function expectFewControls(page: Page): Promise<void> {
+  const names = await page
+    .locator('a, button, summary')
+    .filter({ visible: true })
+    .evaluateAll((controls) =>
+      controls.flatMap((control) => {
+        const { bottom, top } = control.getBoundingClientRect()
+        const scrolled = control.ownerDocument.documentElement.scrollTop
+        return bottom + scrolled > 0 && top + scrolled < 800 ? [control.textContent] : []
+      }),
+    )
+  expect(names.length, names.join()).toBeLessThanOrEqual(18)
 }
 
 let journey: Journey | undefined
@@ -66,7 +74,7 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
   await findButton(page, 'Create sale').click()
   await waitForText(page, 'Guests cannot pay by card. There is no continuous backup.')
   await journey.screenshot(page, 'draft')
-  expect(await countControls(page)).toBeLessThanOrEqual(18)
+  await expectFewControls(page)
   await findButton(page, 'Add a lot').click()
   await findButton(page, 'Add lot').waitFor()
   await journey.screenshot(page, 'lot')
@@ -78,7 +86,7 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
   await findButton(page, 'Publish now').click()
   await findButton(page, 'Extend everything').waitFor()
   await waitForText(page, 'There is no continuous backup.')
-  expect(await countControls(page)).toBeLessThanOrEqual(18)
+  await expectFewControls(page)
   expect(await page.locator('main').textContent()).not.toMatch(/premium|consignor/i)
   const address = String(await page.getByText(/#\/sale\//).textContent())
   expect(address).toContain(journey.url)
