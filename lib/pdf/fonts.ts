@@ -16,10 +16,10 @@ const builtIn = { regular: 'DejaVuSans', bold: 'DejaVuSans-Bold', serif: 'DejaVu
 const otherScript = /^(?![\p{sc=Latn}\p{sc=Grek}\p{sc=Cyrl}])\p{L}/u
 const invisible = /\p{Default_Ignorable_Code_Point}/u
 
-/** `tables` is where fontkit keeps each table that it has decoded. Decoding them takes longer than drawing a page. */
+/** Font files by path. `tables` replaces fontkit's private cache of decoded font tables, so that all documents share it. */
 const files = new Map<string, { readonly bytes: Buffer; readonly tables: object }>()
 
-/** Each document gets its own font object, because one remembers earlier texts, which would change later documents. */
+/** Each document gets its own font object, because a font caches the glyphs of earlier texts, which would change later documents. */
 async function openFont(path: string): Promise<Font> {
   try {
     const file = files.get(path) ?? { bytes: await readFile(path), tables: {} }

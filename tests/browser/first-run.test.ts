@@ -21,7 +21,7 @@ const listFields = (page: Page): Promise<string[]> =>
     .filter({ visible: true })
     .evaluateAll((fields) => [...new Set(fields.map((field) => field.getAttribute('name') ?? ''))])
 
-/** Limits the links, buttons and folds that are on the screen before any scrolling. */
+/** Asserts that the first screen of the page has at most 18 links, buttons and collapsible sections. */
 async function expectFewControls(page: Page): Promise<void> {
   const names = await page
     .locator('a, button, summary')

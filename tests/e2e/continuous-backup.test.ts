@@ -87,7 +87,7 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
     expect(hasPicture).toBe(true)
   }
 
-  // Once it knows that its source is gone, it writes under a new prefix, which is the one that the next restore takes.
+  // The restored server first checks that the original has stopped. It then backs up to a new prefix, which the next restore uses.
   await untilShipped(restored.url)
   const later = await createLot(restored.url, token)
   await placeBid(restored.url, bidders[0] as string, later.id, 1_000)

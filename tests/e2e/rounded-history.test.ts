@@ -70,7 +70,7 @@ async function mistypeAnAmount(house: House): Promise<string> {
   return id
 }
 
-/** This build's responses have more fields than those of 0.4.0. */
+/** Compare the results with `toMatchObject`, because this build returns more fields than release 0.4.0. */
 const readBooks = (house: House, sales: readonly string[]): Promise<unknown[]> =>
   Promise.all(
     sales.flatMap((id) => ['invoices', 'purchases'].map((list) => ask(house, 'GET', `/sales/${id}/${list}`))),

@@ -124,7 +124,7 @@ export function spawnMartillo(
 ): ChildProcess {
   return spawn(process.execPath, [main, ...args], {
     cwd: root,
-    // Node.js parses that file of certificates at every start, and no test reaches a public host.
+    // NODE_EXTRA_CA_CERTS slows down every start of Node.js. A test that needs it passes its own.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...clusterEnv, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })

@@ -14,7 +14,7 @@ export async function until(
   while (!(await condition())) {
     const waitedMs = performance.now() - startMs
     if (waitedMs > timeoutMs) throw new Error(`Timed out after ${timeoutMs} ms waiting for: ${what}`)
-    // A long wait polls more rarely, so that it leaves the CPU to what it waits for.
+    // Polling slows down during a long wait, to leave CPU time for the processes under test.
     await new Promise((resolve) => setTimeout(resolve, Math.min(2 + waitedMs / 20, 100)))
   }
 }

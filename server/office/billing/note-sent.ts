@@ -16,6 +16,6 @@ export async function noteSent(
   if (!(await isFeatureOn(cluster, 'corrections'))) return undefined
   const command = { type: 'note_sent', bookId, invoiceIds: [], ...sent } as const
   const reply = await propose(cluster, cluster.groupOf(bookId as AuctionId), command)
-  // A book that has no events yet has nothing to correct.
+  // A sale without billing records has no documents to correct.
   return reply.ok || reply.code === 'sale_not_found' ? undefined : reply
 }

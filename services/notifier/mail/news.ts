@@ -51,7 +51,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
     if (own?.you.status !== 'won') return undefined
-    // A reopened lot may have been won again at another price. With several buyers, the notice has this one's total.
+    // A reopened lot may have been won again at another price. With several buyers, the notice has the recipient's total.
     const { auction: lot } = own
     const hasOneBuyer = lot.allocations === undefined && lot.hammerTotal === undefined
     const price = (hasOneBuyer ? lot.price : undefined) ?? notice.price ?? 0

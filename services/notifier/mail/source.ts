@@ -43,7 +43,7 @@ export interface Lot {
   readonly section?: string
   readonly lotFee?: number
   readonly allocations?: readonly unknown[]
-  /** Present if a second one was sold too. */
+  /** The sum of all prices, if staff also sold the lot to a second buyer. */
   readonly hammerTotal?: number
   readonly corrections?: readonly {
     readonly atMs: number

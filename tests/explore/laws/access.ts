@@ -91,7 +91,7 @@ export async function* recordHasOnePerson(scene: Scene): AsyncGenerator<Breach> 
     if (actor === undefined || isGuest(actor) || before.findSale(saleId) === undefined) continue
     // A name on the guest list, with nothing bought, is still the organisers' own record.
     if (!before.purchases.some(({ bidderId }) => bidderId === cast.findId(owner))) continue
-    // Where only purchases move, the holder of the closed paddle gains nothing.
+    // A merge that only moves purchases closes one paddle, whose holder gets no access to the other's bill.
     const pair = [owner, other].map((guest) => after.resolve(cast.findId(guest)))
     if (pair[0] !== pair[1] && !pair.every((id) => after.isApproved(saleId, id))) continue
     if (!(await holdsMoneyRight(scene, actor, saleId)))

@@ -54,7 +54,7 @@ export function* replacementInherits(scene: Scene): Generator<Breach> {
     for (const { bidderId, taxExempt } of paddles) {
       const paddle = after.findPaddle(id, bidderId)
       if (paddle === undefined || paddle.linkedTo || isNamed(['taxExempt', 'people', 'name'])) continue
-      // Where only purchases move, each keeps its own exemption.
+      // A merge that only moves purchases closes the paddle. The tax exemption then stays with each purchase.
       if (
         taxExempt &&
         !paddle.taxExempt &&
@@ -81,7 +81,7 @@ const sumOwed = ({ realSales }: View): number => sumBy(realSales, ({ totals }) =
 
 export function* previewIsEffect({ acts, after, before }: Scene): Generator<Breach> {
   for (const { name, preview, response } of acts) {
-    // The response to a swap previews the way back.
+    // The response to a swap describes how to undo it, so it differs from the preview.
     for (const surprise of name === 'swapPaddles' ? [] : listSurprises(preview, response, name))
       yield ['a preview shows the result', surprise]
     if (!joinsPeople.test(name) && name !== 'reissueInvoice') continue
