@@ -85,9 +85,14 @@ export class Operator {
     return this.#members[groupId]?.voters ?? []
   }
 
-  isMember(nodeId: number): boolean {
+  /**
+   * Whether the node belongs to this group or, without one, to any. Groups change one at a time, so a
+   * replacement that was abandoned leaves the old node in only some of them.
+   */
+  isMember(nodeId: number, groupId?: number): boolean {
     const isThere = this.#members.some(
-      ({ voters, learners }) => voters.includes(nodeId) || learners.includes(nodeId),
+      ({ voters, learners }, group) =>
+        (groupId ?? group) === group && (voters.includes(nodeId) || learners.includes(nodeId)),
     )
     return isThere && this.#nodeOf(nodeId)?.isRetired === false
   }

@@ -77,8 +77,8 @@ export class ProgressRule {
     const { nodes, operator, checks, counts } = this.#context
     counts.add('progress.followers')
     for (const { id, host, replicas } of nodes) {
-      if (!operator.isMember(id)) continue
       for (const { groupId, applied } of replicas) {
+        if (!operator.isMember(id, groupId)) continue
         const first = this.#first[groupId] ?? 0
         checks.hold(
           applied.appliedIndex >= first,

@@ -274,10 +274,11 @@ class Simulation {
       if (!isProbed || isWaiting || operator.isBusy || this.#bugs.isActive) continue
       targets ??= groups.map(({ ledger }) => ledger.lastIndex)
       const indexes = targets
-      const living = nodes.filter(({ id }) => operator.isMember(id))
-      const isThere = ({ replicas }: SimNode): boolean =>
-        indexes.every((index, at) => (replicas[at]?.applied.appliedIndex ?? 0) >= index)
-      if (living.every(isThere)) {
+      const isThere = ({ id, replicas }: SimNode): boolean =>
+        indexes.every(
+          (index, at) => !operator.isMember(id, at) || (replicas[at]?.applied.appliedIndex ?? 0) >= index,
+        )
+      if (nodes.every(isThere)) {
         // Feeds come last; they must bring every event up to this point.
         for (const { auditor, ledger } of groups) {
           for (const [auctionId, events] of ledger.events)

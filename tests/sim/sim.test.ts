@@ -7,7 +7,7 @@ import type { RunResult } from './run.ts'
 import { loadSimulator } from './testing/bundled.ts'
 import { judge } from './testing/outside-checker.ts'
 
-const { again, plantNamed, plants, play } = await loadSimulator()
+const { again, codeSeed, plantNamed, plants, play } = await loadSimulator()
 
 /** The first seed that finds an injected bug, where that is not 1. A stale entry only costs time. */
 const knownSeeds: Readonly<Record<string, number>> = {
@@ -80,9 +80,10 @@ describe('the simulator', { timeout: 600_000 }, () => {
     expect(Object.keys(counts).filter((name) => name.startsWith('fault.') && counts[name] !== 0)).toEqual([])
   })
 
-  it('SIM2: fresh seeds break no rule', async () => {
-    for (let time = 0; time < 3; time++) {
-      const seed = Math.floor(Math.random() * 2 ** 31)
+  it('SIM2: new seeds, and seeds that once broke a rule, break none', async () => {
+    const random = new Random(codeSeed)
+    // 1577069255 abandons a replacement after the first of two groups.
+    for (const seed of [1_577_069_255, random.below(2 ** 31), random.below(2 ** 31)]) {
       const result = await play({ seed, minutes: 0.7 })
       expect(result.violation, again(result)).toBeNull()
     }
@@ -162,9 +163,9 @@ describe('the simulator', { timeout: 600_000 }, () => {
   })
 
   it('SIM3: worlds that are drawn for a planted fault break no rule without it', async () => {
-    // Runs a random subset each time. `npm run sim -- --planted` runs all of them.
+    // Runs another subset after each change of the code. `npm run sim -- --planted` runs all of them.
     const worlds = plants.filter(({ tune }) => tune !== undefined)
-    const first = Math.floor(Math.random() * worlds.length)
+    const first = codeSeed % worlds.length
     for (const world of [...worlds, ...worlds].slice(first, first + 10)) {
       const result = await play({ seed: 1, minutes: 0.25, world })
       expect(result.violation, `${again(result)} --world ${world.name}`).toBeNull()
