@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
+import { appendEvents, compressEvents, emptyBlock } from './event-blocks.ts'
 import { History } from './history.ts'
 import { decodeBytes, encodeBytes, eventBlockKey, type StreamId } from './layout.ts'
 import { MemoryDisk } from './memory-store.ts'
@@ -228,7 +229,7 @@ describe('history', () => {
     )
   })
 
-  it('STORE16: what hardly changes any more takes a fraction: a full block, its first half, and a stream that has ended', async () => {
+  it('STORE16: what hardly changes any more takes a fraction: a full block, and a stream that has ended', async () => {
     const { store, history } = makeHistory()
     const lengthAfter = async (id: StreamId, count: number, end = false): Promise<number> => {
       for (let seq = 1; seq <= count; seq++) add(history, id, seq)
@@ -238,8 +239,30 @@ describe('history', () => {
     }
     const plain = await lengthAfter({ kind: 1, key: 'few' }, 10)
     expect(await lengthAfter({ kind: 1, key: 'over' }, 9, true)).toBeLessThan(plain / 2)
-    expect(await lengthAfter({ kind: 1, key: 'half' }, 32)).toBeLessThan(plain)
     expect(await lengthAfter({ kind: 1, key: 'full' }, 64)).toBeLessThan(plain * 2)
+  })
+
+  it('STORE9: an unfinished block only grows at its end, also one that release 0.5.0 compressed in part', async () => {
+    const key = eventBlockKey(groupId, a, 0)
+    const tuples = Array.from({ length: 33 }, (_, at) => [at + 1, at + 1, `a ${at + 1}`])
+    for (const begun of [
+      appendEvents(emptyBlock, tuples),
+      appendEvents(compressEvents(tuples.slice(0, 32)), tuples.slice(32)),
+    ]) {
+      const { store, history, open } = makeHistory()
+      const saveUpTo = async (from: number, last: number): Promise<Uint8Array> => {
+        for (let seq = from; seq <= last; seq++) add(history, a, seq)
+        await store.commit([...history.freeze().writes])
+        history.thaw()
+        expect(read(open(), a, 1, last + 1)).toEqual(
+          Array.from({ length: last }, (_, at) => event(a, at + 1)),
+        )
+        return decodeBytes(key, store.get(key) as Uint8Array, 'block')
+      }
+      await store.commit([{ key, value: encodeBytes(key, begun) }])
+      expect([...(await saveUpTo(34, 63)).subarray(0, begun.length)]).toEqual([...begun])
+      expect((await saveUpTo(64, 64))[0], 'one chunk of all events').toBe(64)
+    }
   })
 
   it('STORE16: the bytes of a block follow from its events, whenever they were written', async () => {

@@ -2,9 +2,7 @@
  * The event history of a group: the events of every stream, in order.
  *
  *   block  number: (place − 1) / 64 where events know their places, else the position of its first event
- *          value: chunks, in order
- *   chunk  0, length (u32), event                      one event
- *          count, length (u32), deflated columns       so many events
+ *          value: its events (event-blocks.ts)
  *   event  [position, …the tuple of its codec]
  *
  * An event has a "place", its sequence number in its stream (1, 2, 3 …), and a "position" among all events of
@@ -14,11 +12,19 @@
  * were written, so they are the same on every replica.
  */
 
-import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { LRUCache } from 'lru-cache'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { EventsWrite, PendingEvents } from './checkpoint.ts'
-import { fromColumns, type Tuple, toColumns } from './columns.ts'
+import type { Tuple } from './columns.ts'
+import {
+  appendEvents,
+  compressEvents,
+  countEvents,
+  emptyBlock,
+  endsCompressed,
+  readEvents,
+  readLastEvent,
+} from './event-blocks.ts'
 import { hashesInBlock, hashesUpTo, isHashBlock } from './hash-list.ts'
 import {
   blocksEnd,
@@ -32,9 +38,8 @@ import {
   type StreamId,
   streamOfBlockKey,
 } from './layout.ts'
-import { packTogether, unpack } from './pack.ts'
+import { packTogether } from './pack.ts'
 import { isRounded, LostEvent, restoreRounded } from './rounded-blocks.ts'
-import { allocate } from './slab.ts'
 import type { StoreReader, StoreRow, StoreWrite } from './store.ts'
 
 export interface HistoryCodec<Event> {
@@ -85,17 +90,8 @@ type Pending<Event> = Map<number, Map<string, Run<Event>>>
 
 /** Blocks are small, because reading one event decompresses its whole block. */
 const eventsPerBlock = 64
-/**
- * An unfinished block is rewritten at each checkpoint, so its events are compressed in chunks of this size.
- */
-const eventsPerChunk = 32
-const headLength = 5
 /** Size of the LRU cache, about 10 MB. All watchers of an auction resume from the same few blocks. */
 const decodedBlocksMax = 512
-/** Chunks that are larger than this are stored uncompressed. */
-const inflatedBytesMax = 2 ** 20
-/** A 4 KiB window covers a block. The default window would be allocated and freed for every block. */
-const deflation = { level: constants.Z_BEST_SPEED, windowBits: 12, memLevel: 5 }
 
 const blockOf = (place: number): number => Math.floor((place - 1) / eventsPerBlock)
 const placeInBlock = (place: number): number => (place - 1) % eventsPerBlock
@@ -158,7 +154,7 @@ export class History<Event> {
     const stream = { kind: this.#codec.kindOf(event), key: this.#codec.keyOf(event) }
     const key = eventBlockKey(this.#groupId, stream, position)
     const tuple = [position, ...this.#codec.encode(event)]
-    return { key, value: encodeBytes(key, blockOfChunks(deflated([tuple]))) }
+    return { key, value: encodeBytes(key, compressEvents([tuple])) }
   }
 
   /** Starts a checkpoint. Returns the writes for all unsaved events, produced lazily. */
@@ -400,11 +396,22 @@ export class History<Event> {
     const number = positions[0] as number
     const row = this.#lastRow(stream, number)
     if (row === undefined) return { number, at: 0 }
-    const last = blockIn(stream, row)
-    // The disk may have later events already, from before a crash.
-    const earlier = last.tuples.map((tuple) => positionOf(stream, tuple)).filter((one) => one < number)
-    const hasRoom = earlier.length < eventsPerBlock && (earlier.at(-1) ?? 0) > removedTo
-    return hasRoom ? { number: last.number, at: earlier.length } : { number, at: 0 }
+    const block = decodeBlock(stream, row.key, row.value)
+    let count = countEvents(block)
+    let lastPosition = positionOf(
+      stream,
+      attempt(stream, () => readLastEvent(block)),
+    )
+    if (lastPosition >= number) {
+      // The disk has later events already, from before a crash.
+      const earlier = tuplesIn(stream, block)
+        .map((tuple) => positionOf(stream, tuple))
+        .filter((one) => one < number)
+      count = earlier.length
+      lastPosition = earlier.at(-1) ?? 0
+    }
+    const hasRoom = count < eventsPerBlock && lastPosition > removedTo
+    return hasRoom ? { number: numberOfBlockKey(row.key), at: count } : { number, at: 0 }
   }
 
   /**
@@ -425,19 +432,21 @@ export class History<Event> {
       tuples.push([positions[index], ...this.#codec.encode(events[index] as Event)])
     const key = eventBlockKey(this.#groupId, stream, number)
     const value = this.#reader.get(key)
-    const there = value === undefined ? [] : chunksOf(decodeBlock(stream, key, value))
-    const mayHave = value !== undefined && countOf(there) >= at + tuples.length
+    const stored = value === undefined ? emptyBlock : decodeBlock(stream, key, value)
+    const count = countEvents(stored)
+    const mayHave = value !== undefined && count >= at + tuples.length
     if (mayHave && has(this.#exactBlockIn(stream, { key, value }).tuples, at, tuples))
       return { key, value, eventCount: tuples.length }
-    if (countOf(there) < at)
+    if (count < at)
       throw corrupt(`history of ${nameOfStream(stream)}`, `event ${at} of block ${number} is not there`)
-    const isOpen = there.every(({ count, isDeflated }) => !isDeflated || count === eventsPerChunk)
-    const before = isOpen && countOf(there) === at ? there : tuplesIn(stream, there).slice(0, at).map(single)
-    const isWhole = at + tuples.length === eventsPerBlock || this.#codec.isLast(events[to - 1] as Event)
-    const chunks = isWhole
-      ? deflated([...tuplesIn(stream, before), ...tuples])
-      : gathered([...before, ...tuples.map(single)])
-    return { key, value: encodeBytes(key, blockOfChunks(chunks)), eventCount: tuples.length }
+    const isFinished = at + tuples.length === eventsPerBlock || this.#codec.isLast(events[to - 1] as Event)
+    let block: Uint8Array
+    if (!isFinished && count === at && !endsCompressed(stored)) block = appendEvents(stored, tuples)
+    else {
+      const all = [...tuplesIn(stream, stored).slice(0, at), ...tuples]
+      block = isFinished ? compressEvents(all) : appendEvents(emptyBlock, all)
+    }
+    return { key, value: encodeBytes(key, block), eventCount: tuples.length }
   }
 }
 
@@ -457,7 +466,7 @@ interface DecodedBlock {
 function blockIn(stream: StreamId, { key, value }: StoreRow): Block {
   return {
     number: numberOfBlockKey(key),
-    tuples: tuplesIn(stream, chunksOf(decodeBlock(stream, key, value))),
+    tuples: tuplesIn(stream, decodeBlock(stream, key, value)),
   }
 }
 
@@ -496,7 +505,7 @@ function has(there: readonly unknown[], from: number, tuples: readonly Tuple[]):
 export function eventsInBlock(key: Uint8Array, value: Uint8Array): number {
   try {
     const bytes = decodeBytes(key, value, 'block of events')
-    return isHashBlock(key) ? hashesInBlock(bytes) : countOf(chunksOf(bytes))
+    return isHashBlock(key) ? hashesInBlock(bytes) : countEvents(bytes)
   } catch {
     return 0
   }
@@ -515,78 +524,18 @@ export function endsBy(row: StoreRow, position: number): boolean {
 export function blockUpTo(key: Uint8Array, value: Uint8Array, position: number): Uint8Array | undefined {
   if (isHashBlock(key)) return hashesUpTo(key, value, position)
   const stream = streamOfBlockKey(key)
-  const tuples = tuplesIn(stream, chunksOf(decodeBlock(stream, key, value)))
+  const tuples = tuplesIn(stream, decodeBlock(stream, key, value))
   const left = tuples.filter((tuple) => positionOf(stream, tuple) <= position)
   if (left.length === tuples.length) return value
-  return left.length === 0 ? undefined : encodeBytes(key, blockOfChunks(gathered(left.map(single))))
+  return left.length === 0 ? undefined : encodeBytes(key, appendEvents(emptyBlock, left))
 }
 
 function decodeBlock(stream: StreamId, key: Uint8Array, value: Uint8Array): Uint8Array {
   return decodeBytes(key, value, `block of events of ${nameOfStream(stream)}`)
 }
 
-/** Events of a block that are stored together. */
-interface Chunk {
-  readonly count: number
-  readonly isDeflated: boolean
-  readonly bytes: Uint8Array
-}
-
-const single = (tuple: Tuple): Chunk => ({ count: 1, isDeflated: false, bytes: packTogether(tuple) })
-const countOf = (chunks: readonly Chunk[]): number => chunks.reduce((sum, { count }) => sum + count, 0)
-
-/** Compresses events into one chunk, unless columns cannot hold them exactly or they exceed `inflatedBytesMax`. */
-function deflated(tuples: readonly Tuple[]): readonly Chunk[] {
-  const columns = toColumns(tuples)
-  const plain = columns && packTogether(columns)
-  if (plain === undefined || plain.length > inflatedBytesMax) return tuples.map(single)
-  return [{ count: tuples.length, isDeflated: true, bytes: deflateRawSync(plain, deflation) }]
-}
-
-/** Compresses the single events of an unfinished block into a chunk once there are enough of them. */
-function gathered(chunks: readonly Chunk[]): readonly Chunk[] {
-  const firstSingle = chunks.findIndex(({ isDeflated }) => !isDeflated)
-  if (firstSingle === -1 || chunks.length - firstSingle < eventsPerChunk) return chunks
-  const end = firstSingle + eventsPerChunk
-  const tuples = chunks.slice(firstSingle, end).map(({ bytes }) => unpack(bytes) as Tuple)
-  return [...chunks.slice(0, firstSingle), ...deflated(tuples), ...chunks.slice(end)]
-}
-
-function tuplesIn(stream: StreamId, chunks: readonly Chunk[]): readonly Tuple[] {
-  return attempt(stream, () =>
-    chunks.flatMap(({ bytes, isDeflated }) =>
-      isDeflated
-        ? fromColumns(unpack(inflateRawSync(bytes, { maxOutputLength: inflatedBytesMax })))
-        : [unpack(bytes) as Tuple],
-    ),
-  )
-}
-
-function blockOfChunks(chunks: readonly Chunk[]): Uint8Array {
-  const bytes = allocate(chunks.reduce((sum, chunk) => sum + headLength + chunk.bytes.length, 0))
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  let at = 0
-  for (const chunk of chunks) {
-    view.setUint8(at, chunk.isDeflated ? chunk.count : 0)
-    view.setUint32(at + 1, chunk.bytes.length)
-    bytes.set(chunk.bytes, at + headLength)
-    at += headLength + chunk.bytes.length
-  }
-  return bytes
-}
-
-/** Splits a block into chunks. The lengths can be trusted because the checksum has been verified. */
-function chunksOf(bytes: Uint8Array): readonly Chunk[] {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  const chunks: Chunk[] = []
-  for (let at = 0; at < bytes.length; ) {
-    const count = view.getUint8(at)
-    const from = at + headLength
-    at = from + view.getUint32(at + 1)
-    chunks.push({ count: count || 1, isDeflated: count > 0, bytes: bytes.subarray(from, at) })
-  }
-  return chunks
-}
+const tuplesIn = (stream: StreamId, block: Uint8Array): readonly Tuple[] =>
+  attempt(stream, () => readEvents(block))
 
 function attempt<T>(stream: StreamId, work: () => T): T {
   try {
