@@ -17,6 +17,8 @@ const backslash = 0x5c
 /** Whether brackets outside strings nest deeper than `levelsMax`. The result is exact for valid JSON. */
 export function isTooDeep(text: string, levelsMax: number): boolean {
   if (text.length <= levelsMax) return false
+  // Most frames are one flat object.
+  if (levelsMax > 0 && !text.includes('[') && !text.includes('{', 1)) return false
   let depth = 0
   let isInString = false
   for (let at = 0; at < text.length; at += 1) {

@@ -66,11 +66,14 @@ export function readBatch(
   const parts: Uint8Array[] = []
   let keptFrom = 0
   let end = batchHeaderBytes
-  /** Arrival records depend on a feature, so the first bid that has one is fully decoded and checked. */
-  let takesArrivals = false
+  /**
+   * The first bytes of the bids that were admitted. Arrivals and versions depend on features, so the first bid of each
+   * kind is fully decoded and checked.
+   */
+  const admittedKinds: unknown[] = []
   for (let place = 0; place < count; place++) {
     const bidEnd = endOfBid(bytes, end)
-    if (bidEnd > 0 && (takesArrivals || bytes[end] !== withArrival)) {
+    if (bidEnd > 0 && ((bytes[end] as number) < withArrival || admittedKinds.includes(bytes[end]))) {
       end = bidEnd
       continue
     }
@@ -81,7 +84,7 @@ export function readBatch(
     if (isAlone && count > 1) corrupt(`${command.type} is not alone in its batch`)
     if (command !== undefined && admits(command)) {
       if (isAlone) alone = command
-      takesArrivals ||= bidEnd > 0
+      if (bidEnd > 0) admittedKinds.push(bytes[at])
       continue
     }
     const refusal = command === undefined ? refusalOfNewer(tuple) : refusalOf(command)

@@ -147,11 +147,41 @@ describe('the bytes of a command', () => {
     expect(typesWith(true)).toEqual(['place_bid', 'place_bid', 'place_bid'])
   })
 
+  it("LINK15 and COMPAT8: a page's bid takes the quick way, once its versions may enter the log", () => {
+    const versions = [{ version: 1 }, { version: 127, conditionsVersion: 1 }]
+    for (const seen of versions)
+      for (const amount of [100, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
+        const given = { ...bid, amount, arrival, seen } as PlaceBid
+        const into = new Uint8Array(500)
+        const end = writeBid(into, given)
+        expect(into.slice(0, end)).toEqual(pack(encodeCommand(given)))
+        expect(endOfBid(into, 0)).toBe(end)
+      }
+    for (const version of [0, 128, 1.5])
+      expect(writeBid(new Uint8Array(500), { ...bid, arrival, seen: { version } } as PlaceBid)).toBe(0)
+    const [plain, versioned] = [
+      bytesOf({ ...bid, arrival }),
+      bytesOf({ ...bid, arrival, seen: { version: 1 } }),
+    ]
+    const { bytes } = readBatch(
+      batchOf([plain, versioned, versioned, plain]),
+      0,
+      (command) => !('seen' in command),
+    )
+    expect((unpack(bytes) as unknown[]).map((tuple) => decodeCommand(tuple).type)).toEqual([
+      'place_bid',
+      'refuse_command',
+      'refuse_command',
+      'place_bid',
+    ])
+  })
+
   it('STORE18: whatever bytes are taken for a bid decode to one, and so does what stands after them', () => {
     const good = [
       bid,
       { ...bid, ageMs: 300 },
       { ...bid, arrival },
+      { ...bid, amount: 2 ** 40, arrival, seen: { version: 2 } },
       { ...bid, amount: 2 ** 40 },
       { ...bid, amount: 70_000 },
     ] as Command[]

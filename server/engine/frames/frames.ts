@@ -168,6 +168,11 @@ export function publicEventFrame(event: PublicEvent): PublicEventFrame {
 }
 
 export function privateEventFrame(event: PrivateEvent): PrivateEventFrame {
+  if (event.type === 'outbid' && event.askingBid !== undefined) {
+    // Nearly every bid causes one, and the spreads below cost more than encoding it.
+    const { askingBid, atMs: serverTime, auctionId, epoch, price, seq, type } = event
+    return { type, auctionId, seq, epoch, serverTime, price, askingBid, you: { status: type } }
+  }
   if (event.type === 'ranked') {
     const { atMs: rankAt, rank, type } = event
     return { type, ...placeOf(event), you: { status: 'none', rank, rankAt } }
