@@ -11,6 +11,7 @@ export { isStorageLocation, type ServerConfig, serverSection } from './engine/co
 export type { OpenBackup } from './engine/deployment/backup-routes.ts'
 export type { NotificationSink } from './engine/jobs/publisher.ts'
 export type { ServerLoad } from './engine/server-options.ts'
+export { chooseCarrier } from './engine/transport/open-edge.ts'
 export { ListenError } from './engine/transport/socket.ts'
 export { EdgeUnavailableError } from './engine/transport/uws.ts'
 export type { OrderDesk } from './office/after-sale/routes.ts'

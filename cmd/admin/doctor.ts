@@ -18,7 +18,7 @@ import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
 import { connectionSeen } from '../../protocol/page-answers.ts'
-import { checkDiskSpace, serverSection } from '../../server/index.ts'
+import { checkDiskSpace, chooseCarrier, EdgeUnavailableError, serverSection } from '../../server/index.ts'
 import { afterSaleSection } from '../wiring/after-sale-settings.ts'
 import { nameCommand } from '../wiring/command-name.ts'
 import { examineProviders } from '../wiring/order-providers.ts'
@@ -58,6 +58,24 @@ function nodeFinding(version: string): Finding {
   const isOld = major < nodeVersionMin[0] || (major === nodeVersionMin[0] && minor < nodeVersionMin[1])
   const text = isOld ? `${version} is too old: install 20.19 or later` : version
   return { name: 'Node.js', state: isOld ? 'fault' : 'well', text }
+}
+
+/** Names the transport that a server gets with this Node and these settings. */
+async function transportFindings({ io }: Shell): Promise<readonly Finding[]> {
+  const name = 'transport'
+  const { env, is } = serverSection.settings.carrier
+  const carrier = is.safeParse(io.env[env] || undefined).data
+  // The check of the settings reports an invalid value.
+  if (carrier === undefined) return []
+  try {
+    const chosen = await chooseCarrier({ carrier })
+    if ('native' in chosen) return [{ name, state: 'well', text: 'uWebSockets.js' }]
+    const why = carrier === 'node' ? `${env} selects it` : 'uWebSockets.js does not load here'
+    return [{ name, state: 'well', text: `Node's own HTTP server, which needs more CPU, because ${why}` }]
+  } catch (error) {
+    if (!(error instanceof EdgeUnavailableError)) throw error
+    return [{ name, state: 'fault', text: error.message }]
+  }
 }
 
 async function settingsFinding({ io, origins }: Shell): Promise<Finding> {
@@ -234,6 +252,7 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
   const house = (url ?? urlDefault).replace(/\/+$/, '')
   const local: readonly Finding[] = [
     nodeFinding(process.versions.node),
+    ...(await transportFindings(shell)),
     await settingsFinding(shell),
     ...(await orderFindings(shell, folder)),
     ...diskFindings(folder),

@@ -203,7 +203,7 @@ describe('starting', () => {
 
   test('doctor says what is well, and what to do about the rest', async () => {
     const { stdout } = await martillo(['doctor', '--url', house.url, '--data', dataDir])
-    for (const name of ['Node.js', 'settings', 'disk space', 'disk speed', 'house', 'clock'])
+    for (const name of ['Node.js', 'transport', 'settings', 'disk space', 'disk speed', 'house', 'clock'])
       expect(stdout).toMatch(new RegExp(`^(ok  |warn)  ${name} `, 'm'))
     const sick = await martillo(['doctor', '--url', 'http://127.0.0.1:9', '--json'], { MARTILLO_PORT: 'x' })
     expect(sick.code).toBe(1)

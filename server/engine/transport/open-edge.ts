@@ -29,26 +29,28 @@ const nodeCost =
   'using node:http and ws as the transport: a message costs a third to a half more CPU time than on ' +
   'uWebSockets.js, and a request three to four times as much (npm run bench -- carrier)'
 
-/**
- * Listens. Rejects with `ListenError` (port in use, address not ours), or with `EdgeUnavailableError` where `uws` was
- * named and does not load.
- */
+/** Loads uWebSockets.js, or says why it is not used. Rejects with `EdgeUnavailableError` if `uws` was named and does not load. */
+export async function chooseCarrier({
+  carrier,
+  load = loadNative,
+}: Omit<CarrierChoice, 'warn'>): Promise<{ readonly native: Native } | CarrierCost> {
+  if (carrier === 'node') return { reason: 'it is set', cost: nodeCost }
+  try {
+    return { native: await load() }
+  } catch (error) {
+    if (carrier === 'uws' || !(error instanceof EdgeUnavailableError)) throw error
+    return { reason: error.message, cost: nodeCost }
+  }
+}
+
+/** Listens. Rejects with `ListenError` (port in use, address not ours), or as `chooseCarrier` does. */
 export async function openEdge<SocketSession>(
-  { carrier, warn, load = loadNative }: CarrierChoice,
+  choice: CarrierChoice,
   options: EdgeOptions,
   handlers: EdgeHandlers<SocketSession>,
 ): Promise<Edge> {
-  if (carrier === 'node') {
-    warn({ reason: 'it is set', cost: nodeCost })
-    return await openNodeEdge(options, handlers)
-  }
-  let native: Native
-  try {
-    native = await load()
-  } catch (error) {
-    if (carrier === 'uws' || !(error instanceof EdgeUnavailableError)) throw error
-    warn({ reason: error.message, cost: nodeCost })
-    return await openNodeEdge(options, handlers)
-  }
-  return await openNativeEdge(native, options, handlers)
+  const chosen = await chooseCarrier(choice)
+  if ('native' in chosen) return await openNativeEdge(chosen.native, options, handlers)
+  choice.warn(chosen)
+  return await openNodeEdge(options, handlers)
 }
