@@ -21,6 +21,7 @@ export interface TopicValues {
   readonly paddle: PaddleBody
   readonly invoice: InvoiceBody
   readonly account: number
+  readonly holdings: number
   /** Counts the public bids of the listener since it began to listen on this socket. */
   readonly bids: number
   readonly customer: CustomerAccountBody

@@ -36,7 +36,7 @@ function followMarks(app: App): FollowedMarks {
   if (identity?.roles.includes('bidder')) {
     if (session.isLive) reading.request()
     ends.push(
-      onChange(session, 'account', identity.id, reading.request),
+      onChange(session, 'holdings', identity.id, reading.request),
       session.on('hello', () => {
         hasGap = true
       }),

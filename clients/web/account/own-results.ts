@@ -9,6 +9,7 @@ import type { FollowListener, Session } from '../../core/index.ts'
 import { noteResult, type OwnResult } from '../auction/own-mark.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
+import { readAccountStart } from './account-start.ts'
 
 const pageSize = 1_000
 const pagesMax = 50
@@ -41,13 +42,15 @@ function followAccount(session: Session, listener: FollowListener, since: string
 
 /** Adds the results after a cursor to `results`, and returns the next cursor. */
 export async function readResults(
-  { http }: App,
+  app: App,
   results: Map<AuctionId, OwnResult>,
   cursor: string,
 ): Promise<string> {
   let after = cursor
   for (let page = 0; page < pagesMax; page += 1) {
-    const { events, isEnd, next } = await http.stream('account', { after, limit: pageSize })
+    const { events, isEnd, next } = await (after === '0'
+      ? readAccountStart(app)
+      : app.http.stream('account', { after, limit: pageSize }))
     for (const { event } of events) noteResult(results, event)
     after = next
     if (isEnd) break

@@ -20,6 +20,8 @@ import { lacksAcceptance } from './paddle-words.ts'
 
 /** How often staff read a draft again, and how soon a failed read is retried. */
 const lookAgainMs = 4_000
+/** How long the first read of the paddle waits for the socket. */
+const socketWaitMs = 1_000
 /** Long enough for the next page to take a visit over. */
 const handOverMs = 1_000
 
@@ -54,6 +56,8 @@ export class SaleVisit {
   #isLookDue = false
   #isSaleStale = false
   #hasFailed = false
+  /** Settles when changes of the paddle are reported, or after `socketWaitMs`. A read before that has to be repeated. */
+  readonly #listening: Promise<void> | undefined
   readonly #awaited = new Map<string, () => void>()
 
   constructor(app: LotApp, saleId: SaleId, listener: SaleListener) {
@@ -66,12 +70,20 @@ export class SaleVisit {
       if (!document.hidden && (this.#hasFailed || this.sale?.draft)) this.look(true)
     }, lookAgainMs)
     this.#stopFollowing = this.#follow()
+    let onListening = (): void => undefined
+    if (this.#isBidder && !app.session.isLive)
+      this.#listening = new Promise((resolve) => {
+        onListening = resolve
+        setTimeout(resolve, socketWaitMs)
+      })
+    const onPaddles = (): void => {
+      this.look()
+      onListening()
+    }
     this.#ends = [
       () => window.clearInterval(timer),
       () => this.#stopFollowing(),
-      ...(this.#isBidder
-        ? [onChange(app.session, 'paddles', app.identity?.id ?? '', () => this.look())]
-        : []),
+      ...(this.#isBidder ? [onChange(app.session, 'paddles', app.identity?.id ?? '', onPaddles)] : []),
       app.session.on('private', ({ auctionId, type }) => {
         const matters = this.#hasLimit || (type !== 'lost' && type !== 'outbid') || Boolean(this.paddle?.won)
         if (matters && lotOfId(auctionId)?.saleId === saleId) this.look(type === 'terms_corrected')
@@ -203,6 +215,10 @@ export class SaleVisit {
           await this.enter(seen)
           if (this.paddle !== undefined) continue
         }
+        await this.#listening
+        if (this.#hasLeft) break
+        // The next read covers every change so far.
+        this.#isLookDue = this.#isSaleStale
         if (this.#isBidder) this.#learn({ paddle: await this.#app.http.paddle(this.saleId) })
       } catch (error) {
         this.#failed(error)

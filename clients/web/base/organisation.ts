@@ -21,6 +21,9 @@ export const publicUrl = signal<string | undefined>(undefined)
 /** Whether guests can save a card and pay by card. */
 export const takesCards = signal(false)
 
+/** Whether the feature `invoices` is known to be on. A feature that is on stays on. */
+export const keepsInvoices = signal(false)
+
 /** Pages set it with `useTitle`. */
 export const pageTitle = signal('')
 
@@ -31,6 +34,7 @@ export async function loadOrganisation(http: HouseHttp): Promise<void> {
     organisation.value = site.organisation
     publicUrl.value = site.publicUrl
     takesCards.value = site.cards === true
+    keepsInvoices.value = site.featuresOff?.includes('invoices') !== true
   } catch (error) {
     // Rethrows programming errors.
     sentenceFor(error)

@@ -17,6 +17,8 @@ class GivingFeed {
   readonly #stopGiving: () => void
   #stopRaised: (() => void) | undefined
   #stopPledges: (() => void) | undefined
+  #stopInvoices: (() => void) | undefined
+  #hasLeft = false
 
   constructor(app: LotApp, saleId: string) {
     this.#app = app
@@ -31,7 +33,9 @@ class GivingFeed {
   }
 
   leave(): void {
-    for (const stop of [this.#stopGiving, this.#stopRaised, this.#stopPledges, this.#reading.stop]) stop?.()
+    this.#hasLeft = true
+    this.#reading.stop()
+    for (const stop of [this.#stopGiving, this.#stopRaised, this.#stopPledges, this.#stopInvoices]) stop?.()
   }
 
   #learn(giving: GivingBody | null): void {
@@ -43,12 +47,12 @@ class GivingFeed {
       })
     const isAsking = giving !== null && (giving.donations || giving.appeals.length + giving.items.length > 0)
     if (!isAsking || !identity?.roles.includes('bidder') || this.#stopPledges !== undefined) return
-    this.#stopPledges = onChange(session, 'account', identity.id, this.#reading.request)
+    this.#stopPledges = onChange(session, 'holdings', identity.id, this.#reading.request)
     this.#reading.request()
   }
 
   async #readPledges(): Promise<void> {
-    const { http, identity } = this.#app
+    const { http, identity, session } = this.#app
     if (identity === undefined) return
     const own = { bidderId: identity.id }
     const [{ donations }, items] = await Promise.all([
@@ -58,6 +62,9 @@ class GivingFeed {
     this.pledges.value = [...donations, ...(items?.orders ?? [])].filter(
       ({ status }) => status !== 'cancelled',
     )
+    // A pledge links to its invoice.
+    if (this.pledges.peek().length > 0 && !this.#hasLeft)
+      this.#stopInvoices ??= session.listen('account', identity.id, this.#reading.request)
   }
 }
 

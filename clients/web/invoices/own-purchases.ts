@@ -11,15 +11,14 @@ import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
+import { keepsInvoices } from '../base/organisation.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
-/** A feature that is on stays on, so the server is not asked again. */
-let isKnownOn = false
-
 export async function hasInvoices({ http }: App): Promise<boolean> {
-  isKnownOn ||= (await http.signInMethods()).featuresOff?.includes('invoices') !== true
-  return isKnownOn
+  if (keepsInvoices.peek()) return true
+  keepsInvoices.value = (await http.signInMethods()).featuresOff?.includes('invoices') !== true
+  return keepsInvoices.peek()
 }
 
 /** Returns the live and void purchases that the reader won, of one auction or of all. Empty while the feature is off. */

@@ -9,6 +9,7 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { ProblemError } from '../../core/index.ts'
+import { readAccountStart } from '../account/account-start.ts'
 import { type RunningBids, shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import { Rereading } from '../base/rereading.ts'
@@ -136,18 +137,18 @@ export class BidNotices {
   async #readWins(): Promise<void> {
     const { http, session } = this.#app
     if (this.#needsWinHistory) {
-      const query = {
-        type: 'won',
-        from: Math.round(session.serverNowMs() - recentWinMs),
-        limit: 1_000,
-      } as const
+      const from = Math.round(session.serverNowMs() - recentWinMs)
       const dismissed = this.#dismissed()
-      for (let after: string | undefined = '0'; after !== undefined; ) {
-        const page = await http.stream('account', { ...query, after })
+      for (let page = await readAccountStart(this.#app); ; ) {
         for (const { event } of page.events)
-          if (event.type === 'won' && !dismissed.includes(`${event.auctionId}/won`))
+          if (
+            event.type === 'won' &&
+            event.serverTime >= from &&
+            !dismissed.includes(`${event.auctionId}/won`)
+          )
             this.#winsToCheck.add(event.auctionId)
-        after = page.isEnd ? undefined : page.next
+        if (page.isEnd) break
+        page = await http.stream('account', { type: 'won', from, limit: 1_000, after: page.next })
       }
       this.#needsWinHistory = false
     }

@@ -1,6 +1,7 @@
 /** The bar at the top of every page: the organisation's logo and name, and the links that this visitor can use. */
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import type { IconName } from '../base/icons.ts'
 import { nameOf, usesOffice } from '../base/identity.ts'
@@ -49,8 +50,16 @@ export function Masthead({ app, route }: { readonly app: App; readonly route: Ro
   const isStaff = usesOffice(identity)
   // The office has menus of its own.
   const isInOffice = isStaff && ['office', 'house', 'manage', 'edit'].includes(route.page)
-  const hasSales = useHas(async () => (await http.sales({ limit: 1 })).sales, route.page)
-  const hasMarkets = useHas(async () => (await http.markets()).markets, route.page === 'markets')
+  // A room full of guests arrives on a sale's pages at the same time, so those pages ask for neither.
+  const isInSale = route.page === 'sale' || (route.page === 'auction' && lotOfId(route.id) !== undefined)
+  const hasSales = useHas(
+    async () => (isInSale ? [route] : (await http.sales({ limit: 1 })).sales),
+    route.page,
+  )
+  const hasMarkets = useHas(
+    async () => (isInSale ? [] : (await http.markets()).markets),
+    isInSale ? 'sale' : route.page === 'markets',
+  )
   const link = (to: keyof typeof sections, icon: IconName, label: string, more = ''): JSX.Element => (
     <a
       class={`nav-link ${more}`}

@@ -10,6 +10,7 @@ import { isOnWatchList } from '../auction/account-watch-list.ts'
 import { shareVisit } from '../auction/sale-visit.ts'
 import { type App, connect } from '../base/app.ts'
 import { identityOf } from '../base/identity.ts'
+import { loadOrganisation } from '../base/organisation.ts'
 import { sessionStore } from '../base/storage.ts'
 import { shareGiving } from '../giving/giving-feed.ts'
 import { LotFeed } from '../lot/lot-feed.ts'
@@ -37,9 +38,7 @@ export class RoomGuest {
       ...{ say: ignore, go: ignore, signOut: ignore, rename: ignore },
       ...{ ask: async () => true, signIn: () => false, signInWith: async () => undefined },
     }
-    const { http } = this.#app
-    // The masthead's requests. The benchmark counts any failure.
-    void Promise.allSettled([http.signInMethods(), http.sales({ limit: 1 }), http.markets()])
+    void loadOrganisation(this.#app.http)
     let stop: (() => void) | undefined
     new BidNotices(this.#app).notices.subscribe(([top]) => {
       // A watch tells its listeners apart by identity, so each needs its own function.

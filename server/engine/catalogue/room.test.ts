@@ -126,6 +126,22 @@ test('ROOM3 ROOM4 totals and invoices are pushed, and only to those who may read
   expect(await payer.ask({ type: 'listen', topic: 'constructor/x' })).toMatchObject({ code: 'field_invalid' })
 })
 
+test('ROOM4 holdings change with a pledge, but not with its invoice', async () => {
+  const id = await createSale(1)
+  const token = await house.tokenFor('hilda', 'bidder')
+  await send(`/sales/${id}/paddle`, {}, token)
+  const [holdings, account] = [await listen('holdings/hilda', token), await listen('account/hilda', token)]
+  const latest = (client: TestClient): number => Number(client.all('pushed').at(-1)?.['value'])
+  await send(`/sales/${id}/donations`, { amount: 5_000 }, token)
+  await expect.poll(() => latest(holdings), { timeout: 20_000 }).toBeGreaterThan(0)
+  const pledged = latest(holdings)
+  await send(`/sales/${id}/invoices`)
+  await send(`/sales/${id}/donations`, { amount: 1_000 }, token)
+  await expect.poll(() => latest(account), { timeout: 20_000 }).toBeGreaterThan(2 * pledged)
+  await expect.poll(() => latest(holdings), { timeout: 20_000 }).toBe(2 * pledged)
+  expect(await nextValue(await listen('holdings/hilda', ann))).toBeNull()
+})
+
 test('ROOM4 anyone learns of a new listing, and only staff get their notices', async () => {
   const visitor = await listen('listings/all')
   expect(await nextValue(visitor)).toBe(0)

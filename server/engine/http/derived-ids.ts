@@ -6,7 +6,7 @@
  * idempotency key, and either it is random or they share an address.
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
  */
-import { createHash, randomBytes } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import {
   type AuctionId,
   isRequestId,
@@ -86,7 +86,8 @@ function isRandom(key: string): boolean {
 
 /** Creates a request id for a request that has none. A retry then counts as a new request. */
 export function newRequestId(): RequestId {
-  return randomBytes(16).toString('hex') as RequestId
+  // Unlike `randomBytes`, this draws from a buffer.
+  return randomUUID().replaceAll('-', '') as RequestId
 }
 
 /**

@@ -9,6 +9,12 @@ import { type Cluster, type FeedBatch, reads } from '../../../state-cluster/inde
 import { anyAccount, anyListing, bidsKey, paddlesKey } from './sources.ts'
 
 const pauseMs = 500
+/** Every guest of a sale has these at about the same time. */
+const checkoutEvents: ReadonlySet<string> = new Set([
+  'invoice_issued',
+  'payment_recorded',
+  'provider_payment_recorded',
+])
 
 function changesListing(event: FeedBatch['events'][number]): boolean {
   if (event.type === 'act_done') return /sale|auction|job/i.test(event.act)
@@ -18,7 +24,7 @@ function changesListing(event: FeedBatch['events'][number]): boolean {
 interface RecordChangesContext {
   readonly cluster: Cluster
   readonly clock: Clock
-  readonly changed: (id: string) => void
+  readonly changed: (id: string, isCheckout?: boolean) => void
   readonly failed: (error: unknown) => void
 }
 
@@ -66,9 +72,10 @@ export class RecordChanges {
       }, failed)
   }
 
-  #report(event: object): void {
+  #report(event: { readonly type: string }): void {
     for (const [name, value] of Object.entries(event))
-      if (typeof value === 'string' && (name.endsWith('Id') || name === 'by')) this.#context.changed(value)
+      if (typeof value === 'string' && (name.endsWith('Id') || name === 'by'))
+        this.#context.changed(value, checkoutEvents.has(event.type))
   }
 
   async #follow(groupId: GroupId, signal: AbortSignal): Promise<void> {

@@ -34,6 +34,8 @@ export interface Source<Value = unknown> {
   readonly gapMs?: number
   /** Present for a private topic: the ids in billing and audit events that concern it. */
   readonly keys?: (id: string, subject: string) => readonly string[]
+  /** Whether issuing or paying an invoice leaves the value as it is. */
+  readonly ignoresCheckout?: true
   /** For a shared topic: the keys that concern it. */
   readonly sharedKeys?: readonly string[]
   /** Resolves with null if the thing does not exist for this reader. */
@@ -107,6 +109,7 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
   },
   customer: { everyMs: 10_000, keys: (id) => [id], read: (reading) => run('showCustomerAccount', reading) },
   account: { keys: (_, subject) => [subject, anyAccount], read: countOwnChanges },
+  holdings: { keys: (_, subject) => [subject, anyAccount], ignoresCheckout: true, read: countOwnChanges },
   bids: { keys: (_, subject) => [bidsKey(subject)], read: countOwnChanges },
   paddles: { keys: (_, subject) => [paddlesKey(subject)], read: countOwnChanges },
   listings: { sharedKeys: [anyListing], gapMs: 15_000, read: async ({ changes }) => changes },

@@ -61,8 +61,9 @@ export class Topics {
       clock: context.clock,
       cluster: context.clusterFor('/topics'),
       failed: (error) => this.#fail(error),
-      changed: (key) => {
+      changed: (key, isCheckout) => {
         for (const topic of this.#byKey.get(key) ?? []) {
+          if (isCheckout && topic.source.ignoresCheckout) continue
           topic.changes += 1
           this.#wake(topic)
         }
