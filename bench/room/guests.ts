@@ -4,8 +4,11 @@ import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pLimit from 'p-limit'
 import { connectHttp } from '../../clients/core/index.ts'
+import type { Fetch } from '../../clients/core/ports.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import { CountedSocket, countedFetch, takeTraffic } from './traffic.ts'
+import { cardsMax } from '../../protocol/lot-ranges.ts'
+import { type Account, areReplayersIdle, Replayer } from './replay.ts'
+import { CountedSocket, countedFetch, countRequests, takeTraffic } from './traffic.ts'
 
 export interface Setting {
   readonly url: string
@@ -28,6 +31,12 @@ interface Guest {
 const cardsShown = 20
 const bidEveryMs = 30_000
 const onLotMs = 3_000
+/** Longer than the delay of the last copy. */
+const quietMs = 1_200
+/** Each guest that runs the pages' code stands for this many, itself included. */
+const copies = 10
+/** The delay from one copy to the next. It is no multiple of the time between two bids, so that bids arrive evenly. */
+const copyDelayMs = 106
 
 const { guests, isBare, lots, saleId, seconds, url } = JSON.parse(process.argv[2] ?? '') as Setting
 const { RoomGuest } = (await import(
@@ -35,6 +44,35 @@ const { RoomGuest } = (await import(
 )) as {
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
+const originals = Math.round(guests / copies)
+/** Whole requests for cards, so that a copy's requests are as cacheable as the original's. */
+const lotsPerCopy = Math.floor((lots - cardsMax) / copies / cardsMax) * cardsMax
+/** By the token of the guest that they copy. */
+const replayers = new Map<string, readonly Replayer[]>()
+
+const recordedFetch: Fetch = (address, init) => {
+  const token = init.headers['authorization']?.slice('Bearer '.length) ?? ''
+  for (const replayer of replayers.get(token) ?? []) replayer.request(address, init)
+  return countedFetch(address, init)
+}
+
+class RecordedSocket extends CountedSocket {
+  readonly #replayers: readonly Replayer[]
+
+  constructor(address: string, protocols: string[]) {
+    super(address, protocols)
+    this.#replayers = replayers.get(protocols.at(-1)?.slice('bearer.'.length) ?? '') ?? []
+    this.once('open', () => {
+      for (const replayer of this.#replayers) replayer.open()
+    })
+  }
+
+  override send(frame: string): void {
+    for (const replayer of this.#replayers) replayer.send(frame)
+    super.send(frame)
+  }
+}
+
 const noEvents = { addEventListener: () => undefined, removeEventListener: () => undefined }
 const stored = new Map<string, string>()
 const storage = {
@@ -48,13 +86,16 @@ Object.assign(globalThis, noEvents, {
   window: globalThis,
   document: { hidden: false },
   location: new URL(url),
-  fetch: countedFetch,
-  WebSocket: CountedSocket,
+  fetch: recordedFetch,
+  WebSocket: RecordedSocket,
 })
 
 /** Subscribes and bids, and does nothing else. */
 async function connectBare(token: string): Promise<Guest> {
-  const socket = new CountedSocket(`${url.replace('http', 'ws')}/ws`, ['martillo.v1.json', `bearer.${token}`])
+  const socket = new RecordedSocket(`${url.replace('http', 'ws')}/ws`, [
+    'martillo.v1.json',
+    `bearer.${token}`,
+  ])
   const send = (frame: object): void => socket.send(JSON.stringify({ id: 1, ...frame }))
   await once(socket, 'message')
   let watched: readonly string[] = []
@@ -74,7 +115,33 @@ const listCards = (from: number): string[] =>
   Array.from({ length: cardsShown }, (_, at) => `${saleId}:${from + at + 1}`)
 const seats: { readonly guest: Guest; readonly cards: readonly string[] }[] = []
 const prices = new Map<string, number>()
-const limit = pLimit(64)
+/** With their copies, 60 guests act at the same time. */
+const limit = pLimit(6)
+
+async function register(): Promise<Account> {
+  const account = await connectHttp(url).send<Account>('POST', '/buyers', { name: 'Guest' })
+  await connectHttp(url, account.token).enterSale(saleId)
+  return account
+}
+
+/** Registers a guest and its copies, and returns the guest's token. */
+async function registerWithCopies(): Promise<string> {
+  const [original, others] = await Promise.all([
+    register(),
+    Promise.all(Array.from({ length: copies - 1 }, register)),
+  ])
+  const copy = (own: Account, at: number): Replayer =>
+    new Replayer({
+      url,
+      saleId,
+      original,
+      own,
+      shift: (at + 1) * lotsPerCopy,
+      delayMs: (at + 1) * copyDelayMs,
+    })
+  replayers.set(original.token, others.map(copy))
+  return original.token
+}
 
 function bidOnAny({ cards, guest }: (typeof seats)[number]): Promise<void> {
   const id = cards[randomInt(cardsShown)] as string
@@ -85,14 +152,22 @@ async function untilAll(holds: (guest: Guest) => boolean | undefined): Promise<v
   while (!seats.every(({ guest }) => holds(guest))) await sleep(20)
 }
 
+/** Waits for the copies, and for the reads that pages put off, so that a phase is charged with all its work. */
+async function untilQuiet(): Promise<void> {
+  let seen: number
+  do {
+    seen = countRequests()
+    await sleep(quietMs)
+  } while (seen !== countRequests() || !areReplayersIdle())
+}
+
 const phases = {
   arrival: () =>
-    limit.map(Array.from({ length: guests }), async () => {
-      const { token } = await connectHttp(url).send<{ token: string }>('POST', '/buyers', { name: 'Guest' })
-      await connectHttp(url, token).enterSale(saleId)
+    limit.map(Array.from({ length: originals }), async () => {
+      const token = await registerWithCopies()
       const guest = isBare ? await connectBare(token) : new RoomGuest(url, token, saleId)
       await guest.browse(listCards(0))
-      seats.push({ guest, cards: listCards(randomInt(lots - cardsShown + 1)) })
+      seats.push({ guest, cards: listCards(cardsMax + randomInt(lotsPerCopy - cardsShown + 1)) })
     }),
   async browsing() {
     await limit.map(seats, ({ cards, guest }) => guest.browse(cards, 'license work'))
@@ -104,7 +179,7 @@ const phases = {
   lastMinute() {
     const startMs = performance.now()
     const bids = seats.map(async (seat, at) => {
-      for (let dueMs = (at / guests) * bidEveryMs; dueMs < seconds * 1_000; dueMs += bidEveryMs) {
+      for (let dueMs = (at / originals) * bidEveryMs; dueMs < seconds * 1_000; dueMs += bidEveryMs) {
         await sleep(Math.max(0, startMs + dueMs - performance.now()))
         await bidOnAny(seat)
         await sleep(onLotMs)
@@ -113,7 +188,6 @@ const phases = {
     })
     return Promise.all(bids)
   },
-  outage: () => untilAll(({ isCurrent }) => !isCurrent),
   restart: () => untilAll(({ isCurrent }) => isCurrent),
   close: () => untilAll(({ seesEnd }) => seesEnd),
   invoices: () => limit.map(seats, ({ guest }) => guest.openInvoice?.()),
@@ -127,6 +201,7 @@ process.on('message', (phase: Phase) => {
     (seconds + 600) * 1_000,
   )
   phases[phase]()
+    .then(untilQuiet)
     .then(takeTraffic, (error: Error) => ({ fault: error.stack }))
     .then((report) => process.send?.(report))
     .finally(() => clearTimeout(timer))

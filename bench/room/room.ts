@@ -2,19 +2,17 @@
  * An evening in a full room against one process: arrival, browsing, the last minute, a restart, the close and the invoices.
  *
  * Each guest has 20 cards near the screen and, every 30 s, opens one, bids and comes back. The baseline is the same bids
- * and watches from bare sockets. Bids are timed from this process, so that a busy load generator does not count.
+ * and watches from bare sockets. Nine in ten guests are replayed (replay.ts), and their bids are timed. A run in which the load
+ * generator falls behind is reported as invalid.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { sum } from 'es-toolkit'
-import type { AuctionId } from '../../protocol/ids.ts'
-import { houseHttp, openSession } from '../../tests/support/bidder.ts'
+import { houseHttp } from '../../tests/support/bidder.ts'
 import { hasChromium, openChromium } from '../../tests/support/browser.ts'
 import { freePort } from '../../tests/support/ports.ts'
-import { type House, removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
+import { removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
 import { Child } from '../child.ts'
-import { tokenOf } from '../load/token.ts'
-import { type BenchOptions, spreadOf } from '../report.ts'
+import type { BenchOptions } from '../report.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
 import { createGala } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
@@ -25,7 +23,11 @@ import type { Traffic } from './traffic.ts'
 const env = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
 /** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
 const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
-const probeEveryMs = 200
+/** Beyond these, the last minute measures the load generator. */
+const generatorShareMax = 0.7
+const lateMsMax = 50
+/** Each of the ten copies needs a screen of lots, beside the first screen. */
+const lotsMin = 264
 
 interface PhaseFigures extends Traffic {
   readonly ms: number
@@ -36,27 +38,8 @@ interface PhaseFigures extends Traffic {
 
 interface Evening {
   readonly phases: Partial<Record<Phase, PhaseFigures>>
-  readonly lastMinute: PhaseFigures & { readonly bidP99Ms: number }
+  readonly lastMinute: PhaseFigures
   readonly phone?: PhoneFigures | undefined
-}
-
-/** Bids on an auction outside the sale at a steady rate, and resolves with the 99th percentile of the waits. */
-async function probeBids(house: House, seconds: number): Promise<number> {
-  const terms = { title: 'Probe', openingBid: 100, durationMs: 7_200_000 }
-  const { id: auctionId } = await houseHttp(house.url, house.operatorToken()).send<{ id: AuctionId }>(
-    'POST',
-    '/auctions',
-    terms,
-  )
-  const session = openSession(house.url, await tokenOf(house.url, house.operatorToken(), 'probe'), 'json')
-  await session.opened()
-  const waits = Array.from({ length: (seconds * 1_000) / probeEveryMs }, async (_, at) => {
-    await sleep(at * probeEveryMs)
-    const sinceMs = performance.now()
-    await session.placeBid({ auctionId, amount: 1_000 * (at + 1) })
-    return performance.now() - sinceMs
-  })
-  return spreadOf(await Promise.all(waits).finally(() => session.close())).p99Ms
 }
 
 async function visitInChromium({ saleId, seconds, url }: Setting): Promise<PhoneFigures> {
@@ -102,10 +85,9 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
     child = (await Child.start(file, [JSON.stringify(setting)], [...process.execArgv, ...generatorFlags]))[0]
     await measure('arrival')
     await measure('browsing')
-    const [minute, bidP99Ms] = await Promise.all([measure('lastMinute'), probeBids(house, size.seconds)])
+    const lastMinute = await measure('lastMinute')
     if (isWhole) {
       await house.stop('SIGKILL')
-      await child.ask('outage')
       house = await startHouse({ dataDir, env, port })
       await measure('restart')
       await measure('close', () =>
@@ -113,7 +95,7 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
       )
       await measure('invoices', () => http.send('POST', `/sales/${setting.saleId}/invoices`))
     }
-    return { phases, lastMinute: { ...minute, bidP99Ms }, phone }
+    return { phases, lastMinute, phone }
   } finally {
     child?.stop()
     await house.stop('SIGKILL')
@@ -135,15 +117,28 @@ function judgePhone({ phases, phone }: Evening): readonly (string | false)[] {
 }
 
 export async function room({ guests = 5_000, lots = 3_000, seconds = 60 }: BenchOptions) {
-  if (guests < 10 || lots < 20) throw new Error('the room needs at least 10 guests and 20 lots')
+  if (guests < 100 || lots < lotsMin)
+    throw new Error(`the room needs at least 100 guests and ${lotsMin} lots`)
   const size = { guests, lots, seconds, isBare: false }
   const bare = (await runEvening({ ...size, isBare: true })).lastMinute
   const tenth = (await runEvening({ ...size, guests: Math.round(guests / 10) })).lastMinute
   return { guests, lots, seconds, ...compareEvenings(await runEvening(size, true), bare, tenth) }
 }
 
-export function compareEvenings(evening: Evening, bare: Evening['lastMinute'], tenth: PhaseFigures) {
+/** Says why a last minute measured the load generator instead of the server. */
+function judgeGenerator(name: string, { generatorCpuMs, lateP99Ms, ms }: PhaseFigures): readonly string[] {
+  const share = Math.round((100 * generatorCpuMs) / ms)
+  return share > 100 * generatorShareMax || lateP99Ms > lateMsMax
+    ? [
+        `invalid: for the ${name}, the load generator used ${share}% of a core and was ${lateP99Ms} ms late at p99`,
+      ]
+    : []
+}
+
+export function compareEvenings(evening: Evening, bare: PhaseFigures, tenth: PhaseFigures) {
   const { lastMinute: pages, phases, phone } = evening
+  const invalid = [...judgeGenerator('pages', pages), ...judgeGenerator('bare sockets', bare)]
+  if (invalid.length > 0) return { passed: false, missed: invalid, bare, pages, phases }
   const divide = (a: number, b: number): number => Math.round((100 * a) / b) / 100
   const ratios = {
     cpu: divide(pages.cpuMs, bare.cpuMs),

@@ -1,29 +1,55 @@
-/** A `fetch` and a `WebSocket` that count what the server sends. They also cost the load generator less than Node's own. */
-import { Agent, request } from 'node:http'
+/** The room's HTTP requests and sockets, counted. They cost the load generator less than Node's own `fetch` and `WebSocket`. */
+import { Agent, type IncomingMessage, request } from 'node:http'
 import type { Socket } from 'node:net'
 import { gunzipSync } from 'node:zlib'
 import WebSocket from 'ws'
 import type { Fetch } from '../../clients/core/ports.ts'
+import { spreadOf } from '../report.ts'
 
 export interface Traffic {
   readonly bytes: number
-  readonly failedReads: number
   /** By kind of request. */
   readonly requests: Readonly<Record<string, number>>
+  readonly failedReads: number
+  /** The failed reads, by status or error code and kind of request. */
+  readonly failures: Readonly<Record<string, number>>
+  /** Requests that were sent again, as a browser does, because the server had closed their idle connection. */
+  readonly staleConnections: number
+  /** The replayed bids that got a response, and those of them that were rejected. */
+  readonly bids: number
+  readonly rejectedBids: number
+  /** From the time at which a replayed bid was due until its response. */
+  readonly bidP99Ms: number
+  /** How late the load generator sent what it replays. */
+  readonly lateP99Ms: number
 }
 
 /** Replaces the id in `/sales/ID/paddle`, and drops the query. */
 export const nameRequest = (url: string): string =>
   new URL(url).pathname.replace(/^(\/(?:sales|auctions|buyers|invoices))\/[^/]+/, '$1/:id')
 
-/** Idle connections are dropped before the server does that, because a browser would hide the race by retrying. */
+const newTally = () => ({
+  bytes: 0,
+  requests: {} as Record<string, number>,
+  failures: {} as Record<string, number>,
+  staleConnections: 0,
+  rejectedBids: 0,
+  bidsMs: [] as number[],
+  lateMs: [] as number[],
+})
+
+/** What has happened since the last `takeTraffic`. */
+export const tally = newTally()
+
 const agent = new Agent({ keepAlive: true, maxSockets: 512, timeout: 4_000 })
 /** With the bytes that have been reported. */
 const sockets = new Map<Socket, number>()
-let requests: Record<string, number> = {}
-let failedReads = 0
 
 const track = (socket: Socket): unknown => sockets.has(socket) || sockets.set(socket, 0)
+
+function count(counts: Record<string, number>, name: string): void {
+  counts[name] = (counts[name] ?? 0) + 1
+}
 
 export class CountedSocket extends WebSocket {
   constructor(url: string, protocols: string[]) {
@@ -32,41 +58,74 @@ export class CountedSocket extends WebSocket {
   }
 }
 
-export const countedFetch: Fetch = (url, { body, headers, method }) =>
-  new Promise((resolve, reject) => {
-    const kind = nameRequest(url)
-    requests[kind] = (requests[kind] ?? 0) + 1
-    const fail = (error: Error): void => {
-      failedReads += 1
-      reject(error)
-    }
-    request(url, { agent, method, headers: { ...headers, 'accept-encoding': 'gzip' } }, (response) => {
+export type RequestInit = Pick<Parameters<Fetch>[1], 'body' | 'headers' | 'method'>
+
+interface Response {
+  readonly status: number
+  readonly headers: IncomingMessage['headers']
+  /** Decompresses the body, which most callers do not need. */
+  text(): string
+}
+
+export async function sendCounted(url: string, init: RequestInit): Promise<Response> {
+  const kind = nameRequest(url)
+  count(tally.requests, kind)
+  const response = await send(url, init).catch((error: NodeJS.ErrnoException) => {
+    count(tally.failures, `${error.code} ${kind}`)
+    throw error
+  })
+  if (response.status >= 400) count(tally.failures, `${response.status} ${kind}`)
+  return response
+}
+
+function send(url: string, init: RequestInit): Promise<Response> {
+  const { body, headers, method } = init
+  return new Promise((resolve, reject) => {
+    const options = { agent, method, headers: { ...headers, 'accept-encoding': 'gzip' } }
+    const sent = request(url, options, (response) => {
       const { headers: received, statusCode: status = 0 } = response
       const parts: Buffer[] = []
-      if (status >= 400) failedReads += 1
-      response.on('data', (part: Buffer) => parts.push(part)).on('error', fail)
-      response.on('end', () => {
-        const bytes = received['content-encoding'] ? gunzipSync(Buffer.concat(parts)) : Buffer.concat(parts)
-        resolve({
-          status,
-          headers: { get: (name) => received[name.toLowerCase()]?.toString() ?? null },
-          text: async () => bytes.toString(),
-        })
-      })
+      const text = (): string =>
+        String(received['content-encoding'] ? gunzipSync(Buffer.concat(parts)) : Buffer.concat(parts))
+      response.on('data', (part: Buffer) => parts.push(part)).on('error', reject)
+      response.on('end', () => resolve({ status, headers: received, text }))
     })
-      .on('socket', track)
-      .on('error', fail)
-      .end(body)
+    sent.on('socket', track).on('error', (error: NodeJS.ErrnoException) => {
+      if (!sent.reusedSocket || error.code !== 'ECONNRESET') return reject(error)
+      tally.staleConnections += 1
+      resolve(send(url, init))
+    })
+    sent.end(body)
   })
+}
+
+export const countedFetch: Fetch = async (url, init) => {
+  const { headers, status, text } = await sendCounted(url, init)
+  return {
+    status,
+    headers: { get: (name) => headers[name.toLowerCase()]?.toString() ?? null },
+    text: async () => text(),
+  }
+}
+
+const total = (counts: Record<string, number>): number =>
+  Object.values(counts).reduce((sum, times) => sum + times, 0)
+
+export const countRequests = (): number => total(tally.requests)
 
 /** The traffic since the last call. */
 export function takeTraffic(): Traffic {
-  const traffic = { bytes: 0, failedReads, requests }
   for (const [socket, reported] of sockets) {
-    traffic.bytes += socket.bytesRead - reported
+    tally.bytes += socket.bytesRead - reported
     sockets.set(socket, socket.bytesRead)
   }
-  requests = {}
-  failedReads = 0
-  return traffic
+  const { bidsMs, lateMs, ...counts } = tally
+  Object.assign(tally, newTally())
+  return {
+    ...counts,
+    failedReads: total(counts.failures),
+    bids: bidsMs.length,
+    bidP99Ms: spreadOf(bidsMs).p99Ms,
+    lateP99Ms: spreadOf(lateMs).p99Ms,
+  }
 }

@@ -1,0 +1,127 @@
+/**
+ * Replays what one guest sends, as another guest on other lots, a fixed time later.
+ *
+ * The pages' code needs more CPU than the server does, so one process cannot run it for a full room. A tenth of the
+ * guests run it, and each is copied by nine replayers, which parse almost nothing. Copy `n` bids on the `n`th tenth of
+ * the catalogue, so every lot has the same history as its original, and the same requests fit it.
+ */
+import { cardsMax, readLotRanges, writeLotRanges } from '../../protocol/lot-ranges.ts'
+import { RawSocket } from '../load/raw-socket.ts'
+import { type RequestInit, sendCounted, tally } from './traffic.ts'
+
+export interface Account {
+  readonly id: string
+  readonly token: string
+}
+
+export interface ReplayOptions {
+  readonly url: string
+  readonly saleId: string
+  readonly original: Account
+  readonly own: Account
+  /** Added to every lot number, except those of the first screen, which all guests see. */
+  readonly shift: number
+  readonly delayMs: number
+}
+
+const bidResponse = Buffer.from('{"type":"bid_')
+const publicBid = Buffer.from('{"type":"bid_placed"')
+const rejection = Buffer.from('{"type":"bid_rejected"')
+const invoiceId = /(?<=\/invoices\/|"invoice\/)[^/?"]+/
+/** The usual size of a WebSocket frame's header. */
+const frameHeadBytes = 4
+
+const beginsWith = (bytes: Buffer, from: number, start: Buffer): boolean =>
+  bytes[from + start.length - 1] === start.at(-1) && start.equals(bytes.subarray(from, from + start.length))
+
+let pendingCount = 0
+
+/** Whether every replayer has the responses to its requests and bids. */
+export const areReplayersIdle = (): boolean => pendingCount === 0
+
+export class Replayer {
+  readonly #options: ReplayOptions
+  readonly #lotId: RegExp
+  #socket: Promise<RawSocket | undefined> | undefined
+  /** When each unanswered bid was due. */
+  readonly #bidsDueMs: number[] = []
+  #invoiceId: Promise<string | undefined> | undefined
+
+  constructor(options: ReplayOptions) {
+    this.#options = options
+    this.#lotId = new RegExp(`(?<=${options.saleId}(?::|%3A))\\d+`, 'g')
+  }
+
+  open(): void {
+    this.#later(async () => {
+      const { own, url } = this.#options
+      const events = {
+        text: this.#received,
+        closed: (): void => {
+          pendingCount -= this.#bidsDueMs.splice(0).length
+        },
+      }
+      this.#socket = RawSocket.open(new URL('/ws', url), own.token, events).catch(() => undefined)
+      await this.#socket
+    })
+  }
+
+  send(frame: string): void {
+    this.#later(async (dueMs) => {
+      const [socket, text] = [await this.#socket, await this.#rewrite(frame)]
+      if (socket === undefined || text === undefined) return
+      if (text.includes('"place_bid"')) {
+        this.#bidsDueMs.push(dueMs)
+        pendingCount += 1
+      }
+      socket.send(text)
+    })
+  }
+
+  request(url: string, init: RequestInit): void {
+    this.#later(async () => {
+      const own = await this.#rewrite(url)
+      if (own === undefined) return
+      const headers = { ...init.headers, authorization: `Bearer ${this.#options.own.token}` }
+      // A failure has been counted.
+      const response = sendCounted(own, { ...init, headers }).catch(() => undefined)
+      if (/\/buyers\/[^/]+\/invoices/.test(own))
+        this.#invoiceId = response.then((one) => one && JSON.parse(one.text()).invoices?.[0]?.id)
+      await response
+    })
+  }
+
+  #later(work: (dueMs: number) => Promise<void>): void {
+    const dueMs = performance.now() + this.#options.delayMs
+    setTimeout(async () => {
+      pendingCount += 1
+      tally.lateMs.push(performance.now() - dueMs)
+      await work(dueMs)
+      pendingCount -= 1
+    }, this.#options.delayMs)
+  }
+
+  /** Returns `undefined` if the text names an invoice, and this guest has none. */
+  async #rewrite(text: string): Promise<string | undefined> {
+    const { original, own, shift } = this.#options
+    const move = (lot: string): string => (Number(lot) > cardsMax ? String(Number(lot) + shift) : lot)
+    const moved = text
+      .replace(original.id, own.id)
+      .replace(this.#lotId, move)
+      .replace(/(?<=[?&]lots=)[^&]+/, (ranges) =>
+        writeLotRanges((readLotRanges(decodeURIComponent(ranges), cardsMax) ?? []).map(move)),
+      )
+    if (!invoiceId.test(moved)) return moved
+    const id = await this.#invoiceId
+    return id && moved.replace(invoiceId, id)
+  }
+
+  readonly #received = (bytes: Buffer, from: number, to: number): void => {
+    tally.bytes += frameHeadBytes + to - from
+    if (this.#bidsDueMs.length === 0) return
+    if (!beginsWith(bytes, from, bidResponse) || beginsWith(bytes, from, publicBid)) return
+    tally.bidsMs.push(performance.now() - (this.#bidsDueMs.shift() as number))
+    if (beginsWith(bytes, from, rejection)) tally.rejectedBids += 1
+    pendingCount -= 1
+  }
+}
