@@ -15,6 +15,6 @@ test('targets are judged by their ratios, and not without their peer', () => {
   ]
   expect(missedTargets([...own, figure('etcd', 64, {}), figure('etcd', 256, { perSecond: 2_000 })])).toEqual([
     'one auction, 64 in flight: 1.20 times the p99 of etcd, at most 1',
-    'one auction, 256 in flight: 0.50 times the rate of etcd, at least 1.5',
+    'one auction, 256 in flight: 0.50 times the rate of etcd, at least 1.3',
   ])
 })

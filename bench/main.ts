@@ -12,7 +12,7 @@ const benches: readonly Bench[] = [
   {
     name: 'room',
     description:
-      "5,000 guests who run the pages' data code, beside bare sockets and a real browser (needs a build)",
+      '5,000 guests who send what the pages send, beside bare sockets and a real browser (needs a build)',
     run: async (options) => (await import('./room/room.ts')).room(options),
   },
   {
@@ -30,8 +30,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'guard',
-    description:
-      'under a minute: fails where a bid costs much more processor time than was recorded (needs a build)',
+    description: 'bids beside the last release: fails if a bid costs much more CPU time (needs a build)',
     run: async (options) => (await import('./guard.ts')).guard(options),
   },
   {
@@ -71,7 +70,7 @@ const benches: readonly Bench[] = [
   {
     name: 'failover',
     description:
-      'a server dies with 5,000 bidders, and another one takes them in, compared with release 0.4.0 (needs a build)',
+      'a server dies with 5,000 bidders, and another one takes them in, compared with the last release (needs a build)',
     run: async (options) => (await import('./failover.ts')).failover(options),
   },
   {
@@ -189,14 +188,13 @@ Options:
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
   --seconds N    how long each run takes: commit and fanout 4,
-                 exhaust 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
+                 exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
   --guests N     for room and failover: 5,000 by default
   --lots N       for room: 3,000 by default
-  --rounds N     for commit and fanout: how often each is measured; 5 by default
+  --rounds N     how often each is measured: failover 3, commit and fanout 5, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it
-  --record       for guard: later runs are compared with this one (bench/guard.json)
   --help         this text
 
 Exit codes: 0 measured, 1 a bench failed or found what it measured not as it must be, 2 wrong usage.\n`
@@ -220,7 +218,6 @@ async function main(): Promise<number> {
         peers: { type: 'string' },
         bus: { type: 'string' },
         keep: { type: 'string' },
-        record: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
       },
     })
@@ -244,7 +241,6 @@ async function main(): Promise<number> {
       ...smallOf('rounds', values.rounds),
       ...peersOf(values.peers, chosen),
       ...busOf(values.bus),
-      record: values.record,
       ...(values.keep !== undefined && { keep: values.keep }),
     }
   } catch (error) {

@@ -23,8 +23,6 @@ export interface BenchOptions {
   readonly peers?: readonly string[]
   /** Only this after-sale bus. */
   readonly bus?: 'direct' | 'amqp'
-  /** Saves this run as the baseline for later runs. */
-  readonly record?: boolean
   /** A folder that keeps seeded data for the next run. */
   readonly keep?: string
 }

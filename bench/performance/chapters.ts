@@ -111,7 +111,7 @@ const room = defineChapter(
     return {
       title: 'A full room',
       text: `The last minute of a silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and
-returns to the catalogue. These guests load no pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
+returns to the catalogue. A tenth of the guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
 Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.
 The load generator used ${format((100 * pages.generatorCpuMs) / pages.ms)}% of a core for the pages, and ${format((100 * bare.generatorCpuMs) / bare.ms)}% for the bare sockets.`,
       comparison: {
@@ -168,6 +168,20 @@ Each cell gives bids per second, then the median and p99 response time in ms. ${
     [/ 256 in flight: .* rate of etcd, at least (\S+)/, "with 256, $1 times etcd's rate"],
     [/ 256 in flight: .* p99 of etcd, at most (\S+)/, "with 256, at most $1 times etcd's p99"],
   ],
+)
+
+const guard = defineChapter(
+  z.object({
+    rounds: count,
+    seconds: count,
+    baseline: z.string(),
+    samples: z.tuple([z.unknown(), z.object({ inFlight: count, perSecond: count, cpuMicros: count })]),
+    ratios: z.object({ cpu: count, rate: count }),
+  }),
+  ({ baseline, ratios, samples: [, own], ...run }) => ({
+    title: 'Beside the last release',
+    text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${format(own.perSecond)} per second, for ${format(own.cpuMicros)} µs of CPU each: ${ratios.rate} times the rate and ${ratios.cpu} times the CPU of release ${baseline}. ${formatRounds({ ...run, leftOut: [] })}`,
+  }),
 )
 
 const fanout = defineChapter(
@@ -429,6 +443,7 @@ export const chapters: Readonly<Record<string, Write>> = {
   room,
   commit,
   fanout,
+  guard,
   latency,
   close,
   failover,

@@ -9,6 +9,7 @@ import type { ConsumersFigures } from '../experiments/consumers.ts'
 import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
+import type { GuardFigures } from '../guard.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
@@ -59,6 +60,14 @@ const figures = {
       { ...watched, name: 'Socket.IO', watchers: 1_000, bidP50Ms: null, bidP99Ms: null },
     ],
   } satisfies FanoutFigures,
+  guard: {
+    ...good,
+    baseline: '0.3.0',
+    rounds: 3,
+    seconds: 60,
+    samples: ['0.3.0', 'current'].map((name) => ({ ...of, name, perSecond: 1_000 })),
+    ratios: { cpu: 1, rate: 1 },
+  } satisfies GuardFigures,
   latency: {
     ...good,
     peakPerSecond: 2_000,
