@@ -41,6 +41,12 @@ export const isWithPayer = ({ group }: DomainState, book: Book, { acts, id }: In
   book.part(sent).invoices.has(id) ||
   (group.has('whole_gala') && acts.some(({ type }) => type === 'payment_recorded'))
 
+function noteInvoices(context: ApplyContext, book: Book, ids: readonly string[]): void {
+  const unsent = ids.filter((id) => invoicesOf(book).byId.has(id) && !book.part(sent).invoices.has(id))
+  for (let from = 0; from < unsent.length; from += payersPerIssue)
+    book.write(context, documentSent, { invoiceIds: unsent.slice(from, from + payersPerIssue) })
+}
+
 /** Returns whether the consignor was last told another amount, or none. */
 function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId): boolean {
   const { due } = findAccount(book, consignorId)
@@ -61,10 +67,7 @@ export const noteSentCommand = declareCommand('note_sent', 265, {
 
 export function noteSent(context: ApplyContext, command: NoteSent): Reply {
   return withBook(context, command, (book) => {
-    const invoiceIds = command.invoiceIds.filter(
-      (id) => invoicesOf(book).byId.has(id) && !book.part(sent).invoices.has(id),
-    )
-    if (invoiceIds.length > 0) book.write(context, documentSent, { invoiceIds })
+    noteInvoices(context, book, command.invoiceIds)
     // Writing to an empty book would fix the currency of a draft.
     if (command.consignorId !== undefined && book.hasHeader) noteStatement(context, book, command.consignorId)
     return { ok: true, type: 'done' }
@@ -112,6 +115,8 @@ function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEv
   }
   for (const [about, recipient] of changed)
     queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
+  // A receipt or a bounced payment was enough to send these, but would not be for their replacements.
+  if (context.state.group.has('traced_money')) noteInvoices(context, book, [...changed.keys()])
   const unpaid = new Set(
     events.flatMap((event) => (event.type === 'payout_undone' ? [event.consignorId] : [])),
   )

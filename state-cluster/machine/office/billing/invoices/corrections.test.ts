@@ -134,3 +134,15 @@ it('INVOICE17: a corrected invoice or statement goes out again, but only to thos
   ])
   queue.mockRestore()
 })
+
+it('INVOICE17: an invoice that only a bounced payment sent goes out again after a reissue', () => {
+  const room = new InvoiceRoom()
+  room.sell('1', 'bob')
+  const { id } = room.invoice('bob')
+  undo(room, pay(room, 'bob', 100), { cause: 'bounced' })
+  const queue = vi.spyOn(EntryContext.prototype, 'queue')
+  const reissued = reissue(room, id)
+  expect(queue.mock.calls.map(([{ auctionId, kind }]) => [kind, auctionId])).toEqual([['INVOICE', reissued]])
+  queue.mockRestore()
+  room.check()
+})
