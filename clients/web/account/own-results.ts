@@ -6,10 +6,10 @@
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { FollowListener, Session } from '../../core/index.ts'
+import { readAccountStart } from '../auction/account-start.ts'
 import { noteResult, type OwnResult } from '../auction/own-mark.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
-import { readAccountStart } from './account-start.ts'
 
 const pageSize = 1_000
 const pagesMax = 50
