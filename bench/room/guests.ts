@@ -202,7 +202,7 @@ process.on('message', (phase: Phase) => {
   )
   phases[phase]()
     .then(untilQuiet)
-    .then(takeTraffic, (error: Error) => ({ fault: error.stack }))
+    .then(takeTraffic, (error: Error) => ({ fault: `${error.stack}\n${JSON.stringify(takeTraffic())}` }))
     .then((report) => process.send?.(report))
     .finally(() => clearTimeout(timer))
 })

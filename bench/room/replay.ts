@@ -61,6 +61,7 @@ export class Replayer {
           pendingCount -= this.#bidsDueMs.splice(0).length
         },
       }
+      void this.#socket?.then((earlier) => earlier?.close())
       this.#socket = RawSocket.open(new URL('/ws', url), own.token, events).catch(() => undefined)
       await this.#socket
     })
