@@ -31,11 +31,11 @@ interface Guest {
 const cardsShown = 20
 const bidEveryMs = 30_000
 const onLotMs = 3_000
-/** Longer than the delay of the last copy. */
+/** A phase ends after this long without a request. It exceeds the delay of the last replayer. */
 const quietMs = 1_200
-/** Each guest that runs the pages' code stands for this many, itself included. */
+/** One guest in this many runs the pages' code. The others replay what it sends (replay.ts). */
 const copies = 10
-/** The delay from one copy to the next. It is no multiple of the time between two bids, so that bids arrive evenly. */
+/** Each replayer sends this much later than the one before it, so that a guest's ten bids do not arrive together. */
 const copyDelayMs = 106
 
 const { guests, isBare, lots, saleId, seconds, url } = JSON.parse(process.argv[2] ?? '') as Setting
@@ -45,9 +45,9 @@ const { RoomGuest } = (await import(
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
 const originals = Math.round(guests / copies)
-/** Whole requests for cards, so that a copy's requests are as cacheable as the original's. */
+/** A multiple of `cardsMax`, so that replayers request the same aligned pages of cards as real guests do. */
 const lotsPerCopy = Math.floor((lots - cardsMax) / copies / cardsMax) * cardsMax
-/** By the token of the guest that they copy. */
+/** Each guest's replayers, by that guest's token. */
 const replayers = new Map<string, readonly Replayer[]>()
 
 const recordedFetch: Fetch = (address, init) => {
@@ -115,7 +115,7 @@ const listCards = (from: number): string[] =>
   Array.from({ length: cardsShown }, (_, at) => `${saleId}:${from + at + 1}`)
 const seats: { readonly guest: Guest; readonly cards: readonly string[] }[] = []
 const prices = new Map<string, number>()
-/** With their copies, 60 guests act at the same time. */
+/** With their replayers, 60 guests act at the same time. */
 const limit = pLimit(6)
 
 async function register(): Promise<Account> {
@@ -124,7 +124,7 @@ async function register(): Promise<Account> {
   return account
 }
 
-/** Registers a guest and its copies, and returns the guest's token. */
+/** Registers a guest and an account for each of its replayers. Returns the guest's token. */
 async function registerWithCopies(): Promise<string> {
   const [original, others] = await Promise.all([
     register(),
@@ -152,7 +152,7 @@ async function untilAll(holds: (guest: Guest) => boolean | undefined): Promise<v
   while (!seats.every(({ guest }) => holds(guest))) await sleep(20)
 }
 
-/** Waits for the copies, and for the reads that pages put off, so that a phase is charged with all its work. */
+/** Waits for the replayers and for delayed reads, so that a phase's figures include all its work. */
 async function untilQuiet(): Promise<void> {
   let seen: number
   do {

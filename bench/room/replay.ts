@@ -84,7 +84,7 @@ export class Replayer {
       const own = await this.#rewrite(url)
       if (own === undefined) return
       const headers = { ...init.headers, authorization: `Bearer ${this.#options.own.token}` }
-      // A failure has been counted.
+      // `sendCounted` counts failures.
       const response = sendCounted(own, { ...init, headers }).catch(() => undefined)
       if (/\/buyers\/[^/]+\/invoices/.test(own))
         this.#invoiceId = response.then((one) => one && JSON.parse(one.text()).invoices?.[0]?.id)

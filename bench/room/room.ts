@@ -23,10 +23,10 @@ import type { Traffic } from './traffic.ts'
 const env = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
 /** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
 const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
-/** Beyond these, the last minute measures the load generator. */
+/** A run is invalid if the load generator uses a larger share of a core, or sends later than this at p99. */
 const generatorShareMax = 0.7
 const lateMsMax = 50
-/** Each of the ten copies needs a screen of lots, beside the first screen. */
+/** Eleven pages of cards: the first, which all guests see, and one for each tenth of the guests. */
 const lotsMin = 264
 
 interface PhaseFigures extends Traffic {
@@ -125,7 +125,7 @@ export async function room({ guests = 5_000, lots = 3_000, seconds = 60 }: Bench
   return { guests, lots, seconds, ...compareEvenings(await runEvening(size, true), bare, tenth) }
 }
 
-/** Says why a last minute measured the load generator instead of the server. */
+/** Returns an error message if the load generator was overloaded, which makes the run invalid. */
 function judgeGenerator(name: string, { generatorCpuMs, lateP99Ms, ms }: PhaseFigures): readonly string[] {
   const share = Math.round((100 * generatorCpuMs) / ms)
   return share > 100 * generatorShareMax || lateP99Ms > lateMsMax

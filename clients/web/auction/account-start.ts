@@ -4,7 +4,7 @@ import type { App } from '../base/app.ts'
 
 type Page = Awaited<ReturnType<App['http']['stream']>>
 
-/** Nearly every guest's whole stream, and cheap to read in vain for the others. */
+/** Events in the first page. Most guests have fewer, so one request is enough for them. */
 const limit = 100
 
 const pages = new WeakMap<Session, Promise<Page>>()

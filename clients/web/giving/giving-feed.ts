@@ -62,7 +62,7 @@ class GivingFeed {
     this.pledges.value = [...donations, ...(items?.orders ?? [])].filter(
       ({ status }) => status !== 'cancelled',
     )
-    // A pledge links to its invoice.
+    // Each pledge links to its invoice, and `holdings` does not report new invoices.
     if (this.pledges.peek().length > 0 && !this.#hasLeft)
       this.#stopInvoices ??= session.listen('account', identity.id, this.#reading.request)
   }

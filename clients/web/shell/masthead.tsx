@@ -50,7 +50,7 @@ export function Masthead({ app, route }: { readonly app: App; readonly route: Ro
   const isStaff = usesOffice(identity)
   // The office has menus of its own.
   const isInOffice = isStaff && ['office', 'house', 'manage', 'edit'].includes(route.page)
-  // A room full of guests arrives on a sale's pages at the same time, so those pages ask for neither.
+  // A sale's pages skip both requests, because thousands of guests open them at the same time.
   const isInSale = route.page === 'sale' || (route.page === 'auction' && lotOfId(route.id) !== undefined)
   const hasSales = useHas(
     async () => (isInSale ? [route] : (await http.sales({ limit: 1 })).sales),

@@ -169,7 +169,7 @@ export function publicEventFrame(event: PublicEvent): PublicEventFrame {
 
 export function privateEventFrame(event: PrivateEvent): PrivateEventFrame {
   if (event.type === 'outbid' && event.askingBid !== undefined) {
-    // Nearly every bid causes one, and the spreads below cost more than encoding it.
+    // A fast path without object spreads, because nearly every bid causes an `outbid` frame.
     const { askingBid, atMs: serverTime, auctionId, epoch, price, seq, type } = event
     return { type, auctionId, seq, epoch, serverTime, price, askingBid, you: { status: type } }
   }

@@ -86,7 +86,7 @@ function isRandom(key: string): boolean {
 
 /** Creates a request id for a request that has none. A retry then counts as a new request. */
 export function newRequestId(): RequestId {
-  // Unlike `randomBytes`, this draws from a buffer.
+  // `randomUUID` is faster than `randomBytes`, because Node caches random data for it.
   return randomUUID().replaceAll('-', '') as RequestId
 }
 

@@ -9,7 +9,7 @@ import { type Cluster, type FeedBatch, reads } from '../../../state-cluster/inde
 import { anyAccount, anyListing, bidsKey, paddlesKey } from './sources.ts'
 
 const pauseMs = 500
-/** Every guest of a sale has these at about the same time. */
+/** The `holdings` topic ignores these events. Otherwise every guest's page would reload its data during checkout. */
 const checkoutEvents: ReadonlySet<string> = new Set([
   'invoice_issued',
   'payment_recorded',

@@ -22,7 +22,7 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breac
   if (!isInPractice || isMadeReal || acts.some(({ body }) => body.practice === false)) return
   const [difference] = listDifferences(readOutside(before, before), readOutside(after, before), '')
   if (difference !== undefined) yield [`${acts[0]?.name} in practice changes nothing outside`, difference[1]]
-  // Mail about changes to an account can arrive after the episode that caused it.
+  // Ignore mail about account changes, which may arrive late from an earlier step outside the practice sale.
   for (const { subject, to } of mail.filter((one) => !/your account/i.test(one.subject)))
     yield ['practice mails no guest', `${to} got "${subject}"`]
   for (const { path } of webhooks) yield ['practice sends no webhook', `${path} was called`]

@@ -115,7 +115,7 @@ function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEv
   }
   for (const [about, recipient] of changed)
     queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
-  // A receipt or a bounced payment was enough to send these, but would not be for their replacements.
+  // Mark these invoices as sent, so that a later reissue mails their replacements too.
   if (context.state.group.has('traced_money')) noteInvoices(context, book, [...changed.keys()])
   const unpaid = new Set(
     events.flatMap((event) => (event.type === 'payout_undone' ? [event.consignorId] : [])),
