@@ -52,6 +52,13 @@ describe('rounded blocks', () => {
     )
   })
 
+  it('STORE9: restore a rate that was appended where the drift ends', () => {
+    const cells = [0, most - 991, -38_311, 0, -most, 2, 0, most, 0, 4, -most, 1411.01]
+    const tuples = cells.map((cell, at) => [at, cell])
+    const stored = round([...round(tuples.slice(0, -1)), ...tuples.slice(-1)])
+    expect(restoreRounded(stored, ledgerOf(tuples))).toEqual(tuples)
+  })
+
   it('STORE9: need no ledger beside a rate, and do not mistake large amounts for damage', () => {
     const tuples = [471.2, 1, 1_800_000_000_123, 887.55, 0].map((cell, at) => [at, cell, (at % 2) * most])
     expect(round(tuples)).not.toEqual(tuples)

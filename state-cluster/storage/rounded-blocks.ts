@@ -110,25 +110,24 @@ function advance(column: Column, cell: number): Doubt['listValues'] | undefined 
   return undefined
 }
 
-/** `centre`, then its neighbours in steps of 1 / `perUnit`, nearest first. */
-function around(centre: number, steps: number, perUnit: number): number[] {
-  const first = Math.round(centre * perUnit)
-  const values = [first / perUnit + 0]
-  for (let step = 1; step <= steps; step++) values.push((first - step) / perUnit, (first + step) / perUnit)
+/** The `centres`, then their neighbours in steps of 1 / `perUnit`, nearest first. */
+function around(centres: readonly number[], steps: number, perUnit: number): number[] {
+  const shift = (by: number): number[] =>
+    centres.map((centre) => (Math.round(centre * perUnit) + by) / perUnit + 0)
+  const values = shift(0)
+  for (let step = 1; step <= steps; step++) values.push(...shift(-step), ...shift(step))
   return values
 }
 
 function listCoarse(cell: number, drift: number, knownRates: ReadonlySet<number>): readonly number[] {
   // The drift ends where an exact event was appended to rounded ones, so the stored value is a second centre.
   const expected = cell - drift
-  const nearStored = around(cell, unitsOffMax, 1)
-  const integers = around(expected, unitsOffMax, 1)
-    .flatMap((value, at) => [value, nearStored[at] as number])
-    .filter(Number.isSafeInteger)
-  if (!mayBeRate(expected)) return [...new Set(integers)]
+  const centres = [expected, cell]
+  const integers = around(centres, unitsOffMax, 1).filter(Number.isSafeInteger)
+  if (!centres.some(mayBeRate)) return [...new Set(integers)]
   const likely = [...knownRates].filter((rate) => Math.abs(rate - expected) < unitsOffMax)
   const rates = [toHundredths(expected), toHundredths(cell), ...likely]
-  return [...new Set([...rates, ...integers, ...around(expected, hundredthsOffMax, 100)])]
+  return [...new Set([...rates, ...integers, ...around(centres, hundredthsOffMax, 100)])]
 }
 
 /** Returns `undefined` if the event is lost. */
