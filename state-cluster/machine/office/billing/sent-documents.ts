@@ -47,6 +47,23 @@ function noteInvoices(context: ApplyContext, book: Book, ids: readonly string[])
     book.write(context, documentSent, { invoiceIds: unsent.slice(from, from + payersPerIssue) })
 }
 
+/**
+ * Queues an e-mail for each invoice, and marks them as sent, so that a later reissue mails their replacements too. `invoices` maps
+ * ids to recipients.
+ */
+export function mailInvoices(
+  context: ApplyContext,
+  book: Book,
+  invoices: ReadonlyMap<string, SubjectId>,
+): void {
+  const { group, servers } = context.state
+  const through = servers.leastLoaded()?.id
+  if (through !== undefined)
+    for (const [about, recipient] of invoices)
+      queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
+  if (group.has('traced_money')) noteInvoices(context, book, [...invoices.keys()])
+}
+
 /** Returns whether the consignor was last told another amount, or none. */
 function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId): boolean {
   const { due } = findAccount(book, consignorId)
@@ -113,10 +130,7 @@ function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEv
     if (invoice !== undefined && (hasBounced || isWithPayer(context.state, book, invoice)))
       changed.set(invoice.id, event.payerId)
   }
-  for (const [about, recipient] of changed)
-    queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
-  // Mark these invoices as sent, so that a later reissue mails their replacements too.
-  if (context.state.group.has('traced_money')) noteInvoices(context, book, [...changed.keys()])
+  mailInvoices(context, book, changed)
   const unpaid = new Set(
     events.flatMap((event) => (event.type === 'payout_undone' ? [event.consignorId] : [])),
   )

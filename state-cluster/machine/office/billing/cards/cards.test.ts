@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { EntryContext } from '../../../apply-context.ts'
 import { CardRoom } from '../../../testing/cards.ts'
 import { lot, saleId } from '../../../testing/room.ts'
 import { invoiceReads } from '../invoices/reads.ts'
@@ -94,6 +95,22 @@ describe('attempts', () => {
     expect(listProblems(room)).toEqual(['declined 1000'])
     room.pay(invoice, 1_000)
     expect([room.invoices()[0]?.card, room.problems()]).toEqual([undefined, []])
+    room.check()
+  })
+
+  it('INVOICE17: an invoice that only a card problem sent goes out again after a correction', () => {
+    const { invoice, room } = invoiced()
+    room.report(room.charge(invoice), 'declined')
+    const queue = vi.spyOn(EntryContext.prototype, 'queue')
+    room.onBook('reissue_invoice', {
+      invoiceId: invoice.id,
+      reason: 'Name',
+      recipient: { name: 'Ltd' },
+      keepMs: 1e6,
+    })
+    const mailed = queue.mock.calls.map(([{ auctionId, kind }]) => [kind, auctionId])
+    queue.mockRestore()
+    expect(mailed).toEqual([['INVOICE', room.invoices().find(({ id }) => id !== invoice.id)?.id]])
     room.check()
   })
 })

@@ -3,8 +3,8 @@
  *
  * | command | replies | events |
  * |---|---|---|
- * | begin_charge | charge_decided | attempt_recorded |
- * | record_attempt | done | attempt_recorded |
+ * | begin_charge | charge_decided | attempt_recorded, document_sent |
+ * | record_attempt | done | attempt_recorded, document_sent |
  *
  * Source: docs/reference/spec.md CARD1 to CARD3, CARD8.
  */
@@ -16,12 +16,12 @@ import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import { isPractice } from '../../../../../protocol/practice.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, CommandOf } from '../../../core/domain.ts'
-import { queueMailEntry } from '../../../engine/buyers/mail.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
 import { bookId, recordId } from '../ids.ts'
 import { provider } from '../invoices/events.ts'
 import { type Invoice, invoicesOf, listPooledInvoices } from '../invoices/invoice.ts'
+import { mailInvoices } from '../sent-documents.ts'
 import { listSharers } from '../shared-bills.ts'
 import { type ChargeDecided, person, reason, reference, target } from './commands.ts'
 import { dueFor, findParking, lotOf } from './cover.ts'
@@ -151,7 +151,7 @@ function decide(
   const payByMs = isAllowed ? undefined : findDeadline(context, attempts, target)
   const fields = { id, payerId, provider, kind, status, amount, currency: book.header.currency } as const
   book.append(context, attemptRecorded, { ...fields, ...compact({ ...target, by, payByMs, isWholeBill }) })
-  if (status === 'no_card' && invoice !== undefined) mailInvoice(context, invoice)
+  if (status === 'no_card' && invoice !== undefined) mailInvoice(context, book, invoice)
   return isAllowed
     ? { outcome: 'begun', attempt: cardsOf(book).attempts.get(id) as Attempt }
     : { outcome: status }
@@ -226,10 +226,8 @@ export function updateAttempt(
 }
 
 /** The invoice's e-mail is written at delivery, so it then states the card problem, the deadline and the link. */
-function mailInvoice(context: ApplyContext, { id, issued }: Invoice): void {
-  const through = context.state.servers.leastLoaded()?.id
-  if (through !== undefined)
-    queueMailEntry(context, { kind: 'INVOICE', recipient: issued.payerId, about: id, through })
+function mailInvoice(context: ApplyContext, book: Book, { id, issued }: Invoice): void {
+  mailInvoices(context, book, new Map([[id, issued.payerId]]))
 }
 
 const recordAttemptCommand = declareCommand('record_attempt', 305, {
@@ -266,7 +264,7 @@ const recordAttemptCommand = declareCommand('record_attempt', 305, {
       const invoice = invoiceFor(book, last)
       // Another provider's refusal is final, so there is nothing to ask of the buyer.
       if (isProblem && last.provider === 'stripe' && invoice !== undefined && invoice.balance > 0)
-        mailInvoice(context, invoice)
+        mailInvoice(context, book, invoice)
       return done
     })
   },

@@ -6,11 +6,10 @@
  * Source: docs/reference/spec.md RATES2.
  */
 
-import type { ServerId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Paddle, Sale } from '../../../engine/auctions/sales/sales.ts'
 import type { SaleTask } from '../../../engine/auctions/sales/whole-sale/task.ts'
-import { queueMailEntry } from '../../../engine/buyers/mail.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { cancelLine, chargeTax, retaxOrders, writeLine } from '../giving/lines.ts'
 import { asOneCorrection } from '../invoices/cancel.ts'
@@ -18,7 +17,7 @@ import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { issueInvoices } from '../invoices/issue.ts'
 import { chargesFor, factsOfPurchase, setCommission } from '../purchases.ts'
 import { resell } from '../resale/resell.ts'
-import { noteSent } from '../sent-documents.ts'
+import { mailInvoices, noteSent } from '../sent-documents.ts'
 import { isSameClass } from '../tax/classes.ts'
 import { findNetCommission, taxCommission } from '../tax/commission-tax.ts'
 import { retaxExpenses } from '../tax/expense-tax.ts'
@@ -65,7 +64,7 @@ export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): 
       continue
     }
     const credited = invoicesOf(book).byId.get(invoiceId ?? '')
-    if (credited !== undefined) invoiceAgain(context, credited, why)
+    if (credited !== undefined) invoiceAgain(context, book, credited, why)
     cursor = { paddle: cursor.paddle + 1, purchase: 0 }
   }
   return { ...task, changed, cursor, isDone: cursor.paddle >= sale.paddles.length }
@@ -134,12 +133,11 @@ function retaxLines(context: ApplyContext, book: Book, paddle: Paddle, why: Why)
 }
 
 /** The new invoice has the names of the credited one, which stay on record for as long as they would have. */
-function invoiceAgain(context: ApplyContext, { issued }: Invoice, { by }: Why): void {
-  const { recipients, servers } = context.state
+function invoiceAgain(context: ApplyContext, book: Book, { issued }: Invoice, { by }: Why): void {
+  const { group, recipients } = context.state
   const { bookId, groupId, issuer, payerId } = issued
   const recipient = recipients.get(payerId, issued.recipient)
   const payers = [{ payerId, ...(recipient && { recipient }) }]
-  const through: ServerId | undefined = servers.leastLoaded()?.id
   for (let isDone = false; !isDone; ) {
     const reply = issueInvoices(context, {
       type: 'issue_invoices',
@@ -151,10 +149,10 @@ function invoiceAgain(context: ApplyContext, { issued }: Invoice, { by }: Why): 
       ...(issuer && { issuer }),
     })
     if (!reply.ok || reply.type !== 'invoices_issued') return
-    if (through !== undefined)
-      for (const { id } of reply.invoices)
-        queueMailEntry(context, { kind: 'INVOICE', recipient: payerId, about: id, through })
-    noteSent(context, { type: 'note_sent', bookId, invoiceIds: reply.invoices.map(({ id }) => id) })
+    const invoiceIds = reply.invoices.map(({ id }) => id)
+    mailInvoices(context, book, new Map(invoiceIds.map((id) => [id, payerId])))
+    // Before this feature, `mailInvoices` leaves the mark to its caller.
+    if (!group.has('traced_money')) noteSent(context, { type: 'note_sent', bookId, invoiceIds })
     isDone = reply.payersDone > 0
   }
 }
