@@ -14,6 +14,12 @@ import { covers, longestFirst, unitFolders } from './scripts/test-suites.mjs'
 /** A timeout that only catches hung tests, so it allows for a very busy machine. */
 const patienceMs = 240_000
 
+// Reading extra certificates slows every start of Node.js, and only npm needs them. `userEnv` in tests/support/package.ts restores them.
+if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) {
+  process.env['TEST_EXTRA_CA_CERTS'] = process.env['NODE_EXTRA_CA_CERTS']
+  delete process.env['NODE_EXTRA_CA_CERTS']
+}
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => {
@@ -36,6 +42,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: unitFolders.map((folder) => `${folder}**/*.test.ts`),
+          setupFiles: 'tests/support/seed-properties.ts',
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
         },
@@ -46,6 +53,7 @@ export default defineConfig({
           // The tests in server/engine/transport/ cover both transports in the project `unit`.
           include: ['server/**/{abuse,fan-out,gateway,http,page-routes,pages,streams}.test.ts'],
           env: { MARTILLO_TEST_CARRIER: 'node' },
+          setupFiles: 'tests/support/seed-properties.ts',
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
         },
@@ -55,6 +63,7 @@ export default defineConfig({
           name: 'e2e',
           include: ['tests/**/*.test.ts', '!tests/sim/**'],
           globalSetup: 'tests/support/run-folder.ts',
+          setupFiles: 'tests/support/screenshot-failures.ts',
           testTimeout: 300_000,
           hookTimeout: 120_000,
           expect: { poll: { timeout: 60_000 } },

@@ -8,14 +8,13 @@ as_root=(env DEBIAN_FRONTEND=noninteractive)
 
 need=()
 command -v chromium >/dev/null || command -v google-chrome >/dev/null || need+=(chromium)
+# Lighter than the whole browser. Only Debian has it.
+[ -x /usr/bin/chromium-headless-shell ] || ! grep -q '^ID=debian' /etc/os-release || need+=(chromium-headless-shell)
 # The pages use the device's font, and the tests lay them out in Android's.
 [ -d /usr/share/fonts/truetype/roboto ] || need+=(fonts-roboto-unhinted)
 command -v curl >/dev/null || need+=(curl)
 [ -x /usr/sbin/ip ] || [ -x /sbin/ip ] || need+=(iproute2)
 command -v xz >/dev/null || need+=(xz-utils)
-# Debian starts these two as services; the tests use ports and folders of their own.
-[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || need+=(rabbitmq-server)
-[ -x /usr/sbin/pgbouncer ] || need+=(pgbouncer)
 command -v openssl >/dev/null || need+=(openssl)
 /usr/bin/python3 -c 'import websockets' 2>/dev/null || need+=(python3-websockets)
 /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || need+=(python3-venv)
@@ -28,6 +27,9 @@ command -v pdftoppm >/dev/null || need+=(poppler-utils)
 command -v stripe-mock >/dev/null || command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
 
 if [ "${1:-}" = peers ]; then
+  # Debian starts these two as services; the tests use ports and folders of their own.
+  [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || need+=(rabbitmq-server)
+  [ -x /usr/sbin/pgbouncer ] || need+=(pgbouncer)
   [ -x /usr/sbin/nginx ] || need+=(nginx)
   [ -x /usr/sbin/haproxy ] || need+=(haproxy)
   command -v firefox-esr >/dev/null || command -v firefox >/dev/null || need+=(firefox-esr)

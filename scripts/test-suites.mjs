@@ -28,13 +28,16 @@ export const unitFolders = [
  * services are complete, so their long tests are here too, and the other suites pass once over each of their main paths.
  */
 const peers = [
+  'cmd/wiring/order-books.test.ts',
   'services/after-sale/after-sale.test.ts',
   'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/bus/pulsar.test.ts',
+  'services/after-sale/kit/',
   'tests/browser/other-browsers.test.ts',
   'tests/chaos/after-sale-house.test.ts',
   'tests/chaos/linearizability/',
   'tests/e2e/install-from-git.test.ts',
+  'tests/e2e/order-services.test.ts',
   'tests/e2e/proxies.test.ts',
   'tests/e2e/quickfix-sessions.test.ts',
   'tests/e2e/quickfix.test.ts',
@@ -56,14 +59,12 @@ const slowUnit = [
   'scripts/raft.test.ts',
   'server/office/people/sign-in/email-sign-in.test.ts',
   'server/office/people/identity/devices.test.ts',
-  'cmd/wiring/order-books.test.ts',
   'server/engine/dispatch/access-table.test.ts',
   'server/engine/dispatch/resent-writes.test.ts',
   'server/engine/limits/abuse.test.ts',
   'server/engine/transport/node.test.ts',
   'server/engine/transport/tls.test.ts',
   'server/engine/transport/uws.test.ts',
-  'services/after-sale/kit/',
   'services/notifier/notifier.test.ts',
   'state-cluster/link/client/',
   'state-cluster/machine/billing-fuzz.test.ts',
@@ -95,26 +96,15 @@ const quickEndToEnd = [
 ]
 
 /**
- * Quick unit tests in these folders share worker processes, so that each module is imported once per worker instead of
- * once per file.
- */
-const sharingFolders = [
-  'clients/cli/',
-  'clients/core/',
-  'clients/web/',
-  'protocol/',
-  'server/',
-  'state-cluster/machine/',
-  'state-cluster/raft/',
-  'state-cluster/replica/',
-]
-
-/**
- * A file gets a process of its own if it replaces modules, timers or globals, or changes its process. Vitest removes spies
- * after each file, and reading a variable such as `process.env['MARTILLO_CASES']` changes nothing.
+ * Unit tests share worker processes, so that each module is imported once per worker instead of once per file. A file gets a
+ * process of its own if it replaces modules, timers or globals, changes its process, or starts PostgreSQL, whose helper registers a
+ * hook on import. Vitest removes spies after each file, and reading a variable or `process.execPath` changes nothing.
  */
 const needsOwnProcess =
-  /\bvi\.(?!fn\b|spyOn|restoreAllMocks|waitFor|waitUntil)|\bprocess\.(?!env\['MARTILLO_\w+'\](?! =[^=]))|\bglobalThis\b/
+  /\bvi\.(?!fn\b|spyOn|restoreAllMocks|waitFor|waitUntil)|\bprocess\.(?!env\['\w+'\](?! =[^=])|execPath)|\bglobalThis\b|testing\/postgres/
+
+/** These take long, so they run beside the end-to-end tests instead of holding up a shared worker. */
+const longUnit = ['scripts/matching.test.ts', 'tests/sim/']
 
 /** These start first, in this order, so that no long file is left running alone at the end. */
 export const longestFirst = [
@@ -139,9 +129,9 @@ function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
   if (isIn(peers)) return 'peers'
   if (!isIn(unitFolders)) return isIn(quickEndToEnd) ? 'smoke' : 'slow'
-  if (isIn(slowUnit)) return 'slow'
-  const canShare = isIn(sharingFolders) && !needsOwnProcess.test(readFileSync(join(root, file), 'utf8'))
-  return canShare ? 'unit-shared' : 'unit'
+  const step = isIn(slowUnit) ? 'slow' : 'unit'
+  const canShare = !isIn(longUnit) && !needsOwnProcess.test(readFileSync(join(root, file), 'utf8'))
+  return canShare ? `${step}-shared` : step
 }
 
 /** Lists the test files of a step of scripts/test.mjs. Each file belongs to exactly one step. */

@@ -34,12 +34,13 @@ const steps = {
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },
   smoke: { vitest: ['--project', 'e2e', extraWorker, ...listFiles('smoke')] },
   'node-carrier': { vitest: ['--project', 'node-carrier', extraWorker] },
+  'slow-shared': { vitest: ['--project', 'unit', '--no-isolate', extraWorker, ...listFiles('slow-shared')] },
   slow: { vitest: [...projects, extraWorker, ...listFiles('slow')] },
   peers: { vitest: [...projects, ...listFiles('peers')] },
   schemathesis: { node: [tsx, 'scripts/interface-fuzz.ts', '--examples', '5'] },
 }
 const quickSteps = ['build', 'types', 'lint', 'unused', 'spec', 'unit-shared', 'unit', 'smoke']
-const slowSteps = ['node-carrier', 'slow']
+const slowSteps = ['node-carrier', 'slow-shared', 'slow']
 const peerSteps = ['build', 'peers', 'schemathesis']
 
 const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…

@@ -51,6 +51,8 @@ jobs:
       - run: .github/prepare-runner.sh peers
       - name: Test
         id: test
+        env:
+          TEST_SEED: ${{ github.run_number }}
         run: |
           set -o pipefail
           npm run --silent test:all | tee "$RUNNER_TEMP/test.log"

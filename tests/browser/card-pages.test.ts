@@ -24,6 +24,7 @@ import {
 } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, martillo, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { testCards } from '../support/stripe/account.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
@@ -103,7 +104,7 @@ describe.runIf(hasChromium())('card pages', () => {
   }
 
   async function inspect(page: Page, name: string): Promise<void> {
-    await page.screenshot({ path: `.shots/cards/${name}.png`, fullPage: true })
+    await keepScreenshot(page, `cards/${name}`, { fullPage: true })
     expect(await findingsOn(page)).toEqual([])
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
   }

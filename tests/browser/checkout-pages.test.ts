@@ -14,6 +14,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 describe.runIf(hasChromium())('checkout and invoices', () => {
@@ -50,7 +51,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   }
 
   async function inspect(page: Page, name: string): Promise<void> {
-    await page.screenshot({ path: `.shots/checkout/${name}.png`, fullPage: true })
+    await keepScreenshot(page, `checkout/${name}`, { fullPage: true })
     expect(await findingsOn(page)).toEqual([])
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
   }

@@ -6,6 +6,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens } from './views.ts'
 
 const here = hasChromium()
@@ -42,7 +43,7 @@ async function link(office: Page): Promise<void> {
   await office.getByLabel('Person who joins').selectOption({ label: 'Bob Lee (2)' })
   await office.getByLabel('Shares the paddle and bill of').selectOption({ label: 'Ann Lee (1)' })
   await waitForText(office, 'the price may fall on these lots: 1')
-  await office.screenshot({ path: '.shots/couples/link.png' })
+  await keepScreenshot(office, 'couples/link')
   expect(await findingsOn(office)).toEqual([])
   await findButton(office, 'Link them').click()
 }
@@ -76,7 +77,7 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   const [holder] = (await http.paddles(id)).paddles
   await http.send('POST', `/sales/${id}/arrivals`, { bidderId: holder?.bidderId, paddle: 130 })
   for (const phone of [ann, bob]) await waitForText(phone, 'Paddle 130 is ready')
-  await bob.screenshot({ path: '.shots/couples/partner.png', fullPage: true })
+  await keepScreenshot(bob, 'couples/partner', { fullPage: true })
 
   await http.manage(auctionId, 'close')
   for (const phone of [ann, bob]) {
@@ -85,5 +86,5 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   }
   expect((await issueInvoices(http, id)).invoices).toMatchObject([{ total: 4_000 }])
   for (const phone of [ann, bob]) await waitForText(phone, 'INV-000001')
-  await bob.screenshot({ path: '.shots/couples/bill.png', fullPage: true })
+  await keepScreenshot(bob, 'couples/bill', { fullPage: true })
 })

@@ -8,6 +8,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { enterCard, findButton, toStripeSettings, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { testCards } from '../support/stripe/account.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
@@ -72,7 +73,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
   }
 
   async function look(page: Page, name: string): Promise<void> {
-    await page.screenshot({ path: `.shots/door/${name}.png` })
+    await keepScreenshot(page, `door/${name}`)
     expect(await findingsOn(page)).toEqual([])
   }
 

@@ -16,6 +16,7 @@ import {
   temporaryFolder,
   until,
 } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
@@ -74,7 +75,6 @@ test.runIf(here)('CLIENT28 a page on another origin bids through <martillo-aucti
   await page.locator('#bid-amount').fill('300')
   await page.getByRole('button', { name: /bid/i }).last().click()
   await page.getByText('You are in the lead', { exact: true }).waitFor()
-  if (process.env['TEST_PICTURES'] !== undefined)
-    await page.screenshot({ path: join(process.env['TEST_PICTURES'], 'embedded.png'), fullPage: true })
+  await keepScreenshot(page, 'embedded', { fullPage: true })
   expect({ complaints, stderr: stderr() }).toEqual({ complaints: [], stderr: '' })
 })

@@ -5,6 +5,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, sampleLot, screens } from './views.ts'
 
 describe.runIf(hasChromium())('giving', () => {
@@ -36,7 +37,7 @@ describe.runIf(hasChromium())('giving', () => {
   }
 
   async function inspect(page: Page, name: string): Promise<void> {
-    await page.screenshot({ path: `.shots/giving/${name}.png`, fullPage: true })
+    await keepScreenshot(page, `giving/${name}`, { fullPage: true })
     expect(await findingsOn(page)).toEqual([])
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
   }

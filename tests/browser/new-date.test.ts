@@ -7,6 +7,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
@@ -58,7 +59,7 @@ async function openGala() {
 }
 
 async function expectAccessible(page: Page, name: string): Promise<void> {
-  await page.screenshot({ path: `.shots/new-date/${name}.png` })
+  await keepScreenshot(page, `new-date/${name}`)
   expect(await findingsOn(page)).toEqual([])
 }
 

@@ -6,6 +6,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
@@ -39,7 +40,7 @@ async function sellFirstLot(saleId: SaleId): Promise<void> {
 }
 
 async function inspect(name: string, shown = page): Promise<void> {
-  await shown.screenshot({ path: `.shots/next-sale/${name}.png` })
+  await keepScreenshot(shown, `next-sale/${name}`)
   expect(await findingsOn(shown)).toEqual([])
 }
 

@@ -9,6 +9,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
@@ -60,11 +61,8 @@ async function openPhone(house: House, hash: string, locale = 'en-US'): Promise<
   return page
 }
 
-/** Set TEST_SHOTS to a folder to keep a screenshot of each state. */
 async function inspect(page: Page, name: string): Promise<void> {
-  const folder = process.env['TEST_SHOTS']
-  if (folder !== undefined)
-    await page.screenshot({ path: `${folder}/${name}.png`, fullPage: /account/.test(name) })
+  await keepScreenshot(page, `people/${name}`, { fullPage: /account/.test(name) })
   expect(await findingsOn(page), name).toEqual([])
 }
 

@@ -10,6 +10,7 @@ import { hasChromium, openChromium } from '../support/browser.ts'
 import { findButton, waitForText } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens } from './views.ts'
 
 const dataDir = temporaryFolder()
@@ -208,7 +209,7 @@ test.runIf(hasChromium())(
     await page.getByLabel('Import “Realised” as').selectOption({ label: 'Hammer price' })
     await page.getByLabel('Meaning of “Approved”').selectOption({ label: 'Sold' })
     await page.getByLabel('Meaning of “on site”').selectOption('nobody')
-    await page.screenshot({ path: '.shots/platforms/words.png' })
+    await keepScreenshot(page, 'platforms/words')
     await page.getByLabel('Premium for these lots').fill('25')
     await page.getByLabel('The platform’s paddle').fill('900')
     await findButton(page, 'Compare with the sale').click()
@@ -216,13 +217,13 @@ test.runIf(hasChromium())(
     await waitForText(page, 'Lot 3 is unsold in the file')
     await page.getByLabel('Use the file for lot 2').check()
     await findButton(page, 'Import results').scrollIntoViewIfNeeded()
-    await page.screenshot({ path: '.shots/platforms/conflict.png' })
+    await keepScreenshot(page, 'platforms/conflict')
     expect(await findingsOn(page)).toEqual([])
     await findButton(page, 'Import results').click()
     await waitForText(page, 'Imported: 2.')
     expect(await listPurchases()).toEqual(['1 Dee Fox 2500', '2 Dee Fox 2750', '3 Ann Lee 2000'])
     await findButton(page, 'Tell the buyers that they won').scrollIntoViewIfNeeded()
-    await page.screenshot({ path: '.shots/platforms/imported.png' })
+    await keepScreenshot(page, 'platforms/imported')
     expect(countMail('dee')).toBe(0)
     await findButton(page, 'Tell the buyers that they won').click()
     await expect.poll(() => countMail('dee'), { timeout: 30_000 }).toBe(2)

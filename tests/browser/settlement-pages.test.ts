@@ -1,5 +1,4 @@
 /** Staff change a sale's results and settle with a consignor in Chromium. The saleroom journey covers the main path. */
-import { mkdirSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
@@ -10,6 +9,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findPanel, findRow, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
@@ -47,8 +47,7 @@ async function open(address: string, locale = 'en-US'): Promise<Page> {
 }
 
 async function expectAccessible(page: Page, name: string): Promise<void> {
-  mkdirSync('.shots/settlement', { recursive: true })
-  await page.screenshot({ path: `.shots/settlement/${name}.png`, fullPage: true })
+  await keepScreenshot(page, `settlement/${name}`, { fullPage: true })
   expect(await findingsOn(page)).toEqual([])
 }
 

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { waitForText } from '../support/journey.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { findingsOn, screens } from './views.ts'
 
@@ -29,7 +30,7 @@ test.runIf(hasChromium())(
     await page.getByLabel('Secret key', { exact: true }).fill(stripe.key)
     await page.keyboard.press('Enter')
     await waitForText(page, 'The key lacks these permissions: Checkout Sessions (write)')
-    await page.screenshot({ path: '.shots/setup/refused-key.png', fullPage: true })
+    await keepScreenshot(page, 'setup/refused-key', { fullPage: true })
     expect(await findingsOn(page)).toEqual([])
   },
 )

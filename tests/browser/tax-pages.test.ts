@@ -8,6 +8,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
@@ -50,7 +51,7 @@ afterAll(async () => {
 })
 
 async function expectAccessible(name: string): Promise<void> {
-  await page.screenshot({ path: `.shots/tax/page-${name}.png` })
+  await keepScreenshot(page, `tax/page-${name}`)
   expect(await findingsOn(page)).toEqual([])
 }
 

@@ -221,6 +221,10 @@ interface Violation {
 export async function findingsOn(page: Page): Promise<readonly string[]> {
   if (await page.evaluate("!('axe' in window)"))
     await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'))
+  // Colours that are still fading have the wrong contrast.
+  await page.evaluate(
+    'for (const one of document.getAnimations()) if (isFinite(one.effect.getComputedTiming().endTime)) one.finish()',
+  )
   const violations = await page.evaluate<Violation[]>(
     'axe.run({ resultTypes: ["violations"] }).then((result) => result.violations)',
   )

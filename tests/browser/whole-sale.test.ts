@@ -7,6 +7,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()
@@ -50,7 +51,7 @@ async function openGala() {
 }
 
 async function expectAccessible(page: Page, name: string): Promise<void> {
-  await page.screenshot({ path: `.shots/whole-sale/${name}.png` })
+  await keepScreenshot(page, `whole-sale/${name}`)
   expect(await findingsOn(page)).toEqual([])
 }
 

@@ -3,10 +3,9 @@
  */
 import { expect, test } from 'vitest'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { testSeed as seed } from '../support/seed.ts'
 import { afterSaleHouse } from './after-sale-house.ts'
 import { describeReport, optionsOfTest } from './drill.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test.skipIf(!hasPostgres)(
   `AFTER15 every sale ends once, whatever is killed, paused, silent or wrong meanwhile (seed ${seed})`,

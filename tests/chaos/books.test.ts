@@ -3,15 +3,14 @@
  * all clients have the same book. The long version: `npm run --silent chaos -- books`.
  */
 import { expect, test } from 'vitest'
+import { testSeed as seed } from '../support/seed.ts'
 import { tradeAndBreak } from './books.ts'
 import { describeReport, play } from './drill.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test(`TRADER1, TRADER2, TRADER4: clients that lose their connections have every event and every level right (seed ${seed})`, async () => {
   const auctions = { count: 4, fromMs: 3_600_000, toMs: 3_600_001 }
   const report = await play(
-    { name: 'short-books', bidders: 3, auctions },
+    { name: 'short-books', bidders: 3, pauseMs: [80, 240], auctions },
     { seed, runs: 1, minutes: undefined, note: () => undefined, signal: new AbortController().signal },
     (scene) => tradeAndBreak(scene, 1),
   )

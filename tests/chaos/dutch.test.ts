@@ -3,10 +3,9 @@
  * chaos -- dutch`.
  */
 import { expect, test } from 'vitest'
+import { testSeed as seed } from '../support/seed.ts'
 import { describeReport, optionsOfTest } from './drill.ts'
 import { playDutch } from './dutch.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test(`DUTCH4 and DUTCH6 clients draw the price of the house at every bid, and an outage moves only the time (seed ${seed})`, async () => {
   const report = await playDutch(optionsOfTest(seed), { clients: 20, rounds: 0, auctions: 6 })

@@ -3,10 +3,9 @@
  * killed at every step. The long version: `npm run --silent chaos -- grow`.
  */
 import { expect, test } from 'vitest'
+import { testSeed as seed } from '../support/seed.ts'
 import { optionsOfTest, play } from './drill.ts'
 import { joins, leaves } from './grow.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test(`MEMBER4: a node takes the place of one that was alone, with kills at every step (seed ${seed})`, async () => {
   const auctions = { count: 10, fromMs: 3_600_000, toMs: 3_600_001 }
@@ -16,6 +15,7 @@ test(`MEMBER4: a node takes the place of one that was alone, with kills at every
       nodes: 1,
       servers: 1,
       bidders: 4,
+      pauseMs: [80, 240],
       mustBeZero: ['snapshots_sent_compacted'],
       auctions,
     },

@@ -4,11 +4,10 @@
  * versions: `npm run --silent chaos`.
  */
 import { expect, test } from 'vitest'
+import { testSeed as seed } from '../support/seed.ts'
 import { describeReport, optionsOfTest, play, summaryOf, tooSlow } from './drill.ts'
 import { killLeader, killServer } from './faults.ts'
 import { holdSale } from './sale.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test('a report that failed is shown as a whole, findings and folder included', () => {
   const findings = Array.from({ length: 30 }, (_, at) => ({ kind: 'lost', detail: `bid ${at}` }) as never)

@@ -3,16 +3,16 @@
  * version: `npm run --silent chaos -- upgrade`.
  */
 import { expect, test } from 'vitest'
+import { testSeed as seed } from '../support/seed.ts'
 import { describeReport, optionsOfTest } from './drill.ts'
 import { playUpgrade } from './upgrade.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test(`COMPAT4, COMPAT9, COMPAT11, HOUSE6: a cluster is upgraded under load and loses nothing (seed ${seed})`, async () => {
   const report = await playUpgrade(
     {
       hasNotifier: false,
       bidders: 6,
+      pauseMs: [80, 240],
       auctions: { count: 10, fromMs: 4_000, toMs: 20_000 },
     },
     optionsOfTest(seed),

@@ -2,6 +2,8 @@
  * Three state nodes and a server as real processes. The leader is killed and restarted while bidders bid.
  * Every acknowledged bid must exist once, in one order, and all nodes must end with the same state.
  */
+
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
 import type { BidEntry } from '../../protocol/http-answers.ts'
@@ -9,11 +11,11 @@ import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { beside, until } from '../support/processes.ts'
+import { testSeed as seed } from '../support/seed.ts'
 import type { Station } from '../support/station.ts'
 
 const kills = 5
 const bidderCount = 4
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 const cleanUps: (() => unknown)[] = []
 afterAll(async () => {
@@ -41,6 +43,8 @@ test(`NODE1 and NODE2: acknowledged bids survive ${kills} kills of the leader, o
   const refusals: unknown[] = []
   const recorders: SeqRecorder[] = []
   let isBidding = true
+  /** Bidders go slowly while a node starts, which takes seconds. */
+  let isStarting = false
   const bid = async (token: string, bidder: number): Promise<void> => {
     const session = openSession(url, token, bidder % 2 === 0 ? 'json' : 'msgpack')
     cleanUps.push(() => session.close())
@@ -49,6 +53,7 @@ test(`NODE1 and NODE2: acknowledged bids survive ${kills} kills of the leader, o
     recorder.watch(session, auctionId)
     let asking = 100
     for (let count = 0; isBidding; count++) {
+      if (isStarting) await sleep(100)
       const requestId = `bid-${bidder}-${count}` as RequestId
       const amount = asking + random.below(500)
       const outcome = await session.placeBid({ auctionId, amount, requestId })
@@ -70,11 +75,13 @@ test(`NODE1 and NODE2: acknowledged bids survive ${kills} kills of the leader, o
 
   for (let kill = 0; kill < kills; kill++) {
     await untilBids('bids are acknowledged', acknowledged.length + 20)
-    await new Promise((resolve) => setTimeout(resolve, random.unit() * 30))
+    await sleep(random.unit() * 30)
     const leader = await cluster.untilLed()
     await leader.kill()
     await untilBids('the other two go on', acknowledged.length + 5)
+    isStarting = true
     await leader.start()
+    isStarting = false
   }
   isBidding = false
   await bidding.done

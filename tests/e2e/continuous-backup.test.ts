@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import {
@@ -53,6 +54,7 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
       while (times.length < 50) {
         await placeBid(house.url, bidders[times.length % 2] as string, lot.id, 10_000 * (times.length + 1))
         times.push(performance.now())
+        await sleep(20)
       }
     }
   }

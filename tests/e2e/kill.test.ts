@@ -5,6 +5,8 @@
  * Bidders use the public client, half on each subprotocol. What they received is compared with the server's
  * state afterwards.
  */
+
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import { amountText } from '../../clients/core/index.ts'
 import { Random } from '../../lib/runtime/random.ts'
@@ -12,11 +14,11 @@ import type { BidEntry } from '../../protocol/http-answers.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { beside, freePort, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import { testSeed as seed } from '../support/seed.ts'
 
 const kills = 20
 const bidderCount = 6
 const auctionCount = 3
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 const dataDir = temporaryFolder()
 const cleanUps: (() => unknown)[] = [() => removeFolder(dataDir)]
@@ -53,6 +55,8 @@ test(`acknowledged bids survive ${kills} kills, in one order, without gap or rep
   const recorders: SeqRecorder[] = []
   const failures: unknown[] = []
   let isBidding = true
+  /** Bidders go slowly during an audit, so that it does not lengthen the next one. */
+  let isAuditing = false
   const bid = async (token: string, bidder: number): Promise<void> => {
     const session = openSession(house.url, token, bidder % 2 === 0 ? 'json' : 'msgpack')
     cleanUps.push(() => session.close())
@@ -63,6 +67,7 @@ test(`acknowledged bids survive ${kills} kills, in one order, without gap or rep
       recorder.watch(session, auctionId)
     }
     for (let count = 0; isBidding; count++) {
+      if (isAuditing) await sleep(100)
       const auctionId = auctions[random.below(auctionCount)] as AuctionId
       const requestId = `bid-${bidder}-${count}` as RequestId
       const amount = (asking.get(auctionId) as number) + random.below(500)
@@ -124,11 +129,13 @@ test(`acknowledged bids survive ${kills} kills, in one order, without gap or rep
       return acknowledged.length >= before + 10
     })
     // A random delay of a few batches, so that kills hit every stage of a bid.
-    await new Promise((resolve) => setTimeout(resolve, random.unit() * 30))
+    await sleep(random.unit() * 30)
     await house.stop('SIGKILL')
     house = await startHouse({ dataDir, port })
     const isWhole = kill % 5 === 4
+    isAuditing = true
     expect(await audit(isWhole)).toBeGreaterThanOrEqual(isWhole ? before + 10 : 10)
+    isAuditing = false
   }
 
   isBidding = false

@@ -2,6 +2,8 @@
  * Membership changes from the command line during bidding: a fourth node joins, one is replaced, and one
  * leaves. No acknowledged bid is lost, and a change that would lose the majority is refused.
  */
+
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import type { BidEntry } from '../../protocol/http-answers.ts'
 import type { RequestId } from '../../protocol/ids.ts'
@@ -41,6 +43,7 @@ test('MEMBER4, MEMBER7: join, replace and leave from the command line, under bid
       const outcome = await session.placeBid({ auctionId, amount: 1_000 + count * 100, requestId })
       expect(outcome).toMatchObject({ type: 'bid_accepted' })
       acknowledged.push(count)
+      await sleep(20)
     }
   }
   const bidding = beside(bid())

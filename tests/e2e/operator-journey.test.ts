@@ -8,6 +8,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { get } from 'node:https'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { TestAuthority } from '../../lib/wire/testing/tls.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
@@ -113,6 +114,7 @@ async function startBidding([first = '', ...otherUrls]: readonly string[], aucti
       })
       expect(reply).toMatchObject({ type: 'bid_accepted' })
       acknowledgedAt.push(performance.now())
+      await sleep(20)
     }
   }
   const load = beside(bid())

@@ -3,10 +3,9 @@
  * fuzz`.
  */
 import { expect, test } from 'vitest'
+import { testSeed as seed } from '../support/seed.ts'
 import { type FuzzSample, fuzz, judged } from './fuzz.ts'
 import { lowsOf, slopePerMinute } from './memory.ts'
-
-const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
 
 test(`EDGE20: no process ends, the operator is served, and nothing is kept (seed ${seed})`, async () => {
   const samples: FuzzSample[] = []

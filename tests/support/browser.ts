@@ -5,12 +5,17 @@
 import { existsSync } from 'node:fs'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { hasTool } from './processes.ts'
+import { browsers } from './screenshots.ts'
 
 export type { Browser, Page }
 
-const executablePath = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'].find(
-  existsSync,
-)
+/** The headless shell has no browser window to draw, which saves a fifth of the CPU time. */
+const executablePath = [
+  '/usr/lib/chromium/chromium-headless-shell',
+  '/usr/bin/chromium',
+  '/usr/bin/chromium-browser',
+  '/usr/bin/google-chrome',
+].find(existsSync)
 
 const disabledFeatures = [
   // Even a headless window loads these address-bar popups, which cost about a second of CPU each.
@@ -34,8 +39,8 @@ const disabledFeatures = [
 
 export const hasChromium = (): boolean => hasTool('chromium', executablePath ?? 'chromium', ['--version'])
 
-export function openChromium(args: readonly string[] = []): Promise<Browser> {
-  return chromium.launch({
+export async function openChromium(args: readonly string[] = []): Promise<Browser> {
+  const browser = await chromium.launch({
     ...(executablePath === undefined ? {} : { executablePath }),
     args: [
       '--no-sandbox',
@@ -47,4 +52,6 @@ export function openChromium(args: readonly string[] = []): Promise<Browser> {
       ...args,
     ],
   })
+  browsers.push(browser)
+  return browser
 }

@@ -1,7 +1,7 @@
 /**
  * The stage for a browser journey: the installed package, started in an empty directory, and one browser context for each person.
  *
- * Screenshots go to .shots/NAME/. With TEST_JOURNEY_BUILD=1, or without an npm registry, the build runs instead of an
+ * Screenshots and downloads go to .shots/NAME/. With TEST_JOURNEY_BUILD=1, or without an npm registry, the build runs instead of an
  * installed package.
  */
 
@@ -15,6 +15,7 @@ import { type Browser, openChromium, type Page } from './browser.ts'
 import { hasRegistry, installGlobally, installPackage, packBuild, runProgram, userEnv } from './package.ts'
 import { testDomain } from './pebble.ts'
 import { builtMain, collect, freePort, removeFolder, root, temporaryFolder, until } from './processes.ts'
+import { wantsScreenshots } from './screenshots.ts'
 import { testCards } from './stripe/account.ts'
 import type { FakeStripe } from './stripe/fake-stripe.ts'
 
@@ -117,7 +118,7 @@ export async function enterCard(page: Page, number: string = testCards.works): P
   await findButton(page, 'Submit').click()
 }
 
-/** Returns a function that defines one step as a test. A failed step saves screenshots, and the later steps are skipped. */
+/** Returns a function that defines one step as a test. After a failed step, the later ones are skipped. */
 export function defineSteps(getJourney: () => Journey): (title: string, run: () => Promise<void>) => void {
   let hasFailed = false
   return (title, run) =>
@@ -128,7 +129,6 @@ export function defineSteps(getJourney: () => Journey): (title: string, run: () 
         expect(getJourney().pageErrors).toEqual([])
       } catch (error) {
         hasFailed = true
-        await getJourney().screenshotAll('failed')
         throw error
       }
     })
@@ -245,6 +245,7 @@ export class Journey {
   }
 
   async screenshot(page: Page, name: string): Promise<void> {
+    if (!wantsScreenshots) return
     const number = String(++this.#shotCount).padStart(2, '0')
     // A picture of the whole page would misplace a phone's fixed bars and a dialog.
     const fullPage = await page.evaluate<boolean>(
@@ -261,12 +262,6 @@ export class Journey {
     const path = join(this.#shots, `${number}-${file.suggestedFilename()}`)
     await file.saveAs(path)
     return path
-  }
-
-  /** Saves what every person sees, for a step that failed. */
-  async screenshotAll(name: string): Promise<void> {
-    for (const context of this.#browser.contexts())
-      for (const page of context.pages()) await this.screenshot(page, name)
   }
 
   async close(): Promise<void> {

@@ -9,13 +9,13 @@ import { oncePerRun } from './run-folder.ts'
 
 /** The environment without the settings that `npm test` exports, which would send a nested npm back to this checkout. */
 export const userEnv: NodeJS.ProcessEnv = Object.fromEntries(
-  Object.entries(process.env).filter(
+  Object.entries({ NODE_EXTRA_CA_CERTS: process.env['TEST_EXTRA_CA_CERTS'], ...process.env }).filter(
     ([name]) => !/^npm_(package|lifecycle|config_(local_|global_)?prefix)/.test(name),
   ),
 )
 
 export const hasRegistry = (): boolean =>
-  hasTool('the npm registry', 'npm', ['view', 'commander', 'version', '--fetch-retries=0'])
+  hasTool('the npm registry', 'npm', ['view', 'commander', 'version', '--fetch-retries=0'], userEnv)
 
 /** Returns the program's standard output, and throws if it fails. */
 export async function runProgram(command: string, args: readonly string[], cwd: string): Promise<string> {

@@ -181,8 +181,8 @@ export function succeeded(exit: Exit): Exit {
 }
 
 /** Returns whether an optional program is installed. Throws if it is missing under TEST_REQUIRE_TOOLS=1. */
-export function hasTool(name: string, command: string, args: readonly string[]): boolean {
-  const found = spawnSync(command, args, { stdio: 'ignore' }).status === 0
+export function hasTool(name: string, command: string, args: readonly string[], env = process.env): boolean {
+  const found = spawnSync(command, args, { env, stdio: 'ignore' }).status === 0
   if (!found && process.env['TEST_REQUIRE_TOOLS'] === '1') throw new Error(`${name} is required and missing`)
   return found
 }
