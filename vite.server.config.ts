@@ -5,6 +5,7 @@
  * of files would dominate startup time. Packages with native code stay external and are loaded from
  * node_modules. Only those are `dependencies` in package.json.
  */
+import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vite'
 
 /**
@@ -18,14 +19,17 @@ export const outside = [
   'uws-node20',
   'uws-node22',
   'pg-native',
-  'pdfkit',
-  'fontkit',
-  'linebreak',
   'sharp',
 ]
 
+/** fontkit's Unicode tables. The module for Node reads them from a file, but this one has them inline and can be bundled. */
+const unicodeTables = fileURLToPath(
+  new URL('node_modules/unicode-properties/binaryTrie.browser.js', import.meta.url),
+)
+
 export default defineConfig({
   publicDir: false,
+  resolve: { alias: { '#binary-trie': unicodeTables } },
   ssr: { noExternal: true, external: outside },
   build: {
     ssr: true,

@@ -8,7 +8,9 @@
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
+  copyFileSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -49,9 +51,19 @@ function compress(folder) {
   }
 }
 
-/** Moves the licences of the packages that each build bundled into one file. */
+const fontPackage = join(root, 'node_modules/dejavu-fonts-ttf')
+
+/** Copies the fonts that lib/pdf/fonts.ts opens. The rest of their package is 10 MB that nothing reads. */
+function copyFonts(folder) {
+  mkdirSync(folder)
+  for (const name of ['DejaVuSans.ttf', 'DejaVuSans-Bold.ttf', 'DejaVuSerif.ttf'])
+    copyFileSync(join(fontPackage, 'ttf', name), join(folder, name))
+}
+
+/** Moves the licences of the packages that each build bundled into one file, and adds the licence of the fonts. */
 function joinLicences(outDirs) {
   const texts = outDirs.map((outDir) => readFileSync(join(outDir, '.vite/license.md'), 'utf8'))
+  texts.push(`## dejavu-fonts-ttf\n\n${readFileSync(join(fontPackage, 'LICENSE'), 'utf8')}`)
   writeFileSync(join(staging, 'LICENSE-packages.md'), texts.join('\n'))
   for (const outDir of outDirs) rmSync(join(outDir, '.vite'), { recursive: true })
 }
@@ -60,6 +72,7 @@ const web = join(staging, 'web')
 build('server and command line', 'vite.server.config.ts', staging)
 build('web page', 'vite.config.ts', web)
 build('auction for other pages', 'vite.element.config.ts', web)
+copyFonts(join(staging, 'fonts'))
 joinLicences([staging, web])
 compress(web)
 chmodSync(join(staging, 'main.js'), 0o755)

@@ -35,7 +35,7 @@ test('every locked package has a checksum, or is listed as one without', () => {
 
 test('a package that the build bundles is not installed as well', () => {
   const bundled = Object.keys(manifest.dependencies).filter((name) => !outside.includes(name))
-  expect(bundled).toEqual([...manifest.bundleDependencies, 'dejavu-fonts-ttf'])
+  expect(bundled).toEqual(manifest.bundleDependencies)
 })
 
 test('every package of the four platforms has one, but for that carrier', () => {

@@ -1,6 +1,6 @@
 /** The fonts of one PDF. Chooses a font for each character, and collects the characters that no font has. */
 import { readFile } from 'node:fs/promises'
-import { createRequire } from 'node:module'
+import { fileURLToPath } from 'node:url'
 import { create, type Font } from 'fontkit'
 
 export type Face = 'regular' | 'bold' | 'serif'
@@ -10,7 +10,12 @@ interface Glyphs {
   readonly font: Font
 }
 
+/** scripts/build.mjs copies these fonts to dist/fonts. The sources read them from their package. */
 const builtIn = { regular: 'DejaVuSans', bold: 'DejaVuSans-Bold', serif: 'DejaVuSerif' } as const
+const builtInFolder = new URL(
+  import.meta.url.endsWith('.ts') ? '../../node_modules/dejavu-fonts-ttf/ttf/' : './fonts/',
+  import.meta.url,
+)
 
 /** The built-in font covers other scripts only in part, and a word must not change its font midway. */
 const otherScript = /^(?![\p{sc=Latn}\p{sc=Grek}\p{sc=Cyrl}])\p{L}/u
@@ -48,8 +53,8 @@ export class Fonts {
 
   /** Rejects if a file cannot be read as a font. A collection (.ttc) contributes its first font. */
   static async open(extraPaths: readonly string[]): Promise<Fonts> {
-    const { resolve } = createRequire(import.meta.url)
-    const open = (face: Face): Promise<Font> => openFont(resolve(`dejavu-fonts-ttf/ttf/${builtIn[face]}.ttf`))
+    const open = (face: Face): Promise<Font> =>
+      openFont(fileURLToPath(new URL(`${builtIn[face]}.ttf`, builtInFolder)))
     const faces = { regular: await open('regular'), bold: await open('bold'), serif: await open('serif') }
     return new Fonts(faces, await Promise.all(extraPaths.map(openFont)))
   }

@@ -19,6 +19,7 @@ export async function render(sheets: PdfJob['sheets'], options: PdfOptions): Pro
     margin: 0,
     autoFirstPage: false,
     compress: options.compress ?? true,
+    // No default font: the build does not include pdfkit's standard fonts, such as Helvetica.
     font: '',
     lang: options.language,
     info: { Title: options.title, Creator: 'Martillo', CreationDate: new Date(options.createdAtMs) },

@@ -16,7 +16,12 @@ afterAll(() => removeFolder(folder))
 test('the tarball holds the build and no sources, tests or source maps', async () => {
   const { files: packedFiles } = await packBuild()
   expect(packedFiles).toEqual(
-    expect.arrayContaining(['dist/main.js', 'dist/web/index.html', 'dist/LICENSE-packages.md']),
+    expect.arrayContaining([
+      'dist/main.js',
+      'dist/web/index.html',
+      'dist/fonts/DejaVuSans.ttf',
+      'dist/LICENSE-packages.md',
+    ]),
   )
   const others = packedFiles.filter((path) => !/^(dist|node_modules\/commander)\//.test(path))
   expect(others.sort()).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'])

@@ -141,6 +141,8 @@ export function unpackBuild(build: Build, version: string, folder: string): stri
   }
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'martillo', version, type: 'module' }))
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
+  // A build holds only JavaScript, so the fonts of its PDFs come from their package.
+  symlinkSync(join(root, 'node_modules/dejavu-fonts-ttf/ttf'), join(folder, 'dist/fonts'))
   return join(folder, 'dist/main.js')
 }
 
