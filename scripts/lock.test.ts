@@ -26,7 +26,13 @@ test('every locked package has a checksum, or is listed as one without', () => {
   for (const [place, { integrity }] of locked)
     if (integrity !== undefined) expect(integrity, place).toMatch(/^sha512-[A-Za-z0-9+/]{86}==$/)
   const without = locked.filter(([, { integrity }]) => integrity === undefined)
-  const listed = [...page.matchAll(/^\* `(@[^`]+@[\d.]+)`$/gm)].map(([, name]) => name)
+  const rows = [...page.matchAll(/^\| (`.+`) \| ([\d.]+) \| ([\d, ]+) \|$/gm)]
+  const listed = rows.flatMap(([, platforms = '', version, nodes = '']) =>
+    platforms
+      .replaceAll('`', '')
+      .split(', ')
+      .flatMap((platform) => nodes.split(', ').map((node) => `@uwsjs/${platform}-${node}@${version}`)),
+  )
   const found = new Set(without.map(([place, entry]) => `${nameOf(place, entry)}@${entry.version}`))
   expect([...found].sort()).toEqual(listed.sort())
   // All of them belong to uWebSockets.js, for which there is a fallback transport.
