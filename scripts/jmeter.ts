@@ -1,7 +1,7 @@
 /**
  * `npm run tool -- jmeter`: runs the JMeter plan against a new local cluster.
  *
- * JMeter exits with 0 even if requests fail, so this reads its results. Source: docs/operating/load-test.md.
+ * JMeter exits with 0 even if requests fail, so this reads its results. Source: docs/operating/cluster.md.
  */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
