@@ -1,7 +1,7 @@
 /**
  * Every read reflects every write that was acknowledged before it began, on any server, unless it is marked.
  *
- * Source: docs/internals/consistency.md.
+ * Source: docs/internals/design.md.
  */
 
 /** Set to `true` on a response that no leader has confirmed. On a socket, the snapshot has `possiblyStale`. */

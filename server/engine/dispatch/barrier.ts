@@ -1,4 +1,4 @@
-/** Passes the read barrier before an operation, so that no handler needs one. Source: docs/internals/consistency.md. */
+/** Passes the read barrier before an operation, so that no handler needs one. Source: docs/internals/design.md. */
 import { staleHeader } from '../../../protocol/consistency.ts'
 import { isLaterPage } from '../../../protocol/operations/effects.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'

@@ -3,7 +3,7 @@
  *
  * The seed determines the delays of frames, so the same seed and calls give the same run.
  *
- * Source: docs/internals/design.md, "The simulator".
+ * Source: docs/internals/sim.md.
  */
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Random } from '../../../lib/runtime/random.ts'
