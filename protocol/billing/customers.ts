@@ -1,7 +1,7 @@
 /**
  * Schemas of customers' accounts across sales. An amount is positive if the customer owes it, and negative if they are owed it.
  *
- * Source: docs/guides/customers.md.
+ * Source: docs/guides/settlement.md.
  */
 import { z } from 'zod'
 import { amount, count, currency, instantMs, integer, line, list, saleId, subjectId } from '../fields.ts'

@@ -1,4 +1,4 @@
-/** Operations on customers' accounts. Each covers the sales in which the caller holds its permission. See docs/guides/customers.md. */
+/** Operations on customers' accounts. Each covers the sales in which the caller holds its permission. See docs/guides/settlement.md. */
 import {
   customerAccountBody,
   customerHistoryBody,

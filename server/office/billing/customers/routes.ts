@@ -1,4 +1,4 @@
-/** HTTP handlers of customers' accounts. Source: docs/guides/customers.md. */
+/** HTTP handlers of customers' accounts. Source: docs/guides/settlement.md. */
 
 import { hash } from 'node:crypto'
 import { omit, pick, uniqBy } from 'es-toolkit'
