@@ -82,11 +82,6 @@ sell_and_await_order() {
   wait_until 'martillo after-sale orders --json | field id' 1
 }
 
-# Writes the headers of a JPEG file of 16 by 16 pixels, which is all that the server reads.
-create_picture() {
-  printf '\xff\xd8\xff\xe0\0\x10JFIF\0\1\1\0\0\1\0\1\0\0\xff\xc0\0\x0b\x08\0\x10\0\x10\1\1\x11\0\xff\xd9' >"$1"
-}
-
 # Prints a token with the given role.
 create_token() {
   martillo token --role "$1" --subject "a-$1" --json | field token
