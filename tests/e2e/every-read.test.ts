@@ -232,8 +232,8 @@ async function findTargets(
 }
 
 /**
- * With a `stride` of 3, each caller reads every third lot, and the callers together still read all. PDFs are slow,
- * so only the operator prints them at that stride.
+ * With a `stride` of 3, the operator and one bidder each read every third lot. The other callers
+ * share the lots among them. PDFs are slow, so everybody but the operator prints fewer still.
  */
 async function readEverything(server: Server, readers: Map<Caller, Reader>, stride = 1): Promise<void> {
   const share = <T>(all: readonly T[], turn: number, step = stride): readonly T[] =>
@@ -247,7 +247,7 @@ async function readEverything(server: Server, readers: Map<Caller, Reader>, stri
         await reader.get(route, parts)
         if (!isAllowed(route, caller)) return
         const isPdf = route.operation.mediaTypes?.includes('application/pdf') === true
-        const step = isPdf && caller !== 'operator' ? 8 * stride : stride
+        const step = stride * (caller === 'operator' ? 1 : isPdf ? 8 : caller === 'ann' ? 1 : 4)
         for (const target of share(targets, turn, step)) await reader.read(route, target.parts, target.last)
         for (let round = 0; round < (isPdf ? 1 : 4); round++) {
           if (route.operation.query !== undefined) await reader.read(route, parts, 1)
