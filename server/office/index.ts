@@ -2,6 +2,7 @@
 
 import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
+import type { ReadFreeBytes } from '../../lib/runtime/free-space.ts'
 import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
@@ -45,6 +46,8 @@ export interface OfficeOptions {
   readonly setup?: OfficeSetup
   /** Says why the last attempt to renew the certificate failed, if it did. */
   readonly readRenewalProblem?: () => string | undefined
+  /** Measures the disk for the readiness check and for picture uploads. Default: the real disk. */
+  readonly readFreeBytes?: ReadFreeBytes
 }
 
 /** The settings that can change while the server runs. */

@@ -22,7 +22,16 @@ function ifMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error
 }
 
-export function folderStore(folder: string, quotaBytes: number): PictureStore {
+async function readSystemFreeBytes(folder: string): Promise<number> {
+  const { bavail, bsize } = await statfs(folder)
+  return bavail * bsize
+}
+
+export function folderStore(
+  folder: string,
+  quotaBytes: number,
+  readFreeBytes: (folder: string) => number | Promise<number> = readSystemFreeBytes,
+): PictureStore {
   let usedBytes: number | undefined
   let last: Promise<unknown> = Promise.resolve()
 
@@ -40,8 +49,8 @@ export function folderStore(folder: string, quotaBytes: number): PictureStore {
       (sum, other) => sum + bytesOnDisk(fileNamed(other)?.byteLength ?? 0),
       0,
     )
-    const { bavail, bsize } = await statfs(folder)
-    if (usedBytes + bytesOnDisk(bytes.length) > quotaBytes || bavail * bsize < freeBytesMin) return 'full'
+    const freeBytes = await readFreeBytes(folder)
+    if (usedBytes + bytesOnDisk(bytes.length) > quotaBytes || freeBytes < freeBytesMin) return 'full'
     await writeDurably(folder, name, bytes)
     usedBytes += bytesOnDisk(bytes.length)
     return 'stored'

@@ -7,6 +7,7 @@
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
+import type { ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
@@ -29,18 +30,20 @@ interface PictureContext {
   readonly clock: Clock
   readonly logger: Logger
   readonly drill?: Drill | undefined
+  readonly readFreeBytes?: ReadFreeBytes | undefined
 }
 
 export function pictureHandlers(context: PictureContext) {
-  const { clock, config, logger } = context
+  const { clock, config, logger, readFreeBytes } = context
   const burst = config.pictureBytesPerDay
   const uploads = new KeyedBuckets({ perSecond: burst / 86_400, burst }, config.ratedKeysMax)
   const warnings = new TokenBucket({ perSecond: 0.1, burst: 1 }, 0)
   let opened: Promise<readonly [PictureStore, ScaledCopies]> | undefined
 
   async function openStores(location: string): Promise<readonly [PictureStore, ScaledCopies]> {
-    const originals = await openStore(location, config)
-    const copies = new ScaledCopies(originals, await openStore(`${location}/scaled`, config), (error) => {
+    const originals = await openStore(location, config, readFreeBytes)
+    const scaled = await openStore(`${location}/scaled`, config, readFreeBytes)
+    const copies = new ScaledCopies(originals, scaled, (error) => {
       if (warnings.take(clock.monotonicMs()) === 0) logger.warn('picture_not_scaled', { error })
     })
     return [originals, copies]

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { Mailer } from '../../../lib/mail/mailer.ts'
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
-import { measureFreeSpace } from '../../../lib/runtime/free-space.ts'
+import { measureFreeSpace, type ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import { judgeReach } from '../../../lib/runtime/reach.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import type { Readiness, ReadinessCheck } from '../../../protocol/readiness.ts'
@@ -29,6 +29,7 @@ export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' 
       }
     | undefined
   readonly readAuctionTime: () => number
+  readonly readFreeBytes?: ReadFreeBytes | undefined
   /** Says why the last attempt to renew the certificate failed, if it did. */
   readonly readRenewalProblem?: (() => string | undefined) | undefined
 }
@@ -131,7 +132,7 @@ export function readinessHandlers(context: ReadinessContext) {
         await checkCards(context),
         backup,
         checkClock(auctionTime - context.clock.nowMs()),
-        checkDiskSpace(context.config.dataDir),
+        checkDiskSpace(context.config.dataDir, context.readFreeBytes),
       ]
       return jsonAnswer(200, { checks, auctionTime } satisfies Readiness)
     },
@@ -198,8 +199,8 @@ export function checkClock(offsetMs: number): ReadinessCheck {
     : report('clock_right')
 }
 
-export function checkDiskSpace(folder: string): ReadinessCheck {
-  const space = measureFreeSpace(folder)
+export function checkDiskSpace(folder: string, readFreeBytes?: ReadFreeBytes): ReadinessCheck {
+  const space = measureFreeSpace(folder, readFreeBytes)
   if (space === undefined) return report('disk_unknown', folder)
   return report(space.isLow ? 'disk_low' : 'disk_ample', (space.bytes / gibibyte).toFixed(1))
 }
