@@ -4,7 +4,6 @@
  * It uses the same storage format as any other cluster, so a folder made by `martillo start` can later grow
  * to more nodes.
  */
-import { randomBytes } from 'node:crypto'
 import { assert } from '../../lib/runtime/assert.ts'
 import { type Cluster, ClusterError } from '../cluster.ts'
 import { type Migrated, migratingFolder } from '../migration/index.ts'
@@ -52,12 +51,12 @@ export async function openSingleNode(options: SingleNodeOptions): Promise<Single
 
 function aloneIn({ dataDir, groupCount = 1 }: SingleNodeOptions): HostKind {
   return {
-    birth: () => ({
+    birth: ({ randomBytes }) => ({
       meta: {
-        clusterId: randomBytes(16).toString('hex'),
+        clusterId: Buffer.from(randomBytes(16)).toString('hex'),
         nodeId,
         groupCount,
-        incarnation: newIncarnation(),
+        incarnation: newIncarnation(randomBytes),
         isFounding: false,
       },
       position: { index: 1, term: 1, confState: newConfState([nodeId]) },
