@@ -1,12 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 const folder = temporaryFolder()
 let house: TestHouse
 beforeAll(async () => {
-  house = await TestHouse.open()
+  // The CLI counts down by the system clock.
+  house = await TestHouse.open({ clock: systemClock })
 })
 afterAll(async () => {
   await house.close()

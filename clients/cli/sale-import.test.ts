@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { noCharges } from '../../protocol/charges.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
@@ -10,7 +11,8 @@ import { startVerb, temporaryFolder } from './testing/harness.ts'
 const folder = temporaryFolder()
 let house: TestHouse
 beforeAll(async () => {
-  house = await TestHouse.open({ settings: { pictures: join(folder.path, 'stored') } })
+  // The CLI counts down by the system clock.
+  house = await TestHouse.open({ clock: systemClock, settings: { pictures: join(folder.path, 'stored') } })
 })
 afterAll(async () => {
   await house.close()

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
@@ -8,7 +9,8 @@ describe('sale and lot', () => {
   const folder = temporaryFolder()
   let house: TestHouse
   beforeAll(async () => {
-    house = await TestHouse.open()
+    // The CLI counts down by the system clock.
+    house = await TestHouse.open({ clock: systemClock })
   })
   afterAll(async () => {
     await house.close()

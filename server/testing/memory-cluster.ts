@@ -58,7 +58,7 @@ export class MemoryCluster implements Cluster {
   readonly state = machine.emptyState()
   /** Every command that was applied, in order. */
   readonly applied: Command[] = []
-  readonly #clock: Clock
+  readonly clock: Clock
   readonly #history = new MemoryHistory()
   readonly #listeners = new Set<(batch: FeedBatch) => void>()
   readonly #gapListeners = new Set<(gap: FeedGap) => void>()
@@ -70,7 +70,7 @@ export class MemoryCluster implements Cluster {
   #atMs = 0
 
   constructor(clock: Clock) {
-    this.#clock = clock
+    this.clock = clock
     // Enable all features, as the first leader of a new group does.
     this.state.group.features = machine.knownFeatures
     this.state.past.connect(this.#history)
@@ -188,7 +188,7 @@ export class MemoryCluster implements Cluster {
   #apply(): void {
     const { commands, settle } = this.#batch as TurnBatch
     this.#batch = undefined
-    this.#atMs = Math.max(this.#atMs, this.#clock.nowMs())
+    this.#atMs = Math.max(this.#atMs, this.clock.nowMs())
     this.applied.push(...commands)
     const entry = { version: machine.entryVersion, atMs: this.#atMs, commands }
     const { replies, events, firstPosition, outboxCount, gained } = machine.apply(this.state, entry)

@@ -5,7 +5,7 @@
  * injected faults are cleared, sockets are closed, and the received frames are checked against the protocol.
  */
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
-import { type ClientOptions, type TestClient, TestHouse } from './test-server.ts'
+import { type ClientOptions, type HouseOptions, type TestClient, TestHouse } from './test-server.ts'
 
 export let house: TestHouse
 /** The tokens of the seller and the two bidders. */
@@ -14,9 +14,9 @@ export let ann: string
 export let bob: string
 const clients: TestClient[] = []
 
-export function openOneHouse(): void {
+export function openOneHouse(options: HouseOptions = {}): void {
   beforeAll(async () => {
-    house = await TestHouse.open()
+    house = await TestHouse.open(options)
     seller = await house.tokenFor('sam', 'seller')
     ann = await house.tokenFor('ann', 'bidder')
     bob = await house.tokenFor('bob', 'bidder')

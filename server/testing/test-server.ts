@@ -10,6 +10,7 @@ import WebSocket from 'ws'
 import type { Mailer } from '../../lib/mail/mailer.ts'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
+import type { ReadFreeBytes } from '../../lib/runtime/free-space.ts'
 import { createLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { type ClientFrameType, frameAnswers } from '../../protocol/client-frames.ts'
@@ -21,14 +22,24 @@ import type { Notifications } from '../engine/jobs/notification-routes.ts'
 import { type NotificationSink, type RunningServer, serverSection, startServer } from '../index.ts'
 import { answerFault } from './answer-check.ts'
 import { MemoryCluster } from './memory-cluster.ts'
+import { StandingClock } from './standing-clock.ts'
 
 /** The project `node-carrier` in vitest.config.ts runs the same tests on the other transport. */
 export const carrierOfTests = process.env['MARTILLO_TEST_CARRIER'] ?? 'uws'
 
+/** A disk that always has 100 GiB free. */
+export const readAmpleFreeBytes: ReadFreeBytes = () => 100 * 2 ** 30
+
 export interface HouseOptions {
   /** Settings that differ from the defaults. */
   readonly settings?: Readonly<Record<string, unknown>>
+  /**
+   * Default: a `StandingClock` in `open`, and the cluster's clock in `openOn`. Pass `systemClock` if the test waits for time to
+   * pass, or works with a mail server or an identity provider.
+   */
   readonly clock?: Clock
+  /** Default: `readAmpleFreeBytes`. */
+  readonly readFreeBytes?: ReadFreeBytes
   readonly sink?: NotificationSink
   readonly notifications?: Notifications
   readonly mailer?: Mailer | undefined
@@ -58,11 +69,14 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
   /** Every log line so far. */
   readonly logLines: readonly string[]
   readonly operatorToken: string
+  readonly #clock: Clock
   readonly #clients = new Set<TestClient>()
 
   private constructor(
     parts: Pick<TestHouse<Backend>, 'server' | 'cluster' | 'dataDir' | 'logLines' | 'operatorToken'>,
+    clock: Clock,
   ) {
+    this.#clock = clock
     this.server = parts.server
     this.cluster = parts.cluster
     this.dataDir = parts.dataDir
@@ -71,7 +85,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
   }
 
   static open(options: HouseOptions = {}): Promise<TestHouse> {
-    return TestHouse.openOn(new MemoryCluster(options.clock ?? systemClock), options)
+    return TestHouse.openOn(new MemoryCluster(options.clock ?? new StandingClock()), options)
   }
 
   /** Opens a server on a cluster that the caller closes. */
@@ -79,7 +93,8 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     cluster: Backend,
     options: HouseOptions = {},
   ): Promise<TestHouse<Backend>> {
-    const clock = options.clock ?? systemClock
+    // The server must agree with its cluster, and a real node runs on the system clock by default.
+    const clock = options.clock ?? (cluster instanceof MemoryCluster ? cluster.clock : systemClock)
     const dataDir = await mkdtemp(join(tmpdir(), 'martillo-server-'))
     const logLines: string[] = []
     const logger = createLogger({
@@ -102,13 +117,14 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
       logger,
       metrics: createMetrics({ withProcess: false }),
       mailer: options.mailer,
+      readFreeBytes: options.readFreeBytes ?? readAmpleFreeBytes,
       ...(options.sink === undefined ? {} : { sink: options.sink }),
       ...(options.webhookSecretOf === undefined ? {} : { webhookSecretOf: options.webhookSecretOf }),
       ...(options.notifications === undefined ? {} : { notifications: options.notifications }),
       ...(options.webDir === undefined ? {} : { webDir: options.webDir }),
     })
     const operatorToken = (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim()
-    return new TestHouse({ server, cluster, dataDir, logLines, operatorToken })
+    return new TestHouse({ server, cluster, dataDir, logLines, operatorToken }, clock)
   }
 
   async close(): Promise<void> {
@@ -163,6 +179,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
   /** Opens a WebSocket without waiting for `hello`. */
   socket(options: ClientOptions = {}): TestClient {
     const client = new TestClient(this.server.url, options)
+    if (this.#clock instanceof StandingClock) client.keepAlive()
     this.#clients.add(client)
     return client
   }
@@ -287,6 +304,17 @@ export class TestClient {
         )
       await this.#change()
     }
+  }
+
+  /**
+   * Sends a pong every few seconds. A server on a `StandingClock` never pings, but uWebSockets drops a silent socket by its own,
+   * real clock.
+   */
+  keepAlive(): void {
+    const timer = setInterval(() => {
+      if (this.socket.readyState === WebSocket.OPEN) this.socket.pong()
+    }, 5_000).unref()
+    this.socket.once('close', () => clearInterval(timer))
   }
 
   terminate(): void {

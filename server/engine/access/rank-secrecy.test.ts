@@ -1,5 +1,7 @@
 /** What leaves a house while bidders see ranks alone: frames, answers, streams, log lines, metrics, notifications. */
+
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
 import { sinkInto } from '../../testing/sink.ts'
 import { type Frame, type TestClient, TestHouse } from '../../testing/test-server.ts'
 
@@ -14,7 +16,7 @@ describe('a house with an auction in which bidders see ranks', { timeout: 600_00
   const notified: string[] = []
 
   beforeAll(async () => {
-    house = await TestHouse.open({ sink: sinkInto(notified) })
+    house = await TestHouse.open({ clock: systemClock, sink: sinkInto(notified) })
   })
   afterAll(() => house.close())
 

@@ -1,5 +1,7 @@
 /** What leaves a house while bids are sealed: frames, answers, streams, log lines, metrics, notifications, the feed. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
 import { commitmentOf, type SealedBid } from '../../../protocol/commitments.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { sinkInto } from '../../testing/sink.ts'
@@ -17,7 +19,7 @@ describe('SEALED2: a house with sealed bids', { timeout: 600_000 }, () => {
   const notified: string[] = []
 
   beforeAll(async () => {
-    house = await TestHouse.open({ sink: sinkInto(notified) })
+    house = await TestHouse.open({ clock: systemClock, sink: sinkInto(notified) })
   })
   afterAll(() => house.close())
 

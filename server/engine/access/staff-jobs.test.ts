@@ -1,5 +1,7 @@
 /** Jobs, clerks' links, hidden reserves and the history, through the API. The access table has every operation for every job. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { HistoryEntry } from '../../../protocol/sale-staff.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
 import { TestHouse } from '../../testing/test-server.ts'
@@ -10,7 +12,10 @@ let operator: string
 
 beforeAll(async () => {
   mail = await startMailServer()
-  house = await TestHouse.open({ settings: { smtpUrl: mail.url, mailFrom: 'bids@auction.example' } })
+  house = await TestHouse.open({
+    clock: systemClock,
+    settings: { smtpUrl: mail.url, mailFrom: 'bids@auction.example' },
+  })
   operator = house.operatorToken
 })
 afterAll(async () => {

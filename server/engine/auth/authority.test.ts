@@ -13,7 +13,10 @@ afterEach(async () => {
 
 async function open(settings: Readonly<Record<string, unknown>> = {}): Promise<void> {
   authority = await Authority.open()
-  house = await TestHouse.open({ settings: { jwksUrl: authority.url, tokenIssuer: issuer, ...settings } })
+  house = await TestHouse.open({
+    clock: systemClock,
+    settings: { jwksUrl: authority.url, tokenIssuer: issuer, ...settings },
+  })
 }
 
 test('AUTH13 a subject as authorities name them bids, registers and is known by one id', async () => {

@@ -402,6 +402,7 @@ describe('what a client holds', () => {
     await once(keys, 'listening')
     const jwksUrl = `http://127.0.0.1:${(keys.address() as AddressInfo).port}/keys`
     house = await TestHouse.open({
+      clock: systemClock,
       settings: { jwksUrl, tokenIssuer: 'https://id.example', socketsPerAddressMax: 3 },
     })
     const header = Buffer.from('{"alg":"RS256","kid":"1"}').toString('base64url')
@@ -474,7 +475,7 @@ describe('clients that do not read', () => {
   })
 
   test('FLOW6 a client that never reads is closed with 4413, and everything kept for it is dropped', async () => {
-    house = await TestHouse.open({ settings: { unreadMsMax: 300, heartbeatMs: 400 } })
+    house = await TestHouse.open({ clock: systemClock, settings: { unreadMsMax: 300, heartbeatMs: 400 } })
     const auctionId = await house.createAuction()
     const never = await house.client()
     await never.ask({ type: 'subscribe', auctionId })
@@ -487,7 +488,10 @@ describe('clients that do not read', () => {
   })
 
   test('FLOW5 private frames are kept for a slow reader, all of them and in order', async () => {
-    house = await TestHouse.open({ settings: { queuedBytesMax: 64 * 1024 * 1024, unreadMsMax: 600_000 } })
+    house = await TestHouse.open({
+      clock: systemClock,
+      settings: { queuedBytesMax: 64 * 1024 * 1024, unreadMsMax: 600_000 },
+    })
     const late = await house.client({ token: await house.tokenFor('ann', 'bidder') })
     late.socket.pause()
     const count = 60_000
@@ -498,7 +502,7 @@ describe('clients that do not read', () => {
   })
 
   test('FLOW5 beyond the bound the session of a slow reader ends with 4413', async () => {
-    house = await TestHouse.open({ settings: { queuedBytesMax: 64 * 1024 } })
+    house = await TestHouse.open({ clock: systemClock, settings: { queuedBytesMax: 64 * 1024 } })
     const stuck = await house.client({ token: await house.tokenFor('ann', 'bidder') })
     stuck.socket.pause()
     for (let at = 0; at < 200_000 && (await metricIsOpen()); at += 2000) await outbidAnn(at, 2000)
@@ -514,6 +518,7 @@ describe('clients that do not read', () => {
 
   test('FLOW6 a client that sends requests and reads no answers is closed', async () => {
     house = await TestHouse.open({
+      clock: systemClock,
       settings: { framesPerSecond: 1_000_000, framesBurst: 1_000_000, queuedBytesMax: 128 * 1024 },
     })
     const item = { text: 'x'.repeat(8000) }

@@ -1,14 +1,18 @@
 /**
  * Streams as clients read them: over HTTP and WebSockets, by those who may, through slow reading and new sockets.
  */
+
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../../protocol/ids.ts'
 import { streamsPerSocketMax } from '../../../protocol/limits.ts'
 import { ann, bob, client, house, openOneHouse } from '../../testing/one-house.ts'
+import { StandingClock } from '../../testing/standing-clock.ts'
 import { eventually, type Frame, type TestClient, TestHouse } from '../../testing/test-server.ts'
 
-openOneHouse()
+const clock = new StandingClock()
+openOneHouse({ clock })
 
 /** Ann and Bob outbid each other `times` times: as many private events for each of them. */
 async function fight(auctionId: string, times: number, from = 1): Promise<void> {
@@ -80,8 +84,7 @@ describe('reading', () => {
     for (const hasShifted of [false, true]) {
       for (let at = 0; at < 8; at++) {
         await fight(auctionId, 1, at + (hasShifted ? 9 : 1))
-        const nowMs = Date.now()
-        while (Date.now() === nowMs) await new Promise((resolve) => setImmediate(resolve))
+        clock.advance(2)
       }
       const { events } = await pages(`auction/${auctionId}`, undefined)
       const times = events.map(timeOf)
@@ -144,7 +147,7 @@ describe('reading', () => {
     const unheard = await pages('account/nobody', house.operatorToken)
     expect(unheard.events, 'every subject has an account').toEqual([])
 
-    const own = await TestHouse.open()
+    const own = await TestHouse.open({ clock: systemClock })
     try {
       const ended = await own.createAuction()
       await own.ask(`/auctions/${ended}/cancel`, { token: own.operatorToken, body: {} })

@@ -3,12 +3,13 @@ import { readFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { ManualClock, systemClock } from '../../../lib/runtime/clock.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
 import { writeMsgpack } from '../../../protocol/msgpack.ts'
 import { protocolVersion } from '../../../protocol/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol } from '../../../protocol/subprotocols.ts'
 import { ann, bob, client, house, openOneHouse } from '../../testing/one-house.ts'
+import { StandingClock } from '../../testing/standing-clock.ts'
 import { eventually, type Frame, type TestClient, TestHouse } from '../../testing/test-server.ts'
 
 openOneHouse()
@@ -20,12 +21,11 @@ const both = [
 
 describe('the session', () => {
   test("SESSION1 hello comes first: version, session, time, heartbeat, and the client's own identity", async () => {
-    const before = Date.now()
     const watcher = await client()
     expect(watcher.frames).toHaveLength(1)
     expect(watcher.frames[0]).toMatchObject({ type: 'hello', version: protocolVersion, heartbeatMs: 15_000 })
     expect(watcher.frames[0]).not.toHaveProperty('you')
-    expect(Number(watcher.frames[0]?.['serverTime'])).toBeGreaterThanOrEqual(before)
+    expect(watcher.frames[0]?.['serverTime']).toBe(house.cluster.clock.nowMs())
     const bidder = await client({ token: ann, binary: true })
     expect(bidder.frames[0]).toMatchObject({ you: { id: 'ann', roles: ['bidder'] } })
     expect(bidder.frames[0]?.['sessionId']).not.toBe(watcher.frames[0]?.['sessionId'])
@@ -106,7 +106,10 @@ describe('the session', () => {
     const keys = createServer((socket) => asking.add(socket)).listen(0, '127.0.0.1')
     await once(keys, 'listening')
     const jwksUrl = `http://127.0.0.1:${(keys.address() as AddressInfo).port}/keys`
-    const waiting = await TestHouse.open({ settings: { jwksUrl, tokenIssuer: 'https://id.example' } })
+    const waiting = await TestHouse.open({
+      clock: systemClock,
+      settings: { jwksUrl, tokenIssuer: 'https://id.example' },
+    })
     const header = Buffer.from('{"alg":"RS256","kid":"1"}').toString('base64url')
     const claims = Buffer.from('{"iss":"https://id.example"}').toString('base64url')
     const flood = waiting.socket({ token: `${header}.${claims}.c2ln` })
@@ -376,7 +379,7 @@ describe.each(both)('frames over %s', (_name, binary) => {
     const answer = await asking.ask({ type: 'sync_time', t0: 12.5 })
     expect(answer).toMatchObject({ type: 'time', t0: 12.5 })
     expect(Number(answer['t2'])).toBeGreaterThanOrEqual(Number(answer['t1']))
-    expect(Math.abs(Number(answer['t2']) - Date.now())).toBeLessThan(60_000)
+    expect(answer['t2']).toBe(house.cluster.clock.nowMs())
     expect(await asking.ask({ type: 'sync_time', t0: 0, id: 7 })).toMatchObject({ replyTo: 7 })
   })
 
@@ -569,7 +572,10 @@ describe('the end of a session', () => {
   })
 
   test('AUTH5 a session ends with 4401 when its token does', async () => {
-    const quick = await TestHouse.open({ settings: { tokenToleranceSeconds: 0, heartbeatMs: 500 } })
+    const quick = await TestHouse.open({
+      clock: systemClock,
+      settings: { tokenToleranceSeconds: 0, heartbeatMs: 500 },
+    })
     const issued = await quick.ask('/tokens', {
       token: quick.operatorToken,
       body: { subject: 'brief', roles: ['bidder'], ttlSeconds: 3 },
@@ -583,7 +589,8 @@ describe('the end of a session', () => {
   })
 
   test('AUTH11 the operator revokes tokens: sessions end with 4401, requests with 401; later tokens are good', async () => {
-    const shared = await TestHouse.open()
+    const clock = new StandingClock()
+    const shared = await TestHouse.open({ clock })
     const issue = async (subject: string): Promise<string> => {
       const body = { subject, roles: ['bidder'], ttlSeconds: 600 }
       return String((await shared.ask('/tokens', { token: shared.operatorToken, body })).body['token'])
@@ -602,6 +609,7 @@ describe('the end of a session', () => {
     expect(await annSession.closed()).toBe(4401)
     expect((await shared.ask('/auctions', { token: ann })).status).toBe(401)
     expect((await shared.ask('/auctions', { token: bob })).status).toBe(200)
+    clock.advance(1)
     expect((await shared.ask('/auctions', { token: await issue('ann') })).status).toBe(200)
 
     const former = shared.operatorToken
@@ -609,6 +617,8 @@ describe('the end of a session', () => {
     expect((await revoke(former, {})).status).toBe(200)
     expect(await bobSession.closed()).toBe(4401)
     expect((await shared.ask('/house', { token: former })).status).toBe(401)
+    // A revocation also ends the tokens of its own millisecond.
+    clock.advance(1)
     const statusOfKept = async () =>
       (await shared.ask('/house', { token: readFileSync(kept, 'utf8').trim() })).status
     await eventually(async () => (await statusOfKept()) === 200)
@@ -621,7 +631,7 @@ describe('the end of a session', () => {
     const issued = await shared.ask('/tokens', { token: shared.operatorToken, body })
     const renewed = await shared.ask('/tokens/renew', { token: String(issued.body['token']), body: {} })
     expect(renewed).toMatchObject({ status: 201, body: { subject: 'sam', roles: ['seller'] } })
-    const lifeMs = Number(renewed.body['expiresAt']) - Date.now()
+    const lifeMs = Number(renewed.body['expiresAt']) - shared.cluster.clock.nowMs()
     expect(lifeMs).toBeLessThanOrEqual(600_000)
     expect(lifeMs).toBeGreaterThan(590_000)
     expect((await shared.ask('/auctions', { token: String(renewed.body['token']) })).status).toBe(200)
@@ -630,7 +640,7 @@ describe('the end of a session', () => {
   })
 
   test('FLOW9 silent sockets are pinged; one that does not answer is closed with 4408', async () => {
-    const strict = await TestHouse.open({ settings: { heartbeatMs: 500 } })
+    const strict = await TestHouse.open({ clock: systemClock, settings: { heartbeatMs: 500 } })
     const alive = await strict.client()
     let pings = 0
     alive.socket.on('ping', () => {

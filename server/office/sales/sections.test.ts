@@ -11,7 +11,7 @@ const patch = (path: string, body: object) =>
 
 /** Lots 1 and 3 are wine, 2 and 4 have no section, and 5 is live. Times are minutes from the start. */
 async function openGala(terms: object = {}, ofWine: object = {}) {
-  const startMs = Date.now()
+  const startMs = house.cluster.clock.nowMs()
   const at = (minutes: number): number => startMs + minutes * minuteMs
   const wine = { id: 'wine', title: 'Wine', mode: 'silent', closesAt: at(60), ...ofWine }
   const stage = { id: 'stage', title: 'Stage', mode: 'live', roomOnly: true }

@@ -131,7 +131,10 @@ test('an invited seller cannot manage staff', async () => {
 
 test('a staff invitation is mailed, and the link is returned even if the mail is refused', async () => {
   const mail = await startMailServer()
-  const house = await TestHouse.open({ settings: { smtpUrl: mail.url, mailFrom: 'bids@auction.example' } })
+  const house = await TestHouse.open({
+    clock: systemClock,
+    settings: { smtpUrl: mail.url, mailFrom: 'bids@auction.example' },
+  })
   try {
     const invite = (email: string) =>
       house.ask('/staff', { token: house.operatorToken, body: { name: 'Li', email } })

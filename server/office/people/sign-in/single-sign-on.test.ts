@@ -1,4 +1,5 @@
 /** Runs the recipes of docs/operating/single-sign-on.md against a mock provider on loopback. */
+
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -7,6 +8,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { parseEnv } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { systemClock } from '../../../../lib/runtime/clock.ts'
 import { loadConfig } from '../../../../lib/runtime/config.ts'
 import { serverSection } from '../../../index.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
@@ -92,7 +94,7 @@ async function open(name: string, setup: Setup = {}) {
   const settings = Object.entries(config).filter(([key]) =>
     /^(oidc|token|jwks|authority|publicUrl)/.test(key),
   )
-  const house = await TestHouse.open({ settings: Object.fromEntries(settings) })
+  const house = await TestHouse.open({ clock: systemClock, settings: Object.fromEntries(settings) })
   onTestFinished(() => house.close())
 
   /** The roles that the server grants to a bearer token, or why it refuses the token. */

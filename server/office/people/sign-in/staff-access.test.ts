@@ -1,5 +1,7 @@
 /** Law 9: volunteers' limits, sign-outs and removals, through the API. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { systemClock } from '../../../../lib/runtime/clock.ts'
 import { startMailServer } from '../../../../tests/support/mail-server.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
 
@@ -10,7 +12,10 @@ let sale: string
 
 beforeAll(async () => {
   mail = await startMailServer()
-  house = await TestHouse.open({ settings: { smtpUrl: mail.url, mailFrom: 'bids@auction.example' } })
+  house = await TestHouse.open({
+    clock: systemClock,
+    settings: { smtpUrl: mail.url, mailFrom: 'bids@auction.example' },
+  })
   operator = house.operatorToken
   sale = (await must(operator, 'POST /sales', { title: 'Gala' })).id
 })

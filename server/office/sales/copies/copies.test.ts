@@ -27,7 +27,11 @@ const offer = (lotId: string) =>
   ask(`/auctions/${lotId}/offers`, { bidderId: 'bob', price: 100, accepted: true })
 
 async function openSale(terms: object = {}, lots = 3): Promise<string> {
-  const { id } = await must('/sales', { title: 'This week', closesAt: Date.now() + hourMs, ...terms })
+  const { id } = await must('/sales', {
+    title: 'This week',
+    closesAt: house.cluster.clock.nowMs() + hourMs,
+    ...terms,
+  })
   const lot = { title: 'Mirror', openingBid: 10_000, reserve: 12_000, item, private: { consignor: 'Cora' } }
   await must(`/sales/${id}/lots/batch`, {
     lots: Array.from({ length: lots }, (_, at) => ({ ...lot, lot: String(at + 1) })),
@@ -66,7 +70,7 @@ async function isListed(id: string): Promise<boolean[]> {
 }
 
 test('COPY1: a copy has every setting and appeal, its times move together, and a retry makes no second copy', async () => {
-  const closesAt = Date.now() + hourMs
+  const closesAt = house.cluster.clock.nowMs() + hourMs
   const section = { id: 'wine', title: 'Wine', mode: 'silent' }
   const charges = { premium: [{ from: 0, basisPoints: 2_000 }], commissionTaxBasisPoints: 2_000 }
   const id = await openSale({
@@ -104,7 +108,9 @@ test('COPY1: a copy has every setting and appeal, its times move together, and a
   await must(`/sales/${next}/publish`, {})
   expect(await must(`/auctions/${next}:4`)).toMatchObject({ section: 'wine', closesAt: later })
   expect(
-    (await ask(`/sales/${id}/copy`, { title: 'Next', closesAt: Date.now() - 1 })).body['detail'],
+    (await ask(`/sales/${id}/copy`, { title: 'Next', closesAt: house.cluster.clock.nowMs() - 1 })).body[
+      'detail'
+    ],
   ).toContain('future')
 })
 
@@ -269,7 +275,11 @@ test('SECOND1: the underbidder buys a second one at their own bid, and the winne
 })
 
 test('SECOND1: the donor is credited with both purchases, and exports and imports keep to the winner', async () => {
-  const { id } = await must('/sales', { title: 'Gala', mode: 'silent', closesAt: Date.now() + hourMs })
+  const { id } = await must('/sales', {
+    title: 'Gala',
+    mode: 'silent',
+    closesAt: house.cluster.clock.nowMs() + hourMs,
+  })
   await must(`/sales/${id}/lots`, { lot: '1', title: 'Villa', openingBid: 100, private: { donor: 'Pat' } })
   await sellFirstLot(id)
   await must(`/auctions/${id}:1/second`, { accepted: true })
