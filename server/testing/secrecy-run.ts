@@ -1,18 +1,22 @@
 /**
  * One run of the secrecy test: a real server and state node, bids with hidden amounts, and a transcript of everything that the
  * people without a right to those amounts receive.
+ *
+ * Every run has the same time, public address, keys, random numbers and free disk space, so transcripts can be compared as they are.
  */
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { extractText } from 'unpdf'
-import { systemClock as clock } from '../../lib/runtime/clock.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { createLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
+import { Random } from '../../lib/runtime/random.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { openSingleNode } from '../../state-cluster/index.ts'
 import { serverSection, startServer } from '../index.ts'
-import { TestClient } from './test-server.ts'
+import { StandingClock } from './standing-clock.ts'
+import { readAmpleFreeBytes, TestClient } from './test-server.ts'
 
 /** The subjects that must learn nothing, with their roles. `anonymous` has no token. */
 export const observers = {
@@ -37,6 +41,7 @@ export interface Received {
 }
 
 export class SecrecyRun {
+  readonly clock: StandingClock = new StandingClock(Date.UTC(2027, 0, 15, 12))
   readonly transcript: Received[] = []
   /** Log lines and notifications. Their number depends on timing, so they are only searched for the amounts. */
   readonly sideChannels: string[] = []
@@ -48,21 +53,35 @@ export class SecrecyRun {
   async start(): Promise<void> {
     const dataDir = await mkdtemp(join(tmpdir(), 'martillo-secrecy-'))
     this.#cleanups.push(() => rm(dataDir, { recursive: true, force: true }))
+    await writeFile(join(dataDir, 'ledger.key'), 'ab'.repeat(32), { mode: 0o600 })
+    const { clock } = this
+    // Jitter is drawn whenever a timer fires, so it must not share a generator with the ids and the ledger's seed.
+    const [jitter, bytes] = [new Random(1), new Random(2)]
+    const random = (): number => jitter.unit()
+    const randomBytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => bytes.below(256))
     const cluster = await openSingleNode({
       dataDir,
-      clock,
+      timing: { ...systemTiming, clock, random, randomBytes },
       settings: { opensLedger: true },
       onFatal: (error) => {
         throw error
       },
     })
     this.#cleanups.push(() => cluster.close())
-    const overrides = { port: 0, dataDir, drainGraceMs: 0 }
+    const overrides = {
+      port: 0,
+      dataDir,
+      drainGraceMs: 0,
+      publicUrl: 'https://auction.example',
+      serverId: 'secrecy',
+      jwtSecret: 's'.repeat(48),
+    }
     const server = await startServer({
       config: loadConfig({ server: serverSection }, { env: {}, overrides }).server,
       cluster,
       clock,
-      random: Math.random,
+      random,
+      readFreeBytes: readAmpleFreeBytes,
       logger: createLogger({
         level: 'debug',
         role: 'server',
@@ -99,7 +118,7 @@ export class SecrecyRun {
     this.transcript.push(isExport ? await this.#joinPages(subject, path, received) : received)
   }
 
-  /** Reads an export to its end. Its page size depends on how recently someone bid, which differs between runs. */
+  /** Reads an export to its end. Its rows are compared as one response. */
   async #joinPages(subject: Subject, path: string, first: Received): Promise<Received> {
     let page = JSON.parse(first.text)
     const { columns, rows } = page
@@ -115,6 +134,7 @@ export class SecrecyRun {
     const token = this.#tokens.get(subject)
     const client = new TestClient(this.#url, token === undefined ? {} : { token })
     this.#cleanups.push(() => client.terminate())
+    client.keepAlive()
     await client.next('hello')
     return client
   }
@@ -137,8 +157,8 @@ export class SecrecyRun {
   }
 }
 
-/** A PDF is compressed, so its text is compared and searched, without the time at which it was printed. */
+/** A PDF is compressed, so its text is compared and searched. */
 async function readPdf(response: Response): Promise<string> {
   const { text } = await extractText(new Uint8Array(await response.arrayBuffer()), { mergePages: true })
-  return text.replace(/Printed .*?[AP]M/s, 'Printed TIME')
+  return text
 }

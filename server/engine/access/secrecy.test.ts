@@ -59,7 +59,7 @@ async function arrange(run: SecrecyRun, base: number): Promise<Scene> {
     reserved: await lot('2', { reserve: secret(2_000_000) }),
     sealed: await lot('3', { format: 'sealed', reserve: secret(2_000_000) }),
     vickrey: await lot('4', { format: 'vickrey' }),
-    absentee: await lot('5', { opensAt: Date.now() + 86_400_000 }),
+    absentee: await lot('5', { opensAt: run.clock.nowMs() + 86_400_000 }),
     free: await lot('6'),
     unbid: await lot('7', { reserve: secret(2_000_000) }),
   }
@@ -252,19 +252,16 @@ async function watchEverything({ auctions, ranked, run, sale }: Scene): Promise<
   }
 }
 
-/** Decodes receipts, and blanks what differs between any two runs: times, ports, salted hashes, signatures and instance ids. */
+/**
+ * Decodes receipts, so that their contents are compared, and blanks hashes and signatures. The ledger commits to the hidden
+ * amounts, so its salted hashes must differ between the runs, and so must the signatures over them.
+ */
 function normalize(text: string): string {
   return text
     .replace(/(?:extra|martillo\/terms) ([\w+/=]+)/g, (_, encoded: string) =>
       Buffer.from(encoded, 'base64').toString(),
     )
     .replace(/[\w+/]{43,}=*/g, 'HASH')
-    .replace(/(salt\\*":\\*"|martillo\/)[\w-]+/g, '$1RANDOM')
-    .replace(/(\[\\*")[\w-]{21}(?=\\*",\{)/g, '$1RANDOM')
-    .replace(/127\.0\.0\.1:\d+/g, 'ADDRESS')
-    .replace(/\b(\d{13}|\d{4}-\d\d-\d\d)\b/g, 'TIME')
-    .replace(/\w{3},\s\w{3}\s\d+,\s\d+:\d\d\s[AP]M/g, 'TIME')
-    .replace(/(waitMs|waitedMs|clockErrorMs)(\\*"):-?\d+/g, '$1$2:0')
 }
 
 /** Staff may read the reserves that they set. Everything else in these responses is still compared. */
@@ -301,12 +298,10 @@ async function play(base: number): Promise<{ transcript: Received[]; leaks: stri
 }
 
 /**
- * Responses that describe the process, its disk or the ledger's hashes, and PDFs, which have their time of creation. They differ between
- * any two runs, but are still searched.
+ * Responses that count heartbeats or report the lag of background work, which run on real timers. They may differ between any two
+ * runs, but are still searched.
  */
-const isVolatile = ({ label, text }: Received): boolean =>
-  text.startsWith('%PDF-') ||
-  /GET \/(metrics|log-lines|connection|house\/(servers|readiness)|ledger\/0\/tile)/.test(label)
+const isVolatile = ({ label }: Received): boolean => /GET \/(metrics|house\/servers)/.test(label)
 
 test('SECRET1, SEALED2, PADDLE10 and PERMIT8 hidden amounts change nothing that others receive', {
   timeout: 300_000,
