@@ -230,7 +230,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
       for (const screen of [projector, findPanel(ben, 'Being sold now')]) await waitForText(screen, title)
       await waitForText(ben, 'Raise your paddle in the room')
       await expect.poll(() => findButton(ben, 'Place bid').count()).toBe(0)
-      if (at === 0) await journey.screenshotAll('stage')
+      if (at === 0) for (const page of [organiser, projector, ben]) await journey.screenshot(page, 'stage')
       await organiser.keyboard.type('1000h')
       await waitForText(organiser, `Reopen lot ${5 + at}`)
     }
