@@ -546,6 +546,8 @@ describe('events and replies', () => {
       'won',
     ]
     const seen = new Set<string>()
+    /** Errors are slow, so the wrong streams are tried once for each type of event in each stream. */
+    const refused = new Set<string>()
     // Some are rare: as many streams as it takes.
     for (let seed = 1; seed <= 100 && !expected.every((type) => seen.has(type)); seed++) {
       const state = emptyState()
@@ -557,12 +559,14 @@ describe('events and replies', () => {
         for (const event of events) {
           seen.add(event.type)
           expect(decodeEvent(throughBytes(encodeEvent(event)))).toEqual(event)
+          const place = `${event.type} in ${streamKindOf(event)}`
           for (const [stream, kind] of Object.entries(streamCodes)) {
             const decode = () =>
               decodeHistory({ kind, key: keyOfEvent(event) }, throughBytes(encodeHistory(event)))
             if (stream === streamKindOf(event)) expect(decode()).toEqual(event)
-            else expect(decode).toThrow(CodecError)
+            else if (!refused.has(place)) expect(decode).toThrow(CodecError)
           }
+          refused.add(place)
         }
       }
     }
