@@ -9,6 +9,7 @@ import type { Notifications } from '../engine/jobs/notification-routes.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale/routes.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
 import type { ChangePerson } from './billing/consignor-routes.ts'
+import { defineTransfers } from './billing/customers/transfer.ts'
 import { readLook } from './billing/documents/look.ts'
 import { billing } from './billing/feature.ts'
 import { peopleHandlers } from './directory/routes.ts'
@@ -94,11 +95,13 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
   const hash = (text: string): string => tokens.hashWithKey(text)
   // The webhook key comes first, because it stays the same when the token key is rotated.
   const mailLinks = new MailLinks(config, engine.readUrl, engine.webhookSecretOf ?? hash, hash)
+  const intents = new Intents({ ...engine, cluster: directCluster, fault: faults.report })
   const openCards = (): Cards | undefined =>
     createCards({
       ...engine,
       cluster: engine.clusterFor('cards'),
       mailLinks,
+      transfers: defineTransfers({ cluster: engine.cluster, intents }),
       nowMs: engine.readAuctionTime,
       fault: faults.report,
     })
@@ -114,7 +117,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     }),
     mailLinks,
     emailSignIn: new EmailSignIn({ ...engine, mailer }),
-    intents: new Intents({ ...engine, cluster: directCluster, fault: faults.report }),
+    intents,
     changePerson: (call, body) => profileHandlers(context).changeBuyer(call, body),
   }
   if (mailer !== undefined) noteMailer()

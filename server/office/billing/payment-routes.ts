@@ -26,15 +26,16 @@ import {
   reads,
 } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
+import { theServer } from '../../engine/access/policy.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import type { Intents } from '../intents.ts'
+import { deriveIntentId, type IntentJob, type Intents } from '../intents.ts'
 import type { Cards } from './cards/cards.ts'
 import { listPaymentIds, refundThroughStripe } from './cards/refunds.ts'
-import { defineTransfers } from './customers/transfer.ts'
+import { defineTransfers, planRecall, type Transfer } from './customers/transfer.ts'
 import { type FieldsOf, onBook, proposeToBook } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, recordsFull, refusalAnswer } from './invoice-commands.ts'
 import { readInvoices, readIssuer } from './invoice-reader.ts'
@@ -56,7 +57,8 @@ type Undoing = Pick<
 >
 
 export function paymentHandlers(context: PaymentContext) {
-  const refunder = { link: context.cards?.link, transfers: defineTransfers(context) }
+  const transfers = defineTransfers(context)
+  const refunder = { link: context.cards?.link, transfers }
   return {
     async recordPayment(call, body, found) {
       const tender = await readTender(context, call, body)
@@ -66,8 +68,8 @@ export function paymentHandlers(context: PaymentContext) {
       (await refundThroughStripe(refunder, call, body, found)) ?? recordRefund(context, call, body, found),
     payAccount: (call, body, book) => payAccount(context, call, body, book),
     undoPayment: (call, { bounced, reason, uncollect: uncollects = false }, found) =>
-      undoPayment(call, found, { cause: bounced ? 'bounced' : 'mistake', reason, uncollects }),
-    movePayment: (call, body, found) => movePayment(context, call, body, found),
+      undoPayment(transfers, call, found, { cause: bounced ? 'bounced' : 'mistake', reason, uncollects }),
+    movePayment: (call, body, found) => movePayment(context, transfers, call, body, found),
   } satisfies Partial<Handlers>
 }
 
@@ -258,16 +260,27 @@ const undoFaults = {
   to: 'choose another buyer or invoice of this sale: for another sale, undo the payment and record it there',
 }
 
-async function undoPayment(call: Call, found: Found, undoing: Undoing): Promise<HttpAnswer> {
+async function undoPayment(
+  transfers: IntentJob<Transfer>,
+  call: Call,
+  found: Found,
+  undoing: Undoing,
+): Promise<HttpAnswer> {
   const paymentId = call.params['paymentId'] ?? ''
   if (!listAll(found.invoice).some(({ id }) => id === paymentId))
     return problemAnswer('not_found', { detail: 'this invoice has no such payment' })
-  const reply = await proposeToBook(call, {
-    type: 'undo_payment',
-    ...onInvoice(call, found),
-    paymentId,
-    ...undoing,
+  const command = { type: 'undo_payment', ...onInvoice(call, found), paymentId, ...undoing } as const
+  const { bidderId } = found.invoice
+  const { invoices } = await readInvoices({ cluster: call.cluster, identity: theServer }, found.book, {
+    bidderId,
   })
+  // Its money may have paid in another sale. The transfer sends the command first, so the one below only fetches the reply.
+  if (invoices.some(({ payments }) => payments.some(({ method }) => method === 'set_off')))
+    await transfers.run(
+      deriveIntentId('recall', command.subject, call.requestId),
+      planRecall(bidderId, command.subject, command),
+    )
+  const reply = await proposeToBook(call, command)
   if (reply.ok) return jsonAnswer(200, await readChanged(call, found.invoice.id))
   return refusalAnswer(reply, {
     terms_invalid: undoFaults[reply.field as keyof typeof undoFaults],
@@ -279,6 +292,7 @@ async function undoPayment(call: Call, found: Found, undoing: Undoing): Promise<
 
 async function movePayment(
   { config }: PaymentContext,
+  transfers: IntentJob<Transfer>,
   call: Call,
   body: HttpBodyOf<'movePayment'>,
   found: Found,
@@ -304,7 +318,7 @@ async function movePayment(
       by: identityOf(call).subject,
       payerId: toPayerId,
     })
-  return await undoPayment(call, found, {
+  return await undoPayment(transfers, call, found, {
     ...{ cause: 'moved' as const, reason, uncollects: uncollect },
     ...(toPayerId && { toPayerId }),
     ...(toInvoiceId && { toInvoiceId }),

@@ -10,7 +10,12 @@ import { FakeStripe } from '../../../tests/support/stripe/fake-stripe.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
 
 const fake = await FakeStripe.start({ livemode: true })
-const office = new CustomerHouse({ stripeKey: fake.key, paymentsUrl: fake.url, stripeReconcileMs: 3_600_000 })
+const office = new CustomerHouse({
+  stripeKey: fake.key,
+  paymentsUrl: fake.url,
+  stripeReconcileMs: 3_600_000,
+  stripeWebhookSecret: fake.webhookSecret,
+})
 beforeAll(() => office.start(), 120_000)
 afterEach(() => expect(office.house.logLines.filter((line) => line.includes('handler_failed'))).toEqual([]))
 afterAll(async () => {
@@ -60,6 +65,40 @@ test('CUSTOMER10: card money that a set-off took to another sale goes back to it
   expect(await readBalance(id)).toBe(-5_000)
   expect(await send('/unsent-refunds')).toEqual({ refunds: [] })
 })
+
+test.each(['on its invoice', 'on the account', 'at Stripe'])(
+  'CUSTOMER10: a payment that is taken back %s leaves every sale that set-offs took it to',
+  async (where) => {
+    const id = await office.addCustomer(`Ann ${where}`)
+    const account = `/people/${id}/account`
+    const sell = async (price: number) => at((await office.holdSale([[id, price]])).invoices[0])
+    const first = await sell(50_000)
+    const cheque = { amount: 50_000, method: 'cheque' }
+    const card = where === 'at Stripe' && (await payByCard(first))
+    const paid = card || (await send(`${where === 'on the account' ? account : first}/payments`, cheque))
+    await send(`${first}/credit-notes`, { amount: 20_000, reason })
+    const second = await sell(15_000)
+    await send(`${account}/set-offs`, {})
+    await send(`${second}/credit-notes`, { amount: 15_000, reason })
+    const third = await sell(18_000)
+    await send(`${account}/set-offs`, {})
+    expect((await send(third))['status']).toBe('paid')
+
+    if (typeof paid === 'string') {
+      fake.refund({ payment_intent: paid, amount: 50_000 })
+      await fake.deliver(fake.all('event').at(-1) as Json, `${office.house.server.url}/stripe/webhook`)
+    } else {
+      const payment = paid['payment']
+        ? `${first}/payments/${paid['payment'].id}`
+        : `${account}/transfers/${paid['transferId']}`
+      for (const _ of [1, 2])
+        await office.send(`${payment}/undo`, { reason, bounced: true }, { key: `undo-${id}` })
+    }
+    const invoices = await Promise.all([first, second, third].map((path) => send(path)))
+    expect(invoices.map(({ balance }) => balance)).toEqual([30_000, 0, 18_000])
+    expect(await readBalance(id)).toBe(48_000)
+  },
+)
 
 test('INVOICE18: a refund over two cards is refused with their amounts, and each card gets its own', async () => {
   const id = await office.addCustomer('Bob')

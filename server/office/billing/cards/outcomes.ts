@@ -11,7 +11,12 @@ import type {
   CheckoutPage,
   Metadata,
 } from '../../../../lib/stripe/objects.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type InvoiceView, reads } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
+import { newRequestId } from '../../../engine/http/derived-ids.ts'
+import { findUncoveredSetOff } from '../customers/origins.ts'
+import { planRecall } from '../customers/transfer.ts'
 import {
   type Purpose,
   readPurpose,
@@ -68,8 +73,17 @@ export async function recordPayment(
   const report = { ...purpose, provider: 'stripe', reference, amount, currency, livemode } as const
   const { isNew } = await recordProviderPayment(link.cluster, report)
   if (isNew) link.parts.metrics.cardPayments.add(1)
-  if (withReturns) await recordReturns(link, purpose.bookId, reference)
+  if (withReturns) {
+    await recordReturns(link, purpose.bookId, reference)
+    await recallSetOffs(link, purpose.payerId)
+  }
   return { isNew }
+}
+
+/** A lost dispute, or a refund in Stripe's dashboard, can take money that a set-off has used in another sale. */
+async function recallSetOffs({ cluster, parts }: StripeLink, payerId: SubjectId): Promise<void> {
+  if ((await isFeatureOn(cluster, 'customer_accounts')) && (await findUncoveredSetOff(cluster, payerId)))
+    await parts.transfers.run(newRequestId(), planRecall(payerId, 'stripe' as SubjectId))
 }
 
 async function recordUnpaid(link: StripeLink, { attemptId, bookId }: Purpose, payment: CardPayment) {
@@ -137,10 +151,12 @@ export async function recordAllReturns(link: StripeLink, sinceMs: number): Promi
     if ('book_id' in one.payment.metadata) found.push(one)
   for (const one of found.reverse()) {
     const { payment } = one
-    const { bookId } = (await findPurpose(link, payment.metadata)) ?? {}
-    if (bookId === undefined) continue
+    const purpose = await findPurpose(link, payment.metadata)
+    if (purpose === undefined) continue
+    const { bookId, payerId } = purpose
     await recordPayment(link, payment)
     if ('refund' in one) await recordRefund(link, bookId, payment.id, one.refund)
     else await recordCardDispute(link, bookId, payment.id, one.dispute)
+    await recallSetOffs(link, payerId)
   }
 }

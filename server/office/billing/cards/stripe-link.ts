@@ -14,7 +14,9 @@ import { RefundSender } from '../../../../lib/stripe/recovery.ts'
 import { type Cluster, ClusterError } from '../../../../state-cluster/index.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import type { ServerMetrics } from '../../../engine/metrics.ts'
+import type { IntentJob } from '../../intents.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
+import type { Transfer } from '../customers/transfer.ts'
 import { CardsOffError } from '../provider-payments.ts'
 import { PollSchedule } from './poll-schedule.ts'
 
@@ -26,6 +28,7 @@ export interface LinkParts {
   readonly logger: Logger
   readonly metrics: ServerMetrics
   readonly mailLinks: MailLinks
+  readonly transfers: IntentJob<Transfer>
   /** The deployment's time, by which attempts are dated. */
   readonly nowMs: () => number
   readonly fault: (error: unknown, where: string) => void

@@ -1,4 +1,5 @@
 /** Follows money across sales: from a set-off to the payments that it used, and from a payment to all that it paid. Source: docs/reference/spec.md CUSTOMER10. */
+import { sortBy, uniqBy } from 'es-toolkit'
 import type { FundBody } from '../../../../protocol/billing/invoices.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
@@ -38,4 +39,29 @@ export async function traceSetOff(
     }
   }
   return found.filter((fund) => fund.amount > 0)
+}
+
+/** The books and numbers of a transfer's legs, in the order of posting. */
+export function listLegs(parts: readonly Entry[]): { bookId: string; leg: number }[] {
+  const legs = parts.map(({ book, leg = 0 }) => ({ bookId: book.id, leg }))
+  return sortBy(
+    uniqBy(legs, ({ leg }) => leg),
+    ['leg'],
+  )
+}
+
+/** The customer's latest set-off that drew on an invoice which has now given away more than it received. Rejects with `ClusterError`. */
+export async function findUncoveredSetOff(
+  cluster: Cluster,
+  personId: SubjectId,
+): Promise<{ transferId: string; legs: ReturnType<typeof listLegs> } | undefined> {
+  const entries = await readEntries(cluster, await readFamily(cluster, personId))
+  const standing = entries.filter(({ isUndone, method }) => method === 'set_off' && !isUndone)
+  for (const { book, invoiceId, kind, transferId } of standing.toReversed()) {
+    if (kind !== 'refund' || invoiceId === undefined || transferId === undefined) continue
+    const invoice = await cluster.read(reads.invoice, { bookId: book.id, invoiceId })
+    if (invoice !== undefined && invoice.refunded > invoice.paid)
+      return { transferId, legs: listLegs(standing.filter((one) => one.transferId === transferId)) }
+  }
+  return undefined
 }

@@ -1,7 +1,7 @@
 /** HTTP handlers of customers' accounts. Source: docs/guides/settlement.md. */
 
 import { hash } from 'node:crypto'
-import { omit, pick, uniqBy } from 'es-toolkit'
+import { omit, pick } from 'es-toolkit'
 import type {
   CustomerAccountBody,
   CustomerTransferBody,
@@ -23,6 +23,7 @@ import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
 import { refuseUndo } from '../policy.ts'
 import { type Customer, readEntries, readHistory, withAccounts, withCustomer } from './account.ts'
 import { readDebtors } from './debtors.ts'
+import { listLegs } from './origins.ts'
 import { planTransfer, type Wanted } from './plan.ts'
 import {
   createAgeCounter,
@@ -227,13 +228,12 @@ async function prepareUndo(
   for (const { id, state } of await listPending(visit))
     if (state.transferId === transferId)
       await job.abandon(id, (latest) => abandonTransfer(latest, identityOf(call).subject, undoing))
-  const legs = parts.map(({ book, leg = 0 }) => ({ bookId: book.id, leg }))
   return {
     transferId,
     amount: 0 - sumAmounts(parts.filter(({ amount }) => amount < 0)),
     tender: { method },
     waiting: [],
-    posted: uniqBy(legs, ({ leg }) => leg).sort((one, other) => one.leg - other.leg),
+    posted: listLegs(parts),
     undoing,
   }
 }

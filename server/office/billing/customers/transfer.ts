@@ -4,18 +4,20 @@
  *   post leg 0 ──► post leg 1 ──► … ──► done
  *                     │ refused or abandoned
  *                     ▼
- *                  undo the posted legs, last first ──► done
+ *                  undo the posted legs, last first ──► undo each set-off that has lost its money ──► done
  *
  * A set-off draws all its credit before it pays anything, so money that is not there never pays a debt.
- * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6.
+ * Source: docs/reference/spec.md CUSTOMER4 to CUSTOMER6, CUSTOMER10.
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, ClusterError, type Command } from '../../../../state-cluster/index.ts'
 import type { IntentJob, Intents } from '../../intents.ts'
+import { findUncoveredSetOff } from './origins.ts'
 
 type PostLeg = Extract<Command, { readonly type: 'post_leg' }>
 type UndoLeg = Extract<Command, { readonly type: 'undo_leg' }>
+type UndoPayment = Extract<Command, { readonly type: 'undo_payment' }>
 
 export type Leg = Pick<
   PostLeg,
@@ -36,10 +38,30 @@ export interface Transfer {
   readonly posted: readonly Pick<UndoLeg, 'bookId' | 'leg'>[]
   /** Present once the posted legs are to be undone. */
   readonly undoing?: Pick<UndoLeg, 'cause' | 'reason'>
+  /** Takes back a payment in one sale, as the first step. */
+  readonly takeBack?: UndoPayment | undefined
+  /** The set-off to which `posted` belongs, once the transfer's own legs are undone. */
+  readonly recalledId?: string
   /** The transfer brings money back to this provider's payment, so that it can be refunded. */
   readonly refunds?: { readonly bookId: string; readonly paymentId: string }
   readonly refusal?: 'balance_changed' | 'limit_exceeded' | 'state_changed'
 }
+
+const recalling = { cause: 'mistake', reason: 'The money that it used was taken back' } as const
+
+/** A transfer without legs of its own. It undoes the customer's set-offs whose money is gone, after `takeBack` if there is one. */
+export const planRecall = (personId: SubjectId, by: SubjectId, takeBack?: UndoPayment): Transfer => ({
+  transferId: '',
+  personId,
+  by,
+  amount: 0,
+  digest: '',
+  tender: { method: 'set_off' },
+  waiting: [],
+  posted: [],
+  undoing: recalling,
+  takeBack,
+})
 
 async function send(cluster: Cluster, command: PostLeg | UndoLeg): Promise<boolean> {
   const reply = await cluster.propose(cluster.groupOf(command.bookId as AuctionId), command)
@@ -50,8 +72,13 @@ async function send(cluster: Cluster, command: PostLeg | UndoLeg): Promise<boole
 }
 
 async function advance(cluster: Cluster, transfer: Transfer): Promise<Transfer> {
-  const { by, posted, tender, transferId, undoing, waiting } = transfer
+  const { by, posted, recalledId, takeBack, tender, undoing, waiting } = transfer
+  const transferId = recalledId ?? transfer.transferId
   const [next, last] = [waiting[0], posted.at(-1)]
+  if (takeBack !== undefined) {
+    await cluster.propose(cluster.groupOf(takeBack.bookId as AuctionId), takeBack)
+    return { ...transfer, takeBack: undefined }
+  }
   if (undoing !== undefined && last !== undefined) {
     const isUndone = await send(cluster, { type: 'undo_leg', transferId, by, ...last, ...undoing })
     return isUndone
@@ -75,7 +102,13 @@ async function stepTransfer(
   transfer: Transfer,
 ): Promise<{ state: Transfer; isDone: boolean }> {
   const state = await advance(cluster, transfer)
-  return { state, isDone: (state.undoing ? state.posted : state.waiting).length === 0 }
+  if (state.undoing === undefined) return { state, isDone: state.waiting.length === 0 }
+  if (state.posted.length > 0) return { state, isDone: false }
+  const uncovered =
+    state.refusal === 'limit_exceeded' ? undefined : await findUncoveredSetOff(cluster, state.personId)
+  if (uncovered === undefined) return { state, isDone: true }
+  const { legs: posted, transferId: recalledId } = uncovered
+  return { state: { ...state, recalledId, posted, undoing: recalling }, isDone: false }
 }
 
 /** Turns a transfer around. Its next leg is undone too, because that may have been posted without being recorded. */
@@ -85,7 +118,7 @@ export function abandonTransfer(
   undoing: NonNullable<Transfer['undoing']>,
 ): { state: Transfer; isDone: false } {
   const { posted, waiting } = transfer
-  if (transfer.undoing !== undefined) return { state: transfer, isDone: false }
+  if (transfer.undoing !== undefined) return { state: { ...transfer, takeBack: undefined }, isDone: false }
   const inDoubt = waiting.slice(0, 1).map(({ bookId }) => ({ bookId, leg: posted.length }))
   const state = { ...transfer, by, waiting: [], posted: [...posted, ...inDoubt], undoing }
   return { state: { ...state, refusal: 'state_changed' }, isDone: false }
