@@ -64,6 +64,7 @@ function startTimer(minutes: number): () => boolean {
 interface Saved {
   readonly steps?: readonly Step[]
   readonly moves?: Report['moves']
+  readonly evidence?: Report['evidence']
 }
 
 function save(saved: Saved): void {
@@ -106,7 +107,7 @@ async function concludeStories(theatre: Theatre, name: string, reports: readonly
   for (const report of distinct) {
     const short = await theatre.shorten(report, startTimer(options.shortenMinutes / distinct.length))
     console.log(formatReport(short))
-    save({ moves: short.moves })
+    save({ moves: short.moves, evidence: short.evidence })
   }
 }
 

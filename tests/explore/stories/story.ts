@@ -16,6 +16,8 @@ import { isPractice, View } from './view.ts'
 export interface Report extends Violation {
   readonly moves: readonly Move[]
   readonly lines: readonly string[]
+  /** The story's mail, and what the operator could read before and after the last move. */
+  readonly evidence: Json
 }
 
 export interface Played {
@@ -67,7 +69,9 @@ export class Story {
   readonly #observer: Observer
   readonly #moves: Move[] = []
   readonly #lines: string[] = []
+  readonly #mail: Json[] = []
   #view: View
+  #viewBefore: View | undefined
 
   private constructor(stage: Stage, view: View) {
     this.cast = stage.cast
@@ -106,7 +110,14 @@ export class Story {
     for (const violation of violations) {
       if (this.reports.some(({ law, rule }) => law === violation.law && rule === violation.rule)) continue
       const lines = [...this.#lines, ...lastLines].map((line) => this.cast.translate(line))
-      this.reports.push({ ...violation, detail: this.cast.translate(violation.detail), moves, lines })
+      const evidence = { mail: [...this.#mail], before: this.#viewBefore, after: this.#view }
+      this.reports.push({
+        ...violation,
+        detail: this.cast.translate(violation.detail),
+        moves,
+        lines,
+        evidence,
+      })
     }
   }
 
@@ -118,6 +129,7 @@ export class Story {
     if (isPractice(saleId) && isEmptyObject(this.#view.lists))
       this.#view = await View.readWithLists(deployment, this.cast)
     const before = this.#view
+    this.#viewBefore = before
     const keys = [...this.cast.keys]
     const struck = await this.#perform(move)
     const [acts, refusals] = [stage.acts.splice(0), stage.refusals.splice(0)]
@@ -155,9 +167,12 @@ export class Story {
       const isQuiet = listDifferences(earlier, [after, mail.length]).next().done
       earlier = [after, mail.length]
       if ((violations.length > 0 || struck !== undefined) && !isQuiet) continue
+      this.#view = after
+      this.#mail.push(
+        ...mail.map(({ subject, text, to }) => ({ afterLine: this.#lines.length, to, subject, text })),
+      )
       this.#report(violations)
       this.#observer.remember(observed)
-      this.#view = after
       const hasChanged =
         featureByMove.get(move.name) === 'access' ||
         keys.length !== this.cast.keys.length ||
