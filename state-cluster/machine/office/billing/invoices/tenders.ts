@@ -159,7 +159,7 @@ export function takeTender(
     split,
     compact({ kind, method, reference, reason, received, by, origin, request: requestId }),
   )
-  if (keepsCredit) settleAccount(context, book, payerId)
+  if (keepsCredit || (book.isTraced && kind === 'refund')) settleAccount(context, book, payerId)
   return { ok: true, type: 'invoice_record', id }
 }
 

@@ -52,6 +52,19 @@ it('INVOICE18: card money that corrections have moved goes back to its card, and
   expect(room.invoices().map(({ balance }) => balance)).toEqual([0, -100, -400])
 })
 
+it('INVOICE7: a refund from a paid invoice uses up the credit on another, so that it is not refunded twice', () => {
+  const room = new CardRoom()
+  const [first, second] = ['1', '2'].map((number) => {
+    room.sell(number, 'ann', 1_000)
+    const invoice = room.invoice('ann')
+    room.pay(invoice, 1_000)
+    return invoice
+  }) as [InvoiceView, InvoiceView]
+  room.credit(first, { amount: 400 })
+  room.pay(second, 300, { kind: 'refund' })
+  expect(room.invoices().map(({ balance }) => balance)).toEqual([-100, 0])
+})
+
 it('INVOICE18: a book from before the feature keeps its balances, and its moved credit goes back to the right card', () => {
   const room = new CardRoom()
   room.state.group.features = knownFeatures.filter((one) => one !== featureNumberOf('traced_money'))
