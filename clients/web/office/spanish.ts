@@ -128,8 +128,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Por importar: {0}. Ya están: {1}. Con problemas: {2}.',
   'To register, bidders must give their name and:': 'Para registrarse, los postores deben dar su nombre y:',
   'Two columns have the same heading.': 'Dos columnas tienen el mismo encabezado.',
-  'Until you or they confirm it, the address receives only sign-in codes and invitations.':
-    'Hasta que tú o la persona lo confirmen, solo recibe códigos de acceso e invitaciones.',
+  'Until you or they confirm it, the address receives only sign-in codes, invitations and receipts.':
+    'Hasta que tú o la persona lo confirmen, solo recibe códigos de acceso, invitaciones y recibos.',
   'Use this person': 'Usar esta persona',
   'Winner’s notice': 'Aviso al ganador',
   'You have not invited anyone yet.': 'Aún no has invitado a nadie.',

@@ -123,7 +123,8 @@ export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
         `${id} holds money that was paid by ${methods}, and names no method`,
       ]
   }
-  for (const { actor, body, code, path } of refusals) {
+  // An injected fault may cost the request.
+  for (const { actor, body, code, path } of struck ? [] : refusals) {
     const invoice = before.findInvoice(
       decodeURIComponent(/^\/invoices\/(.*)\/refunds$/.exec(path)?.[1] ?? ''),
     )

@@ -81,7 +81,7 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
         {needsVouching && (
           <div>
             <Checkbox label={t`I know that this e-mail address is theirs`} checked={vouch} />
-            <p class="hint">{t`Until you or they confirm it, the address receives only sign-in codes and invitations.`}</p>
+            <p class="hint">{t`Until you or they confirm it, the address receives only sign-in codes, invitations and receipts.`}</p>
           </div>
         )}
       </Form>
