@@ -31,7 +31,7 @@ export function findDebt(state: DomainState, book: Book, payerId: SubjectId): De
     .purchasesOf(payerId)
     .filter((one) => {
       if (!isLive(one) || one.payerId !== payerId || one.total === 0) return false
-      if (findInvoicing(book, one)?.invoiceId !== undefined) return owesInvoice
+      if (findInvoicing(book, one).invoiceId !== undefined) return owesInvoice
       if (isPrepaid(book, one)) return false
       // Earlier releases recorded no payments, so an old purchase counts only while its sale exists, as it did then.
       return one.via !== 'derived' || book.sale !== undefined

@@ -58,7 +58,9 @@ export function writeCollection(
   by: SubjectId | undefined,
 ): void {
   const invoiceId = invoice.id
-  const all = wanted.filter((position) => !(isCollected && isLost(book, invoice, position)))
+  const canCollect = (at: number): boolean =>
+    !isLost(book, invoice, at) || invoice.earlierHandOvers?.has(at) === true
+  const all = isCollected ? wanted.filter(canCollect) : wanted
   for (let from = 0; from < all.length; from += positionsPerEvent) {
     const positions = all.slice(from, from + positionsPerEvent)
     book.write(context, collectionRecorded, { invoiceId, positions, isCollected, ...(by && { by }) })

@@ -26,15 +26,21 @@ export function creditVoided(context: ApplyContext, book: Book, { id, payerId, v
   cancelPosition(context, book, placed.invoice, placed.position, voided)
 }
 
-export function findInvoicing(
-  book: Book,
-  { id }: Purchase,
-): { invoiceId: string; collectedAtMs?: number; collectedBy?: SubjectId } | undefined {
-  const placed = invoicesOf(book).placements.get(id)
-  if (placed === undefined) return undefined
-  const collection = placed.invoice.findHandOver(placed.position)
+/** Where a purchase stands at checkout. */
+interface Invoicing {
+  readonly invoiceId?: string
+  readonly collectedAtMs?: number
+  readonly collectedBy?: SubjectId
+}
+
+/** A corrected lot stays collected while it waits for its new invoice. */
+export function findInvoicing(book: Book, { id }: Purchase): Invoicing {
+  const invoices = invoicesOf(book)
+  const [placed, line] = [invoices.placements.get(id), invoices.lines.get(id)]
+  const earlier = line?.type === 'purchase_recorded' ? invoices.findEarlierHandOver(line) : undefined
+  const collection = placed ? placed.invoice.findHandOver(placed.position) : earlier
   return {
-    invoiceId: placed.invoice.id,
+    ...(placed && { invoiceId: placed.invoice.id }),
     ...(collection && { collectedAtMs: collection.atMs }),
     ...(collection?.by && { collectedBy: collection.by }),
   }
@@ -78,11 +84,4 @@ export function isPaymentReference(state: DomainState, paddle: Paddle, reference
 export function applyDeposit(context: ApplyContext, paddle: Paddle): void {
   const book = bookOf(context.state, paddle)
   if (book !== undefined) settleAccount(context, book, paddle.bidderId)
-}
-
-/** Where a purchase stands at checkout. */
-export interface Invoicing {
-  readonly invoiceId?: string
-  readonly collectedAtMs?: number
-  readonly collectedBy?: SubjectId
 }

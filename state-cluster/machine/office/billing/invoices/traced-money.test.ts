@@ -6,9 +6,11 @@ import { featureNumberOf, knownFeatures } from '../../../core/features.ts'
 import { CardRoom } from '../../../testing/cards.ts'
 import { consignor } from '../../../testing/consignors.ts'
 import { lot, saleId } from '../../../testing/room.ts'
+import type { Purchase } from '../book.ts'
 import { findPaymentState } from '../cards/cover.ts'
 import { cardsOf } from '../cards/records.ts'
 import { findAccount } from '../consignors/accounts.ts'
+import { findInvoicing } from './follow.ts'
 import { fundsOf, listFunds } from './funds.ts'
 import { invoicesOf } from './invoice.ts'
 import type { InvoiceView } from './view.ts'
@@ -64,6 +66,25 @@ it('INVOICE7: a refund from a paid invoice uses up the credit on another, so tha
   room.pay(second, 300, { kind: 'refund' })
   expect(room.invoices().map(({ balance }) => balance)).toEqual([-100, 0])
 })
+
+it.each([false, true])(
+  'INVOICE19: a corrected lot stays collected, also before its new invoice (lost: %s)',
+  (isLost) => {
+    const room = new CardRoom()
+    room.sell('1', 'ann', 1_000)
+    const { id: invoiceId } = room.invoice('ann')
+    const purchaseId = room.live()[0]?.id
+    room.onBook('record_collection', { invoiceId, isCollected: true })
+    if (isLost) room.onBook('issue_credit_note', { invoiceId, reason, lineId: purchaseId, isLost })
+    const readCollection = () => findInvoicing(room.book(), room.live()[0] as Purchase).collectedAtMs
+    const atMs = readCollection()
+    expect(atMs).toBeDefined()
+    expect(room.onBook('correct_purchase', { purchaseId, price: 900, reason }).ok).toBe(true)
+    expect(readCollection()).toBe(atMs)
+    room.invoice('ann')
+    expect(readCollection()).toBe(atMs)
+  },
+)
 
 it('INVOICE18: a book from before the feature keeps its balances, and its moved credit goes back to the right card', () => {
   const room = new CardRoom()
