@@ -28,7 +28,7 @@ const steps = {
   build: { node: ['scripts/build.mjs'] },
   types: { isCheck: true, node: ['scripts/types.mjs'] },
   lint: { isCheck: true, node: [bin('@biomejs/biome/bin/biome'), 'check', '--error-on-warnings', '.'] },
-  unused: { isCheck: true, node: [bin('knip/bin/knip.js')] },
+  unused: { isCheck: true, node: [bin('knip/bin/knip.js'), '--cache'] },
   spec: { isCheck: true, node: [tsx, 'scripts/spec-check.ts'] },
   'unit-shared': { vitest: ['--project', 'unit', '--no-isolate', ...listFiles('unit-shared')] },
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },

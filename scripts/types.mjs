@@ -3,6 +3,7 @@
  * `process`, timers and `node:*` are compile errors there (STYLE "Purity"). Exits with 1 if any check fails.
  */
 import { spawnSync } from 'node:child_process'
+import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -17,11 +18,15 @@ const projects = [
   'clients/web',
 ]
 
+/** Each checker repeats part of the work, and the linter runs at the same time. */
+const checkers = Math.min(4, Math.ceil(availableParallelism() / 2))
+
 let failed = false
 for (const project of projects) {
+  const cache = ['--incremental', '--tsBuildInfoFile', `node_modules/.cache/types/${project}/tsbuildinfo`]
   const { status } = spawnSync(
     process.execPath,
-    ['node_modules/typescript/bin/tsc', '--noEmit', '-p', project],
+    ['node_modules/typescript/bin/tsc', '--noEmit', '-p', project, '--checkers', String(checkers), ...cache],
     {
       cwd: root,
       stdio: ['ignore', 'inherit', 'inherit'],
