@@ -16,12 +16,14 @@ const purchaseFacts: Readonly<Record<string, readonly string[]>> = {
 
 const joinsPeople = /^(merge|link|unlink)/
 
-/** The earlier invoice of the same payer that had this line's lot. */
-function findEarlierInvoice({ after, before }: Scene, invoice: Json, line: Json): Json {
-  const purchase = after.purchases.find(({ id }) => id === line.purchaseId)
+/** The earlier invoice that had this line's lot, if its payer shared the bill when the purchase was recorded. */
+function findEarlierInvoice({ after, before, past }: Scene, invoice: Json, line: Json): Json {
+  const isOfLine = ({ id }: Json): boolean => id === line.purchaseId
+  const purchase = after.purchases.find(isOfLine)
+  const then = past.find((episode) => episode.after.purchases.some(isOfLine))?.after ?? after
   return before.invoices.findLast(
     ({ bidderId, lines }) =>
-      after.shareBill(invoice.saleId, bidderId, invoice.bidderId) &&
+      [then, after].every((view) => view.shareBill(invoice.saleId, bidderId, invoice.bidderId)) &&
       lines.some(
         ({ purchaseId }: Json) => purchaseId && [purchase?.id, purchase?.replaces].includes(purchaseId),
       ),

@@ -105,11 +105,20 @@ const correcting: ReadonlySet<BookEvent['type']> = new Set([
 const isCorrection = (event: BookEvent): boolean =>
   event.type === 'purchase_recorded' ? event.by !== undefined : correcting.has(event.type)
 
+/** Credit that moved between invoices in this log entry, for payers to whom no receipt or new invoice will show it. */
+function listUntoldCredit({ books, group }: DomainState): BookEvent[] {
+  const payments = books.written.filter((event) => event.type === 'payment_recorded')
+  const moved = payments.filter(({ method }) => method === 'credit')
+  const isShown =
+    moved.length < payments.length || books.written.some(({ type }) => type === 'invoice_issued')
+  return group.has('traced_money') && !isShown ? moved : []
+}
+
 /** Call this at the end of a log entry. The messages are written at delivery, so they have the amounts of that time. */
 export function resendCorrected(context: ApplyContext): void {
   const { books, group } = context.state
   if (!group.has('corrections')) return
-  const corrections = books.written.filter(isCorrection)
+  const corrections = [...books.written.filter(isCorrection), ...listUntoldCredit(context.state)]
   for (const id of new Set(corrections.map(({ bookId }) => bookId)))
     resendOfBook(
       context,
@@ -130,6 +139,10 @@ function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEv
     if (invoice !== undefined && (hasBounced || isWithPayer(context.state, book, invoice)))
       changed.set(invoice.id, event.payerId)
   }
+  const told = new Set(changed.values())
+  for (const event of events)
+    if (event.type === 'payment_recorded' && !told.has(event.payerId))
+      changed.set(event.invoiceId, event.payerId)
   mailInvoices(context, book, changed)
   const unpaid = new Set(
     events.flatMap((event) => (event.type === 'payout_undone' ? [event.consignorId] : [])),

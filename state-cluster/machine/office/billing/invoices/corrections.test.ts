@@ -146,3 +146,20 @@ it('INVOICE17: an invoice that only a bounced payment sent goes out again after 
   queue.mockRestore()
   room.check()
 })
+
+it('INVOICE17: a payer is told when a merge uses their credit', () => {
+  const room = new InvoiceRoom()
+  room.sell('1', 'ann', 1_000)
+  room.sell('2', 'bob', 1_000)
+  const [ann, bob] = [room.invoice('ann'), room.invoice('bob')]
+  room.pay(ann, 100, { kind: 'refund', overpays: true })
+  room.pay(bob, bob.total + 500, { keepsCredit: true })
+  const queue = vi.spyOn(EntryContext.prototype, 'queue')
+  const [from, into] = [ann.paddle, bob.paddle]
+  room.onBook('merge_paddles', { from, into, reason: 'One person' })
+  expect(queue.mock.calls.map(([entry]) => entry)).toContainEqual(
+    expect.objectContaining({ kind: 'INVOICE', recipient: 'bob', auctionId: bob.id }),
+  )
+  queue.mockRestore()
+  room.check()
+})
