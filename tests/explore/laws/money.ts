@@ -56,13 +56,16 @@ function* checkReceipts({ acts, after, before, mail, struck }: Scene): Generator
       yield ['a receipt names all that was paid', `${id} was paid too, and is on no receipt`]
 }
 
+function sumBooked({ invoices, realSales }: View): number {
+  const unmatched = realSales.flatMap(({ problems }) => problems).filter(({ kind }) => kind === 'unmatched')
+  return sumNet(listReal(invoices).filter(isFromStripe)) + sumBy(unmatched, ({ amount }) => amount)
+}
+
 export function* booksMatchWorld(scene: Scene): Generator<Breach> {
-  const { after, before } = scene
-  const unmatched = after.realSales
-    .flatMap(({ problems }) => problems)
-    .filter(({ kind }) => kind === 'unmatched')
-  const booked =
-    sumNet(listReal(after.invoices).filter(isFromStripe)) + sumBy(unmatched, ({ amount }) => amount)
+  const { after, before, past } = scene
+  // With `refunded`, staff report card money that they gave back in another way.
+  const byHand = [...past, scene].filter(({ acts }) => acts.some(({ body }) => body.action === 'refunded'))
+  const booked = sumBooked(after) + sumBy(byHand, (one) => sumBooked(one.before) - sumBooked(one.after))
   if (booked !== sumAtStripe(scene))
     yield ['card money equals that at Stripe', `the books hold ${booked}, and Stripe ${sumAtStripe(scene)}`]
   // With `overpay`, staff report money that has already left in another way.
