@@ -68,10 +68,12 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1)
   // One receipt can add up several invoices.
   const named = then.invoices.filter(({ number }) => text.includes(`Invoice ${number}: `))
-  const refute = (view: View): string | undefined => {
-    const parts = named.map((one) => sumOwed(one) + sumTold(view.findInvoice(one.id) ?? one) - sumTold(one))
+  // A later message about one sale leaves the claims about the others standing.
+  const refute = (view: View, saleId: string): string | undefined => {
+    const findNow = (one: Json): Json => (one.saleId === saleId && view.findInvoice(one.id)) || one
+    const parts = named.map((one) => sumOwed(one) + sumTold(findNow(one)) - sumTold(one))
     if (parts.length > 1 && sum(parts) === told) return undefined
-    const now = view.findInvoice(last.id) ?? last
+    const now = findNow(last)
     const balance = sumOwed(last) + sumTold(now) - sumTold(last)
     // Money that waits for a corrected invoice is not promised as a refund.
     const isTrue =
@@ -80,7 +82,7 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   }
   const rule = 'the last balance that was mailed is the balance'
   for (const saleId of new Set([last, ...named].map((one) => one.saleId)))
-    yield { topic: `bill in ${saleId}`, rule, about: 'money', refute }
+    yield { topic: `bill in ${saleId}`, rule, about: 'money', refute: (view) => refute(view, saleId) }
 }
 
 interface Word extends Claim {

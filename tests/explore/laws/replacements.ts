@@ -16,14 +16,20 @@ const purchaseFacts: Readonly<Record<string, readonly string[]>> = {
 
 const joinsPeople = /^(merge|link|unlink)/
 
-/** The earlier invoice that had this line's lot, if its payer shared the bill when the purchase was recorded. */
-function findEarlierInvoice({ after, before, past }: Scene, invoice: Json, line: Json): Json {
+/** The earlier invoice of the same payer that had this line's lot. A lot that staff gave to another buyer is a new debt. */
+function findEarlierInvoice(scene: Scene, invoice: Json, line: Json): Json {
+  const { after, before, past } = scene
   const isOfLine = ({ id }: Json): boolean => id === line.purchaseId
   const purchase = after.purchases.find(isOfLine)
-  const then = past.find((episode) => episode.after.purchases.some(isOfLine))?.after ?? after
+  const then = past.find((episode) => episode.after.purchases.some(isOfLine)) ?? scene
+  const isCorrection = then.acts.some(({ name }) => name === 'correctPurchase')
+  const isSamePayer = (id: string): boolean =>
+    isCorrection
+      ? id === purchase?.payerId
+      : [then.after, after].every((view) => view.shareBill(invoice.saleId, id, invoice.bidderId))
   return before.invoices.findLast(
     ({ bidderId, lines }) =>
-      [then, after].every((view) => view.shareBill(invoice.saleId, bidderId, invoice.bidderId)) &&
+      isSamePayer(bidderId) &&
       lines.some(
         ({ purchaseId }: Json) => purchaseId && [purchase?.id, purchase?.replaces].includes(purchaseId),
       ),
