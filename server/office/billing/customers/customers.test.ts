@@ -99,8 +99,10 @@ test('CUSTOMER4, CUSTOMER6: an old transfer pays two sales with too much, counts
   )
   await office.send(`${accountOf(id)}/transfers/${transferId}/undo`, why)
   expect(await refuse(`${accountOf(id)}/transfers/${transferId}/undo`, why)).toBe('state_changed')
-  expect(await listOpen(id)).toEqual([300, 520, 80])
-  expect((await readHistory(id)).at(-1)).toMatchObject({ kind: 'bounced', balance: 900 })
+  expect(await listOpen(id)).toEqual([300, 500, 100])
+  const kinds = (await readHistory(id)).slice(-4).map(({ kind }) => kind)
+  expect(kinds.toSorted()).toEqual(['bounced', 'bounced', 'undone', 'undone'])
+  expect((await readHistory(id)).at(-1)).toMatchObject({ balance: 900 })
 })
 
 test('CUSTOMER5, CUSTOMER9: a consignor who also buys gets the difference, from the till', async () => {
