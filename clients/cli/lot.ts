@@ -72,9 +72,7 @@ export function registerLotVerbs(program: Command, io: Io): Command {
     .description('run a lot as the auctioneer or a clerk; `auction cancel` withdraws a lot')
   const { act, verb } = makeBuilders(lot, io)
   verb('open <id>', 'call a lot of a live sale, or open a lot ahead of schedule').action(act('openLot'))
-  verb('reopen <id>', 'reopen a closed lot; possible until another lot opens or ends').action(
-    act('reopenLot'),
-  )
+  verb('reopen <id>', 'reopen a closed lot; this cancels its purchase').action(act('reopenLot'))
   verb('ask <id> <amount>', 'set the asking bid').action(
     act('setAskingBid', ([amount = ''], currency) => ({ amount: readAmount(amount, currency) })),
   )

@@ -70,9 +70,7 @@ export function readPeriod(
   const { fromMs, toMs } = read.period
   if (fromMs >= toMs) throw usageFailure('--from must be before --to')
   if (toMs > nowMs - settleMs)
-    throw usageFailure(
-      `the period is not over yet: try again after ${new Date(toMs + settleMs).toISOString()}`,
-    )
+    throw usageFailure(`the period is not over yet: try again ${settleMs / 1_000} seconds after its end`)
   return read
 }
 
