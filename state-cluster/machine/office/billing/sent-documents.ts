@@ -109,9 +109,12 @@ const isCorrection = (event: BookEvent): boolean =>
 function listUntoldCredit({ books, group }: DomainState): BookEvent[] {
   const payments = books.written.filter((event) => event.type === 'payment_recorded')
   const moved = payments.filter(({ method }) => method === 'credit')
-  const isShown =
-    moved.length < payments.length || books.written.some(({ type }) => type === 'invoice_issued')
-  return group.has('traced_money') && !isShown ? moved : []
+  if (moved.length === 0 || !group.has('traced_money')) return []
+  if (books.written.some(({ type }) => type === 'invoice_issued')) return []
+  const withReceipt = new Set(
+    payments.flatMap(({ method, payerId }) => (method === 'credit' ? [] : [payerId])),
+  )
+  return moved.filter(({ payerId }) => !withReceipt.has(payerId))
 }
 
 /** Call this at the end of a log entry. The messages are written at delivery, so they have the amounts of that time. */

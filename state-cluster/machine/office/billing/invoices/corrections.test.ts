@@ -147,7 +147,7 @@ it('INVOICE17: an invoice that only a bounced payment sent goes out again after 
   room.check()
 })
 
-it('INVOICE17: a payer is told when a merge uses their credit', () => {
+it("INVOICE17: a payer is told when a merge uses their credit, or a joined paddle's payment pays their invoice", () => {
   const room = new InvoiceRoom()
   room.sell('1', 'ann', 1_000)
   room.sell('2', 'bob', 1_000)
@@ -160,6 +160,13 @@ it('INVOICE17: a payer is told when a merge uses their credit', () => {
   expect(queue.mock.calls.map(([entry]) => entry)).toContainEqual(
     expect.objectContaining({ kind: 'INVOICE', recipient: 'bob', auctionId: bob.id }),
   )
+  const joined = room.invoice('bob')
+  queue.mockClear()
+  room.pay(ann, 100, { keepsCredit: true })
+  expect(queue.mock.calls.map(([{ auctionId, kind, recipient }]) => [kind, recipient, auctionId])).toEqual([
+    ['INVOICE', 'bob', joined.id],
+    ['RECEIPT', 'ann', saleId],
+  ])
   queue.mockRestore()
   room.check()
 })
