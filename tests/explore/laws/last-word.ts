@@ -17,10 +17,11 @@ interface Claim {
 const findLot = ({ realSales }: View, id: string): Json =>
   realSales.flatMap(({ lots }) => lots).find((lot) => lot.id === id)
 
-function findWin(view: View, lotId: string, ids: readonly string[]): Json {
+/** A second one of a lot can go to its winner. */
+function listWins(view: View, lotId: string, ids: readonly string[]): Json[] {
   const isTheirs = ({ bidderId, saleId }: Json): boolean =>
     ids.some((id) => view.shareBill(saleId, id, bidderId))
-  return view.purchases.find((one) => isLive(one) && one.auctionId === lotId && isTheirs(one))
+  return view.purchases.filter((one) => isLive(one) && one.auctionId === lotId && isTheirs(one))
 }
 
 function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
@@ -36,14 +37,14 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
   const [, price] = /Winning bid: (\S+)/.exec(text) ?? []
   if (price !== undefined)
     yield claim(lotId, 'somebody who was told that they won has won, at that price', (view, ids) => {
-      const win = findWin(view, lotId, ids)
-      return win?.price === parseDollars(price)
+      const prices = listWins(view, lotId, ids).map((win) => win.price)
+      return prices.includes(parseDollars(price))
         ? undefined
-        : `their purchase of ${lotId} is ${win?.price ?? 'gone'}`
+        : `their purchase of ${lotId} is ${prices[0] ?? 'gone'}`
     })
   else if (/not the buyer|open again|outbid|did not win|lead again|Withdrawn/.test(subject))
     yield claim(lotId, 'somebody who was told that they have not won has not won', (view, ids) =>
-      findWin(view, lotId, ids) ? `they are the buyer of ${lotId}` : undefined,
+      listWins(view, lotId, ids).length > 0 ? `they are the buyer of ${lotId}` : undefined,
     )
   if (/^Closes: /m.test(text))
     yield claim(`close of ${lotId}`, 'a lot stays open until the time that was told', (view) => {

@@ -23,7 +23,7 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breac
   const [difference] = listDifferences(readOutside(before, before), readOutside(after, before), '')
   if (difference !== undefined) yield [`${acts[0]?.name} in practice changes nothing outside`, difference[1]]
   // Ignore mail about account changes, which may arrive late from an earlier step outside the practice sale.
-  for (const { subject, to } of mail.filter((one) => !/your account/i.test(one.subject)))
+  for (const { subject, to } of mail.filter((one) => !/your account|sign-in code/i.test(one.subject)))
     yield ['practice mails no guest', `${to} got "${subject}"`]
   for (const { path } of webhooks) yield ['practice sends no webhook', `${path} was called`]
   for (const name of staff.filter((one) => !isOperator(one))) {
