@@ -43,3 +43,17 @@ export async function issueReplacements(
   if (issued.ok && former.some(({ corrected }) => corrected !== undefined))
     await mailInvoices(sender, bookId, issued)
 }
+
+/** Invoices a payer before money is entered. An invoice that uses up their credit is mailed, because no receipt may follow. */
+export async function issueForPayment(
+  sender: InvoiceSender,
+  bookId: string,
+  wanted: { readonly payerId: SubjectId; readonly by: SubjectId },
+): Promise<void> {
+  const issued = await issueInvoices(sender, bookId, wanted)
+  for (const one of issued.ok ? issued.invoices : []) {
+    const invoice = await sender.cluster.read(reads.invoice, { bookId, invoiceId: one.id })
+    if (invoice?.payments.some(({ method }) => method === 'credit'))
+      await mailInvoices(sender, bookId, { ok: true, invoices: [one] })
+  }
+}

@@ -39,7 +39,7 @@ import { defineTransfers, planRecall, type Transfer } from './customers/transfer
 import { type FieldsOf, onBook, proposeToBook } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, recordsFull, refusalAnswer } from './invoice-commands.ts'
 import { readInvoices, readIssuer } from './invoice-reader.ts'
-import { issueInvoices } from './issue-invoices.ts'
+import { issueForPayment } from './mail-invoices.ts'
 
 export interface PaymentContext {
   readonly config: ServerConfig
@@ -314,7 +314,7 @@ async function movePayment(
     return problemAnswer('terms_invalid', { detail: undoFaults.to })
   // The desk issues an invoice when it takes a payment, so the right buyer may have none yet.
   if (toPayerId !== undefined && invoice.payments.some(({ id }) => id === call.params['paymentId']))
-    await issueInvoices({ cluster: call.cluster, config }, book.id, {
+    await issueForPayment({ cluster: call.cluster, config }, book.id, {
       by: identityOf(call).subject,
       payerId: toPayerId,
     })

@@ -288,3 +288,25 @@ test('CUSTOMER8: an invoice keeps its due date, and debts are listed by age', as
     0, 1,
   ])
 })
+
+test('INVOICE17: an invoice that uses up credit is mailed, also if the set-off that issued it is then refused', async () => {
+  const id = await office.addCustomer('Ines')
+  const { invoices, path } = await office.holdSale([[id, 300]])
+  await office.send(`/invoices/${invoices[0]?.id}/payments`, {
+    amount: 400,
+    method: 'cash',
+    keepCredit: true,
+  })
+  await office.send(`${path}/invoice-lines`, {
+    bidderId: id,
+    kind: 'donation',
+    description: 'Gift',
+    amount: 100,
+  })
+  const commands: Command[] = []
+  interceptCommands((command) => void commands.push(command))
+  expect((await office.ask(`${accountOf(id)}/set-offs`, {})).status).toBe(409)
+  expect(commands).toContainEqual(
+    expect.objectContaining({ type: 'queue_mail', kind: 'INVOICE', buyerId: id }),
+  )
+})

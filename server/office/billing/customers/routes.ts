@@ -18,7 +18,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { pickContact } from '../../directory/contacts.ts'
 import { deriveIntentId, type IntentJob } from '../../intents.ts'
 import { readIssuer } from '../invoice-reader.ts'
-import { issueInvoices } from '../issue-invoices.ts'
+import { issueForPayment } from '../mail-invoices.ts'
 import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
 import { refuseUndo } from '../policy.ts'
 import { type Customer, readEntries, readHistory, withAccounts, withCustomer } from './account.ts'
@@ -160,7 +160,7 @@ async function prepareLegs(visit: Visit, wanted: Wanted, tender: Tender): Promis
   if ('status' in draft) return draft
   const uninvoiced = draft.paid.filter(({ kind }) => kind === 'uninvoiced')
   for (const { book, personId: payerId } of uninvoiced)
-    await issueInvoices({ cluster: call.cluster, config: context.config }, book.id, {
+    await issueForPayment({ cluster: call.cluster, config: context.config }, book.id, {
       by: identity.subject,
       payerId,
     })
