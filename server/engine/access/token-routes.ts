@@ -114,7 +114,7 @@ async function endOtherSessions(
 
 /** Responds once this server refuses the tokens. Other servers follow within a second. */
 async function revokeTokens(
-  { cluster, revoked }: TokenContext,
+  { cluster, revoked, tokens }: TokenContext,
   call: Call,
   body: HttpBodyOf<'revokeTokens'>,
 ): Promise<HttpAnswer> {
@@ -125,16 +125,19 @@ async function revokeTokens(
       'outsideSubject must be 1 to 255 printable characters, and cannot be combined with subject',
     )
   const subject = outside ?? body.subject
-  const reply = await cluster.propose(firstGroup(cluster), {
-    type: 'revoke_tokens',
-    ...(subject !== undefined && { subject }),
-    ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
-    by: senderOf(call, body.reason),
-  })
-  if (!reply.ok) {
-    const detail =
-      "too many subjects have revoked tokens: revoke everyone's tokens up to a given time instead"
-    return problemAnswer(reply.code, { detail })
+  // The id of a merged record still names its person, whose newer tokens have the id that was kept.
+  for (const one of new Set([subject, subject && tokens.aliases.resolve(subject)])) {
+    const reply = await cluster.propose(firstGroup(cluster), {
+      type: 'revoke_tokens',
+      ...(one !== undefined && { subject: one }),
+      ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
+      by: senderOf(call, body.reason),
+    })
+    if (!reply.ok) {
+      const detail =
+        "too many subjects have revoked tokens: revoke everyone's tokens up to a given time instead"
+      return problemAnswer(reply.code, { detail })
+    }
   }
   await revoked()
   const answer: TokensRevokedBody = { ...(subject !== undefined && { subject }), revoked: true }

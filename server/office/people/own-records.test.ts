@@ -321,3 +321,15 @@ test("RECORD5: an erasure ends links, and reaches other guests' records and rehe
   await office(`POST /auctions/${gala.lots[0]}/close`, {})
   expect((await office(`POST /sales/${gala.id}/invoices`, {})).invoices).toMatchObject([{ bidderId: perId }])
 })
+
+test("AUTH10: revoking a merged record's id ends its person's links", async () => {
+  const [kept, duplicateId] = await list(
+    await venue.createSale(),
+    { name: 'Mo Twice' },
+    { name: 'Maureen Twice' },
+  )
+  await office(`POST /buyers/${kept}/merge`, { duplicateId })
+  const { code } = await office(`POST /buyers/${duplicateId}/sign-in-link`, {})
+  await office('POST /tokens/revoke', { subject: duplicateId })
+  expect((await venue.ask(undefined, '/sign-in/redeem', { code })).status).toBe(401)
+})
