@@ -118,9 +118,9 @@ async function writeReceipt(
   const { invoiceIds, isCorrection, transferId } = tender
   const reader: Reader = { cluster, identity: theServer }
   const holders = await Promise.all(invoiceIds.map((id) => findInvoice(reader, id)))
-  const found =
-    holders.find((one) => one?.invoice.bidderId === recipient) ??
-    holders.find((one) => one?.invoice.sharedWith?.includes(recipient))
+  const found = holders.find(
+    (one) => one?.invoice.bidderId === recipient || one?.invoice.sharedWith?.includes(recipient),
+  )
   if (found === undefined) return undefined
   const whole = await readReceipt(reader, found)
   const { carried, invoice } = whole

@@ -153,7 +153,8 @@ const letterCause = readOfGroup({
       ...(transferId && { transferId }),
       amount: parts.reduce((sum, { amount }) => addCapped(sum, amount), 0),
       isCorrection: event.kind === 'refund' || event.undoes === true,
-      invoiceIds: [...new Set(reached)],
+      // The payer gets a receipt even if all the money has gone on to a joined paddle's invoices.
+      invoiceIds: [...new Set([...reached, ...parts.map(({ invoiceId }) => invoiceId)])],
     }
     return { tender }
   },
