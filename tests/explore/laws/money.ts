@@ -48,8 +48,10 @@ function* checkReceipts({ acts, after, before, mail, struck }: Scene): Generator
   const stated = receipts.map(({ text }) => parseDollars(/payment of (\$[\d,]+(\.\d\d)?)/.exec(text)?.[1]))
   if (sum(stated) !== amount || (receipts.length > 1 && acts.every(({ name }) => name !== 'chargeInvoices')))
     yield ['a payment gets one receipt', `${amount} was paid, and the receipts say [${stated}]`]
-  for (const { balance, id, number } of after.invoices)
+  for (const { balance, bidderId, id, number } of after.invoices)
     if (
+      // A receipt shows no invoice of another person.
+      after.findAddress(bidderId, 'money') === addresses[0] &&
       balance < (before.findInvoice(id)?.balance ?? 0) &&
       !receipts.some(({ text }) => text.includes(number))
     )
