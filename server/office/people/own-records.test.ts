@@ -76,6 +76,7 @@ test('COPY5: a rehearsal has its own people, who reach nothing real and go with 
     (await office(`POST /sales/${real.id}/paddles`, { bidderId: copy.id, status: 'approved' })).code,
   ).toBe('not_admitted')
   expect((await office(`POST /buyers/${halId}/merge`, { duplicateId: copy.id })).code).toBe('terms_invalid')
+  expect((await office('POST /blocks', { bidderId: copy.id })).code).toBe('field_invalid')
   expect(await readReal()).toEqual(before)
 
   const next = await office(`POST /sales/${saleId}/copy`, { title: 'Real again', guests: true })

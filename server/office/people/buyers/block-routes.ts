@@ -5,14 +5,16 @@
  * request after an error is safe.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md PADDLE5.
  */
+
 import { randomUUID } from 'node:crypto'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
+import { findRehearsalOf } from '../../../../protocol/practice.ts'
 import type { BlocksBody } from '../../../../protocol/sale-answers.ts'
 import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
-import { identityOf, propose, requestOf } from '../../../engine/http/call-parts.ts'
+import { identityOf, invalid, propose, requestOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { pickContact, readPeople } from '../../directory/contacts.ts'
@@ -36,6 +38,8 @@ async function blockBidder(
   call: Call,
   { bidderId, blocked = true, reason }: HttpBodyOf<'blockBidder'>,
 ): Promise<HttpAnswer> {
+  if (blocked && findRehearsalOf(bidderId) !== undefined)
+    return invalid('bidderId is a guest of a practice sale: block their paddle there instead')
   const { subject } = identityOf(call)
   const reply = await propose(cluster, cluster.groups[0] ?? 0, {
     type: 'block_bidder',
