@@ -213,6 +213,22 @@ it('INVOICE20: a written-off debt is not paid, follows its correction, and comes
   expect(writeOff(room, invoice, false)).toMatchObject({ code: 'state_changed' })
 })
 
+it('INVOICE20: undoing a refund that was written off leaves nothing to refund', () => {
+  const room = new CardRoom()
+  room.sell('1', 'ann', 1_000)
+  const invoice = room.invoice('ann')
+  const { id: paymentId } = room.pay(invoice, 300, { kind: 'refund', overpays: true }) as { id: string }
+  writeOff(room, invoice)
+  room.onBook('undo_payment', {
+    invoiceId: invoice.id,
+    paymentId,
+    cause: 'mistake',
+    reason,
+    uncollects: false,
+  })
+  expect(room.invoices()).toMatchObject([{ status: 'written_off', balance: 0, writtenOff: 1_000 }])
+})
+
 function sellForCleo(room: CardRoom, number: string): void {
   room.lot(number, { openingBid: 1_000 })
   const edit = {

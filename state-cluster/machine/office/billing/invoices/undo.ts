@@ -2,7 +2,8 @@
  * undo_payment: takes back a tender that was keyed wrongly or has bounced, or moves it to another buyer or invoice.
  *
  * Replies: done · sale_not_found · invoice_not_found · terms_invalid (`paymentId`, `provider`, `transfer`, `kind`, `to`) · state_changed
- * (it is undone already) · over_balance · limit_exceeded. Events: payment_undone, collection_recorded, payment_recorded.
+ * (it is undone already) · over_balance · limit_exceeded. Events: payment_undone, collection_recorded, payment_recorded,
+ * invoice_written_off.
  * Source: docs/reference/spec.md INVOICE12, INVOICE13.
  */
 
@@ -25,6 +26,7 @@ import { type Invoice, invoicesOf, listPooledInvoices } from './invoice.ts'
 import { settleAccount } from './settle.ts'
 import { listPayable, splitPayment, sumTender, writeTender } from './tenders.ts'
 import { withInvoice } from './with-invoice.ts'
+import { reviveDebt } from './write-off.ts'
 
 type UndoPayment = CommandOf<'undo_payment'>
 
@@ -125,6 +127,10 @@ function writeUndone(
   why: Why,
 ): Invoice[] {
   return payments.map(({ amount, currency, id: paymentId, invoiceId, kind, method, payerId }) => {
+    if (kind === 'refund')
+      reviveDebt(context, book, invoicesOf(book).byId.get(invoiceId) as Invoice, amount, {
+        reason: why.reason,
+      })
     book.write(context, paymentUndone, {
       invoiceId,
       payerId,

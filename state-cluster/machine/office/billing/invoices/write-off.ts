@@ -21,7 +21,7 @@ export function writeOff(context: ApplyContext, book: Book, { issued }: Invoice,
 export const findWriteOff = (acts: readonly InvoiceAct[]): InvoiceWrittenOff | undefined =>
   acts.findLast((act): act is InvoiceWrittenOff => act.type === 'invoice_written_off' && act.amount > 0)
 
-/** Call this before a payment or a credit lowers the balance by `amount`, so that a written-off debt never turns into a refund. */
+/** Call this before a payment, a credit or an undone refund lowers the balance by `amount`, so that a written-off debt never turns into a refund. */
 export function reviveDebt(
   context: ApplyContext,
   book: Book,
