@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { type Clock, systemClock } from '../../../../lib/runtime/clock.ts'
 import { featureNumberOf } from '../../../../state-cluster/index.ts'
 import { startMailServer } from '../../../../tests/support/mail-server.ts'
@@ -160,4 +160,16 @@ test('before the feature is on, renewal works and the new routes say how to swit
   const registered = await post('/buyers', operator, { name: 'Bo', email: 'bo@example.org', table: 4 })
   expect(registered).toMatchObject({ status: 201, body: { ignoredFields: ['email', 'table'] } })
   expect(registered.body).not.toHaveProperty('email')
+})
+
+test('SIGNIN4 a revocation ends a link from a server whose clock is ahead', async () => {
+  const fast = await TestHouse.openOn(one.cluster, {
+    clock: { ...systemClock, nowMs: () => Date.now() + 60_000 },
+    settings: { jwtSecret, serverId: 'fast' },
+  })
+  onTestFinished(() => fast.close())
+  const ana = await register()
+  const link = await fast.ask(`/buyers/${ana.id}/sign-in-link`, { token: operator, body: {} })
+  await post('/tokens/revoke', operator, { subject: ana.id })
+  expect([link.status, (await redeem(link.body['code'])).status]).toEqual([201, 401])
 })

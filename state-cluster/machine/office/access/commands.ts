@@ -103,7 +103,11 @@ const addSignInLinkCommand = declareCommand('add_sign_in_link', 210, linkFields)
       ofIssuer.length >= context.state.limits.signInLinksPerIssuerMax
     )
       return refuse('limit_exceeded')
-    access.links = [...others, link]
+    // A link from a server whose clock is ahead would otherwise be newer than a later revocation.
+    const issuedAtMs = context.state.group.has('own_records')
+      ? Math.min(link.issuedAtMs, context.atMs)
+      : link.issuedAtMs
+    access.links = [...others, { ...link, issuedAtMs }]
     changes.touch(access)
     publishAct(context, {
       act,
