@@ -84,6 +84,7 @@ export async function setScene(stage: Stage): Promise<void> {
         ? must('olga', `/sales/${id}/paddles`, { bidderId: cast.findId(guest), status: 'approved' })
         : must(guest, `/sales/${id}/paddle`, {}))
     if (sale !== 'gala') continue
+    await must('olga', `/sales/${id}/giving`, { donations: true }, 'PATCH')
     for (const [name, given] of Object.entries(jobs))
       await must('olga', `/sales/${id}/staff/${cast.findId(name)}`, { jobs: given }, 'PUT')
   }

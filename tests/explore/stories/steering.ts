@@ -125,6 +125,7 @@ export class Steering {
       if (random.chance(theme === 'cards' ? 0.4 : 0.1)) yield move('openCardSetup')
       if (random.chance(0.25)) yield move('importResults', { premiumBasisPoints: 500 })
       else yield move(random.chance(0.1) ? 'winByTimer' : 'win')
+      if (random.chance(0.3)) yield move('donate', { amount: 5_000 })
       if (random.chance(0.15)) continue
       yield move('issueInvoices')
       if (sale === 'spring' && random.chance(0.8)) continue
