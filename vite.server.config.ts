@@ -44,6 +44,9 @@ export default defineConfig({
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',
         sourcemapExcludeSources: true,
+        // Every process parses these files as it starts. One character beyond Latin-1 doubles a file's size in memory.
+        comments: { legal: true, annotation: false, jsdoc: false },
+        minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
       },
     },
   },
