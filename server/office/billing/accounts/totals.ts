@@ -133,7 +133,7 @@ const paymentNames: Readonly<Record<PaymentState, string>> = {
 export function layOutWorkbook(
   records: SaleRecords,
   people: ReadonlyMap<SubjectId, Person>,
-  invoiced: ReadonlyMap<string, Pick<PurchaseView, 'invoiceId' | 'payment'>>,
+  invoiced: ReadonlyMap<string, Pick<PurchaseView, 'invoiceId' | 'payment' | 'netPrice'>>,
 ): LazySheet[] {
   const { book, keeper, lots } = records
   const money = (amount: number | undefined): OutputCell =>
@@ -185,7 +185,7 @@ export function layOutWorkbook(
         findNumber(id),
         terms.title,
         money(sold ? addKnown(sold.map(({ value }) => value)) : readFairValue(terms.item, book.currency)),
-        money(sold && addUp(sold.map(({ price }) => price))),
+        money(sold && addUp(sold.map((one) => invoiced.get(one.id)?.netPrice ?? one.price))),
         phone,
         postalAddress,
       ]

@@ -353,6 +353,18 @@ it('LETTER3: a lot that went back to its donor is in no letter and no copy of th
   expect(await listGifts()).toEqual(['• Garden', '• Flowers (raised $100.00)'])
 })
 
+it("LETTER3: a donor's letter counts a lost or damaged lot as the public total does", async () => {
+  const { addGuest, addLot, path } = await openGala()
+  const ana = await addGuest()
+  for (const title of ['Garden', 'Flowers']) await ana.win(await addLot({ private: { donor: 'Kim' }, title }))
+  const { id, lines } = (await operate(`/invoices/${await ana.invoice()}`)) as InvoiceBody
+  await operate(`/invoices/${id}/credit-notes`, { reason: 'Broken', lineId: lines[0]?.id, lost: true })
+  await operate(`/invoices/${id}/credit-notes`, { reason: 'Wilted', lineId: lines[1]?.id, amount: 2_500 })
+  const { text } = await operate(`${path}/letters/donors/preview`)
+  expect(String(text).match(/•.*/g)).toEqual(['• Garden', '• Flowers (raised $75.00)'])
+  expect(await operate(`${path}/progress`)).toMatchObject({ raised: 7_500 })
+})
+
 it('INVOICE8: a corrected value and a reissue keep the time of the collection', async () => {
   const ana = await (await openGala()).addGuest()
   await ana.win()

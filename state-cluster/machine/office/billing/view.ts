@@ -22,7 +22,7 @@ import { isMarketplaceBook } from './consignors/platform-fee.ts'
 import { headerShape, purchaseShape, purchaseTaxShape, taxesFee } from './events.ts'
 import { givingOf } from './giving/giving.ts'
 import { bookId, recordId } from './ids.ts'
-import { findInvoicing } from './invoices/follow.ts'
+import { findInvoicing, findNetPrice } from './invoices/follow.ts'
 import { paymentState } from './invoices/view.ts'
 import { describeSharing } from './shared-bills.ts'
 
@@ -70,6 +70,8 @@ export const purchaseViewCodec = message('purchase', {
   sharedWith: added(list(id<SubjectId>())),
   taxesFee,
   payment: added(paymentState),
+  /** The price after credits and discounts, if they have lowered it. */
+  netPrice: added(count),
 })
 export type PurchaseView = ValueOf<typeof purchaseViewCodec>
 
@@ -88,6 +90,7 @@ export function holderIn(book: Book, personId: SubjectId): { paddle?: number; di
 export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
   const { consignorId, lot, voided, ...facts } = purchase
   const { by, ...why } = voided ?? { atMs: 0, reason: '' }
+  const netPrice = Math.max(0, findNetPrice(book, purchase))
   return {
     ...facts,
     ...(consignorId !== undefined && { consignorId }),
@@ -99,5 +102,6 @@ export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
     ...(hasTestPayment(book, purchase) && { testPayment: true as const }),
     ...findInvoicing(book, purchase),
     payment: findPaymentState(book, purchase),
+    ...(netPrice < purchase.price && { netPrice }),
   }
 }

@@ -21,10 +21,11 @@ import { lotOfId } from '../../../../../protocol/lots.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { visibleCount, visibleReserve } from '../../../engine/auctions/visibility.ts'
-import { type Book, isLive, type Purchase } from '../book.ts'
+import { type Book, isLive } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { findNetPrice } from '../invoices/follow.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { listSharers } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
@@ -182,12 +183,6 @@ const lotWithoutBids = message('lot without bids', {
   openingBid: count,
 })
 export type LotWithoutBids = ValueOf<typeof lotWithoutBids>
-
-/** The hammer price, less the credits and discounts on it. */
-function findNetPrice(book: Book, { id, price }: Purchase): number {
-  const placed = invoicesOf(book).placements.get(id)
-  return placed?.invoice.leftOf(placed.position).price ?? price
-}
 
 /** Uses only what a lot's public view shows. Sealed lots, and lots that have not opened, count neither way. */
 const lotProgress = readOfGroup({

@@ -46,6 +46,12 @@ export function findInvoicing(book: Book, { id }: Purchase): Invoicing {
   }
 }
 
+/** The hammer price, less the credits and discounts on it. */
+export function findNetPrice(book: Book, { id, price }: Purchase): number {
+  const placed = invoicesOf(book).placements.get(id)
+  return placed?.invoice.leftOf(placed.position).price ?? price
+}
+
 /** Whether the payer has a balance, a refund due, or an uninvoiced extra charge. An uninvoiced discount does not count. */
 export function hasOpenInvoice(_: DomainState, book: Book, payerId: SubjectId): boolean {
   const account = invoicesOf(book).byPayer.get(payerId)
