@@ -27,7 +27,8 @@ function listWins(view: View, lotId: string, ids: readonly string[]): Json[] {
 function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
   const lotId = decodeURIComponent(/#\/auction\/(\S+)/.exec(text)?.[1] ?? '')
   const lot = findLot(then, lotId)
-  if (lot === undefined) return
+  // A removed sale lists no lots, but its purchases remain.
+  if (lot === undefined && then.purchases.every(({ auctionId }) => auctionId !== lotId)) return
   const claim = (topic: string, rule: string, refute: Claim['refute']): Claim => ({
     topic,
     rule,
@@ -46,7 +47,7 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
     yield claim(lotId, 'somebody who was told that they have not won has not won', (view, ids) =>
       listWins(view, lotId, ids).length > 0 ? `they are the buyer of ${lotId}` : undefined,
     )
-  if (/^Closes: /m.test(text))
+  if (lot !== undefined && /^Closes: /m.test(text))
     yield claim(`close of ${lotId}`, 'a lot stays open until the time that was told', (view) => {
       const now = findLot(view, lotId)
       return now?.status === 'open' && now.closesAt < lot.closesAt ? `${lotId} now closes earlier` : undefined
