@@ -2,7 +2,7 @@
 import { sum, takeRightWhile } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
-import type { View } from '../stories/view.ts'
+import { isPractice, type View } from '../stories/view.ts'
 import { type Breach, isLive, parseDollars, type Scene, sumNet } from './episode.ts'
 
 interface Claim {
@@ -107,7 +107,10 @@ export class LastWords {
   update({ after, mail: arrived }: Scene): Map<string, Word> {
     const words = new Map(this.#words)
     for (const mail of arrived) {
-      const ids = Object.keys(after.people).filter((id) => after.people[id]?.email === mail.to)
+      // A practice guest has the address of a real one, but gets no mail.
+      const ids = Object.keys(after.people).filter(
+        (id) => !isPractice(id) && after.people[id]?.email === mail.to,
+      )
       // A partner's lots become one's own, or stop being so, with the message about the shared paddle or the merge.
       if (/share a paddle|account was merged/.test(mail.subject))
         for (const [key, word] of words)

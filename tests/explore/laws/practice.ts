@@ -14,6 +14,12 @@ const readOutside = (view: View, { people }: View): object => ({
   ),
 })
 
+/** Whether a real lot reached its closing time during the episode, which changes its sale whatever the move was. */
+const hasTimerFired = ({ realSales }: View): boolean =>
+  realSales.some(({ lots }) =>
+    lots.some(({ closesAt, status }) => status === 'open' && closesAt <= Date.now()),
+  )
+
 export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breach> {
   const { acts, after, before, cast, mail, saleId, stage, webhooks } = scene
   const isInPractice =
@@ -21,7 +27,8 @@ export async function* practiceLeavesNoTrace(scene: Scene): AsyncGenerator<Breac
   const isMadeReal = after.realSales.length > before.realSales.length
   if (!isInPractice || isMadeReal || acts.some(({ body }) => body.practice === false)) return
   const [difference] = listDifferences(readOutside(before, before), readOutside(after, before), '')
-  if (difference !== undefined) yield [`${acts[0]?.name} in practice changes nothing outside`, difference[1]]
+  if (difference !== undefined && !hasTimerFired(before))
+    yield [`${acts[0]?.name} in practice changes nothing outside`, difference[1]]
   // Ignore mail about account changes, which may arrive late from an earlier step outside the practice sale.
   for (const { subject, to } of mail.filter((one) => !/your account|sign-in code/i.test(one.subject)))
     yield ['practice mails no guest', `${to} got "${subject}"`]
