@@ -58,14 +58,18 @@ export async function installPackage(
   return join(place, 'node_modules/.bin/martillo')
 }
 
-/** Installs the tarball globally, once for all test files, and returns the path of the `martillo` command. */
+/** Installs the tarball, or `TEST_PACKAGE`, globally and once for all test files. Returns the path of the `martillo` command. */
 export const installGlobally = (): Promise<string> =>
   oncePerRun('installed', async (folder) =>
-    installPackage((await packBuild()).tarball, 'globally', join(folder, 'prefix')),
+    installPackage(
+      process.env['TEST_PACKAGE'] ?? (await packBuild()).tarball,
+      'globally',
+      join(folder, 'prefix'),
+    ),
   )
 
 async function sellLot(command: string, cwd: string) {
-  const server = spawn(command, ['start', '--json', '--port', '0'], { cwd, env: userEnv })
+  const server = spawn(command, ['start', '--after-sale', '--json', '--port', '0'], { cwd, env: userEnv })
   const { exit } = collect(server)
   try {
     const { url } = await listening(server, exit.then(JSON.stringify))
@@ -75,6 +79,11 @@ async function sellLot(command: string, cwd: string) {
     const { id } = await martillo('auction', 'create', '--title', 'A clock', '--opening', '10')
     await martillo('bid', id, '12.50', '--exact')
     await martillo('auction', 'close', id)
+    await expect
+      .poll(() => runProgram(command, ['after-sale', 'orders', '--url', url, '--json'], cwd), {
+        interval: 1_000,
+      })
+      .toContain(id)
     return await (await fetch(`${url}/auctions/${id}`)).json()
   } finally {
     server.kill()
@@ -82,7 +91,7 @@ async function sellLot(command: string, cwd: string) {
   }
 }
 
-/** Checks that an installed command starts a server and sells a lot, in a new directory inside `folder`. */
+/** Checks that an installed command starts a server, sells a lot and creates its order, in a new directory inside `folder`. */
 export async function expectWorkingCommand(command: string, folder: string): Promise<void> {
   const cwd = mkdtempSync(join(folder, 'my sale '))
   expect(await runProgram(command, ['--version'], cwd)).toBe(`${manifest.version}\n`)
