@@ -68,18 +68,18 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   const [, kind, amount] = [...text.matchAll(/^(Balance due|Refund due to you): (\S+)/gm)].at(-1) ?? []
   if (last === undefined || kind === undefined || /reminder/i.test(subject)) return
   const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1)
+  const carried = parseDollars(/^Carried over.*: (\S+)/m.exec(text)?.[1])
   // One receipt can add up several invoices.
   const named = then.invoices.filter(({ number }) => text.includes(`Invoice ${number}: `))
   // A later message about one sale leaves the claims about the others standing.
   const refute = (view: View, saleId: string): string | undefined => {
     const findNow = (one: Json): Json => (one.saleId === saleId && view.findInvoice(one.id)) || one
     const parts = named.map((one) => sumOwed(one) + sumTold(findNow(one)) - sumTold(one))
-    if (parts.length > 1 && sum(parts) === told) return undefined
+    if (parts.length > 1 && [told, told - carried].includes(sum(parts))) return undefined
     const now = findNow(last)
     const balance = sumOwed(last) + sumTold(now) - sumTold(last)
     // Money that waits for a corrected invoice is not promised as a refund.
-    const isTrue =
-      [balance, sumOwed(now)].includes(told) || (balance < told && told <= 0 && /Carried over/.test(text))
+    const isTrue = [balance, sumOwed(now)].includes(told) || (balance < told && told <= 0 && carried > 0)
     return isTrue ? undefined : `they were told ${told} for ${last.id}, and its balance is ${balance}`
   }
   const rule = 'the last balance that was mailed is the balance'

@@ -1,5 +1,5 @@
 /** Gathers everything that a payment paid for one receipt. Source: docs/reference/spec.md LETTER1. */
-import { sumBy } from 'es-toolkit'
+import { groupBy, sumBy } from 'es-toolkit'
 import type { FundBody, InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { amountMax } from '../../../../protocol/money.ts'
 import { readLegs, traceSetOff } from '../customers/origins.ts'
@@ -105,6 +105,8 @@ export async function readReceipt(
   const origins = new Map<string, readonly FundBody[]>()
   for (const fund of listCounting(joined))
     origins.set(fund.paymentId, await traceSetOff(reader.cluster, invoice.bidderId, fund))
-  const carried = await Promise.all(parts.map((one) => readCarried(reader.cluster, one)))
+  // A payer's invoices in one sale share one refund, so it must not be counted for each of them.
+  const bySale = Object.values(groupBy(parts, ({ bookId }) => `in ${bookId}`))
+  const carried = await Promise.all(bySale.map((own) => readCarried(reader.cluster, joinInvoices(own))))
   return { parts, invoice: joined, carried: sumBy(carried, (one) => one.carried), origins }
 }

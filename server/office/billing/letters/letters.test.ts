@@ -310,6 +310,23 @@ it.each([
   if (onNew !== undefined) expect((await ana.next(/^Invoice/)).text).toContain(`Balance due: ${onNew}`)
 })
 
+it('LETTER1: a receipt for two credited invoices promises only what the next invoice leaves', async () => {
+  const { addGuest, path } = await openGala()
+  const ana = await addGuest()
+  await ana.win()
+  const first = await ana.invoice()
+  await ana.win()
+  await ana.invoice()
+  await operate(`${path}/payments`, { bidderId: ana.bidderId, amount: 20_000, method: 'cash' })
+  for (const { id } of (await operate(`${path}/invoices`))['invoices'] as InvoiceBody[])
+    await operate(`/invoices/${id}/credit-notes`, { reason: 'Damaged', amount: 9_000 })
+  await ana.win()
+  await operate(`/invoices/${first}/refunds`, { amount: 1_000, method: 'cash' })
+  expect((await ana.next(/updated receipt/)).text).toContain(
+    'next invoice: $100.00\nRefund due to you: $70.00',
+  )
+})
+
 it('INVOICE17: linking a guest who was mailed an invoice mails the shared bill', async () => {
   const { addGuest, path } = await openGala()
   const [ana, ben] = [await addGuest(), await addGuest()]
