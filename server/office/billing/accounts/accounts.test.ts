@@ -328,7 +328,8 @@ test('totals agree with the invoices, and the workbook lists winners and donors'
     'paid',
   ])
   expect(donors?.data.slice(1).map((row) => [row[0], row[2], row[6]])).toEqual([
-    ['+Dee', 'lot', 80],
+    // Sold for 80, less the hammer price's share of Bob's discount and allowance.
+    ['+Dee', 'lot', 68.79],
     ['@Ann; Ñu', 'money', 100],
     ['bob', 'money', 25],
   ])
