@@ -6,9 +6,8 @@
  * affects them equally. Figures are medians of the rounds. It passes only if the targets are met and no rare
  * event (RARE1) occurred.
  */
-import { spawnSync } from 'node:child_process'
 import { missedTargets } from './commit-targets.ts'
-import type { Contender, Peer } from './contender.ts'
+import { type Contender, findPeers, type Peer } from './contender.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { etcd } from './peers/etcd.ts'
 import { postgres } from './peers/postgres.ts'
@@ -38,15 +37,11 @@ export interface CommitFigures {
 export async function commit(options: BenchOptions): Promise<CommitFigures> {
   const { seconds = defaultSeconds, rounds = defaultRounds, peers: chosen = [] } = options
   const contenders: Contender[] = []
-  const leftOut: string[] = []
+  const { installed, leftOut } = findPeers(peers, chosen)
   const house = await LoadedHouse.open('cluster', bidders)
   try {
     contenders.push(...(await houseContenders(house)), await openPrototype(bidders))
-    for (const peer of peers.filter(({ name }) => chosen.includes(name))) {
-      const missing = peer.programs.filter((program) => !isInstalled(program))
-      if (missing.length === 0) contenders.push(...(await peer.open()))
-      else leftOut.push(`${peer.name}: ${missing.join(', ')} not installed`)
-    }
+    for (const peer of installed) contenders.push(...(await peer.open()))
     for (const text of leftOut) say(text)
     for (const contender of contenders) await contender.run(bidders, warmUpMs)
     const before = await house.rare()
@@ -61,9 +56,6 @@ export async function commit(options: BenchOptions): Promise<CommitFigures> {
 }
 
 const say = (text: string): void => void process.stderr.write(`commit: ${text}\n`)
-
-const isInstalled = (program: string): boolean =>
-  spawnSync(program, ['--version'], { stdio: 'ignore' }).error === undefined
 
 /** Two workloads on the same cluster: all bids on one auction, and bids spread over many. */
 async function houseContenders(house: LoadedHouse): Promise<readonly Contender[]> {

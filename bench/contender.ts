@@ -2,6 +2,7 @@
  * The interface of the systems that a benchmark compares: Martillo, the prototype and the peers. Each syncs
  * every commit to disk, and is measured with the same concurrency on the same machine.
  */
+import { spawnSync } from 'node:child_process'
 import type { Spread } from './report.ts'
 
 /** One system's results in one run. */
@@ -30,4 +31,22 @@ export interface Peer {
   /** Its programs, which have to be on the PATH. */
   readonly programs: readonly string[]
   open(): Promise<readonly Contender[]>
+}
+
+const isMissing = (program: string): boolean =>
+  spawnSync(program, ['--version'], { stdio: 'ignore' }).error !== undefined
+
+/** The chosen peers that can run here, and a message for each of the others. */
+export function findPeers(
+  peers: readonly Peer[],
+  chosen: readonly string[],
+): { readonly installed: readonly Peer[]; readonly leftOut: readonly string[] } {
+  const installed: Peer[] = []
+  const leftOut: string[] = []
+  for (const peer of peers.filter(({ name }) => chosen.includes(name))) {
+    const missing = peer.programs.filter(isMissing)
+    if (missing.length === 0) installed.push(peer)
+    else leftOut.push(`${peer.name}: ${missing.join(', ')} not installed`)
+  }
+  return { installed, leftOut }
 }

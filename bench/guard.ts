@@ -6,8 +6,9 @@
  */
 import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 import { lastRelease, unpackRelease } from '../tests/support/releases.ts'
-import type { Contender } from './contender.ts'
+import { type Contender, findPeers } from './contender.ts'
 import { type HouseOptions, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
+import { etcd } from './peers/etcd.ts'
 import type { BenchOptions } from './report.ts'
 import { contenderOf, type Figure, inTurn } from './rounds.ts'
 
@@ -22,18 +23,21 @@ export interface GuardFigures {
   readonly baseline: string
   readonly rounds: number
   readonly seconds: number
-  /** The baseline, then the current build. */
+  /** The baseline, the current build, and then any peers. */
   readonly samples: readonly Figure[]
+  readonly leftOut: readonly string[]
   /** The current build's figures divided by the baseline's. */
   readonly ratios: { readonly cpu: number; readonly rate: number }
   readonly rare: Rare
   readonly missed: readonly string[]
 }
 
-export async function guard({ rounds = 7, seconds = 10 }: BenchOptions): Promise<GuardFigures> {
+export async function guard({ peers = [], rounds = 7, seconds = 10 }: BenchOptions): Promise<GuardFigures> {
   const release = lastRelease()
   const folder = temporaryFolder()
   const houses: LoadedHouse[] = []
+  const { installed, leftOut } = findPeers([etcd], peers)
+  const others: Contender[] = []
   async function open(name: string, options?: HouseOptions): Promise<[Contender, LoadedHouse]> {
     const house = await LoadedHouse.open('cluster', inFlight, options)
     houses.push(house)
@@ -45,9 +49,15 @@ export async function guard({ rounds = 7, seconds = 10 }: BenchOptions): Promise
     const oldMain = unpackRelease(release, folder)
     const [old] = await open(release.version, { mainOf: () => oldMain })
     const [current, house] = await open('current')
+    for (const peer of installed) others.push(...(await peer.open()))
     const before = await house.rare()
     const say = (text: string): void => void process.stderr.write(`guard: ${text}\n`)
-    const samples = await inTurn([old, current], { inFlightCounts: [inFlight], rounds, seconds, say })
+    const samples = await inTurn([old, current, ...others], {
+      inFlightCounts: [inFlight],
+      rounds,
+      seconds,
+      say,
+    })
     const rare = roseFrom(before, await house.rare())
     const ratios = compareBuilds(samples)
     const missed = [
@@ -62,12 +72,13 @@ export async function guard({ rounds = 7, seconds = 10 }: BenchOptions): Promise
       rounds,
       seconds,
       samples,
+      leftOut,
       ratios,
       rare,
       missed,
     }
   } finally {
-    for (const house of houses) await house.close()
+    for (const one of [...others, ...houses]) await one.close()
     removeFolder(folder)
   }
 }

@@ -31,6 +31,7 @@ const benches: readonly Bench[] = [
   {
     name: 'guard',
     description: 'bids beside the last release: fails if a bid costs much more CPU time (needs a build)',
+    peers: ['etcd'],
     run: async (options) => (await import('./guard.ts')).guard(options),
   },
   {
