@@ -1,10 +1,9 @@
 /**
- * `npm run --silent tool -- experiments NAME`: runs an experiment, and updates the performance page with its result.
+ * `npm run --silent tool -- experiments NAME`: runs an experiment, and prints its result.
  *
  * Exit codes: 0 measured, 1 it failed, 2 wrong usage.
  */
 import { parseArgs } from 'node:util'
-import { pageFile, writePage, writeResult } from '../performance/files.ts'
 import { asJson } from '../report.ts'
 
 const help = `Usage: npm run --silent tool -- experiments consumers | replicas [options]
@@ -17,7 +16,7 @@ Options:
   --seconds N   for replicas: how long each rate takes (20)
   --help        this text
 
-It prints one line of JSON, writes it to bench/results/, and updates docs/reference/performance.md. Exit codes: 0 measured, 1 it failed, 2 wrong usage.\n`
+It prints one line of JSON, in the form that bench/results/ holds. Exit codes: 0 measured, 1 it failed, 2 wrong usage.\n`
 
 const experiments = {
   consumers: async (options: Options) => await (await import('./consumers.ts')).consumers(options.most),
@@ -67,9 +66,7 @@ async function main(): Promise<number> {
     ['experiments', ...process.argv.slice(2)],
     'tool',
   )
-  writeResult(name, line)
   process.stdout.write(`${line}\n`)
-  if (writePage().isWritten) process.stderr.write(`${pageFile}\n`)
   return 0
 }
 

@@ -89,6 +89,7 @@ function compare<Sample extends { readonly name: string }>(
 }
 
 const lastMinute = z.object({ ms: count, cpuMs: count, generatorCpuMs: count, bytes: count, bidP99Ms: count })
+const phase = z.object({ cpuMs: count })
 
 const room = defineChapter(
   z.object({
@@ -102,8 +103,9 @@ const room = defineChapter(
     },
     ratios: z.object({ cpu: count, bytes: count, bidP99: count, tenTimes: count }),
     phone: z.object({ firstVisitBytes: count, returnBytes: count, idleRequests: count }),
+    phases: z.object({ arrival: phase, close: phase, invoices: phase }),
   }),
-  ({ bare, failedReads, guests, lots, ownBytes, pages, phone, ratios }) => {
+  ({ bare, failedReads, guests, lots, ownBytes, pages, phases, phone, ratios }) => {
     const runs = [
       { name: 'Bare sockets', ...bare },
       { name: 'Pages', ...pages },
@@ -112,6 +114,7 @@ const room = defineChapter(
       title: 'A full room',
       text: `The last minute of a silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and
 returns to the catalogue. A tenth of the guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
+Each guest cost ${formatTime(phases.arrival.cpuMs / guests)} of CPU on arrival, ${formatTime(phases.close.cpuMs / guests)} at the close and ${formatTime(phases.invoices.cpuMs / guests)} for the invoice.
 Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.
 The load generator used ${format((100 * pages.generatorCpuMs) / pages.ms)}% of a core for the pages, and ${format((100 * bare.generatorCpuMs) / bare.ms)}% for the bare sockets.`,
       comparison: {
@@ -170,18 +173,30 @@ Each cell gives bids per second, then the median and p99 response time in ms. ${
   ],
 )
 
+const sustained = z.object({
+  name: z.string(),
+  inFlight: count,
+  perSecond: count,
+  p99Ms: count,
+  cpuMicros: count,
+})
 const guard = defineChapter(
   z.object({
-    rounds: count,
-    seconds: count,
+    ...rounds,
     baseline: z.string(),
-    samples: z.tuple([z.unknown(), z.object({ inFlight: count, perSecond: count, cpuMicros: count })]),
+    samples: z.tuple([sustained, sustained], sustained),
     ratios: z.object({ cpu: count, rate: count }),
   }),
-  ({ baseline, ratios, samples: [, own], ...run }) => ({
-    title: 'Beside the last release',
-    text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${format(own.perSecond)} per second, for ${format(own.cpuMicros)} µs of CPU each: ${ratios.rate} times the rate and ${ratios.cpu} times the CPU of release ${baseline}. ${formatRounds({ ...run, leftOut: [] })}`,
-  }),
+  ({ baseline, ratios, samples: [, own, ...peers], ...run }) => {
+    const others = peers.map(
+      ({ name, p99Ms, perSecond }) =>
+        ` That is ${(own.perSecond / perSecond).toFixed(2)} times the rate of ${name}, with ${(own.p99Ms / p99Ms).toFixed(2)} times its p99.`,
+    )
+    return {
+      title: 'Sustained bidding',
+      text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${format(own.perSecond)} per second, for ${format(own.cpuMicros)} µs of CPU each: ${ratios.rate} times the rate and ${ratios.cpu} times the CPU of release ${baseline}.${others.join('')} ${formatRounds(run)}`,
+    }
+  },
 )
 
 const fanout = defineChapter(

@@ -20,11 +20,6 @@ export function readFolder(): readonly ResultFile[] {
     .map((name) => ({ name, text: readFileSync(join(results, name), 'utf8') }))
 }
 
-/** Saves a benchmark's output, replacing its earlier result. */
-export function writeResult(name: string, line: string): void {
-  writeFileSync(join(results, `${name}.jsonl`), `${line}\n`)
-}
-
 /** Writes the page and its pictures, unless there are no results. Returns the benchmarks that have no chapter. */
 export function writePage(): { readonly isWritten: boolean; readonly leftOut: readonly string[] } {
   const all = readResults(readFolder())

@@ -41,6 +41,7 @@ const figures = {
     pages: { ms: 1_000, cpuMs: 200, generatorCpuMs: 300, bytes: 2_000, bidP99Ms: 4 },
     ratios: { cpu: 2, bytes: 2, bidP99: 2, tenTimes: 5 },
     phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0 },
+    phases: { arrival: { cpuMs: 300 }, close: { cpuMs: 100 }, invoices: { cpuMs: 50 } },
   },
   commit: {
     ...good,
@@ -65,7 +66,7 @@ const figures = {
     baseline: '0.3.0',
     rounds: 3,
     seconds: 60,
-    samples: ['0.3.0', 'current'].map((name) => ({ ...of, name, perSecond: 1_000 })),
+    samples: ['0.3.0', 'current', 'etcd'].map((name) => ({ ...of, name, perSecond: 1_000 })),
     ratios: { cpu: 1, rate: 1 },
   } satisfies GuardFigures,
   latency: {
@@ -214,8 +215,8 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect([...names].sort()).toEqual(Object.keys(chapters).sort())
   const { markdown, pictures, leftOut } = buildPage(read(...names.map((name) => lineOf(name))))
   expect(leftOut).toEqual([])
-  for (const name of names) expect(markdown).toContain(`\`${name}\`, A, abc1234`)
-  expect(markdown).toContain('* A: 2 × Some processor, 16 GiB, Node 20.20.2')
+  for (const name of names) expect(markdown).toContain(`\`${name}\`, Node 20.20.2`)
+  expect(markdown).toContain('commit abc1234 on 2 × Some processor with 16 GiB')
   expect(markdown).toContain('| etcd | 777 (1, 2) |')
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 (–, –) |')
   expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
@@ -229,12 +230,11 @@ it('every missed target is a shortfall, also one that the page has no wording fo
   expect(markdown).toContain('| Overload | No stalls of the event loop; elections_won: 1, and must be 0. |')
 })
 
-it('a run on a busy machine is marked, apart from quiet runs on the same machine', () => {
-  const busy = readResults([{ name: 'payments.busy.jsonl', text: lineOf('payments') }])
-  const { markdown } = buildPage([...read(lineOf('sockets')), ...busy])
-  expect(markdown).toContain('`sockets`, A, abc1234')
-  expect(markdown).toContain('`payments`, B (busy), abc1234')
-  expect(markdown).toMatch(/^\* B: .*Busy with other work/m)
+it('results may differ in their Node, but not in their commit or machine', () => {
+  const buildWith = (origin: object) => buildPage(read(lineOf('sockets'), lineOf('payments', origin)))
+  expect(buildWith({ nodeVersion: 'v24.1.0' }).markdown).toContain('`payments`, Node 24.1.0')
+  expect(() => buildWith({ revision: 'def5678' })).toThrow(/abc1234.*def5678/)
+  expect(() => buildWith({ cpuCount: 4 })).toThrow(/2 ×.*4 ×/)
 })
 
 it('a failed audit of orders appears on the page', () => {

@@ -20,8 +20,6 @@ const origin: z.ZodType<Origin> = z.looseObject({
 export interface Result extends Origin {
   /** File and line, for error messages. */
   readonly where: string
-  /** Other work ran on the machine. The name of such a result's file ends in `.busy.jsonl`. */
-  readonly wasBusy: boolean
 }
 
 export interface ResultFile {
@@ -35,14 +33,14 @@ export function readResults(files: readonly ResultFile[]): readonly Result[] {
   for (const { name, text } of files)
     for (const [at, line] of text.split('\n').entries()) {
       if (line.trim() === '') continue
-      const result = { ...parse(line, `${name}:${at + 1}`), wasBusy: name.endsWith('.busy.jsonl') }
+      const result = parse(line, `${name}:${at + 1}`)
       const before = latest.get(result.bench)
       if (before === undefined || before.measuredAt < result.measuredAt) latest.set(result.bench, result)
     }
   return [...latest.values()].sort((one, other) => (one.bench < other.bench ? -1 : 1))
 }
 
-function parse(line: string, where: string): Omit<Result, 'wasBusy'> {
+function parse(line: string, where: string): Result {
   let value: unknown
   try {
     value = JSON.parse(line)
