@@ -44,7 +44,7 @@ export default defineConfig({
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',
         sourcemapExcludeSources: true,
-        // Every process parses these files as it starts. One character beyond Latin-1 doubles a file's size in memory.
+        // Dropping comments speeds up start-up. ASCII output lets V8 keep the source in one byte per character, not two.
         comments: { legal: true, annotation: false, jsdoc: false },
         minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
       },

@@ -23,7 +23,7 @@ export interface GuardFigures {
   readonly baseline: string
   readonly rounds: number
   readonly seconds: number
-  /** The baseline, the current build, and then any peers. */
+  /** In order: the last release, the current build, and etcd if it was requested. */
   readonly samples: readonly Figure[]
   readonly leftOut: readonly string[]
   /** The current build's figures divided by the baseline's. */

@@ -105,7 +105,7 @@ export async function readReceipt(
   const origins = new Map<string, readonly FundBody[]>()
   for (const fund of listCounting(joined))
     origins.set(fund.paymentId, await traceSetOff(reader.cluster, invoice.bidderId, fund))
-  // A payer's invoices in one sale share one refund, so it must not be counted for each of them.
+  // The refund that is due is one total for each sale. Joining a sale's invoices first counts it only once.
   const bySale = Object.values(groupBy(parts, ({ bookId }) => `in ${bookId}`))
   const carried = await Promise.all(bySale.map((own) => readCarried(reader.cluster, joinInvoices(own))))
   return { parts, invoice: joined, carried: sumBy(carried, (one) => one.carried), origins }

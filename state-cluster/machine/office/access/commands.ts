@@ -103,7 +103,7 @@ const addSignInLinkCommand = declareCommand('add_sign_in_link', 210, linkFields)
       ofIssuer.length >= context.state.limits.signInLinksPerIssuerMax
     )
       return refuse('limit_exceeded')
-    // A link from a server whose clock is ahead would otherwise be newer than a later revocation.
+    // A revocation ends only links dated before it, so a server's fast clock must not date one in the future.
     const issuedAtMs = context.state.group.has('own_records')
       ? Math.min(link.issuedAtMs, context.atMs)
       : link.issuedAtMs
