@@ -54,6 +54,25 @@ const manyRows = (version: string, count = 1_500): Map<string, string> =>
   new Map(Array.from({ length: count }, (_, i) => [`row ${i}`, `${version} ${i} ${'.'.repeat(200)}`]))
 
 describe('checkpoint', () => {
+  it('writes each row once and in key order, so that neighbours share a commit', async () => {
+    const { store } = await makeStore()
+    const written: string[] = []
+    const watched = withCommit(store, (writes, commit) => {
+      for (const { key } of writes)
+        written.push(
+          ...(Buffer.from(key)
+            .toString()
+            .match(/row \d+/) ?? []),
+        )
+      return commit(writes)
+    })
+    const checkpointer = new Checkpointer(watched, groupId)
+    const rows = manyRows('x', 9_000)
+    gather(checkpointer, rows)
+    await checkpointer.run(at(5), none, () => undefined)
+    expect(written).toEqual([...rows.keys()].sort())
+  })
+
   it('STORE7: a small one is one commit, a large one many, and both give rows and position back', async () => {
     const { store } = await makeStore()
     const checkpointer = new Checkpointer(store, groupId)

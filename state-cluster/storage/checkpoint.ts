@@ -30,7 +30,7 @@ import {
 } from './layout.ts'
 import { pack, unpack } from './pack.ts'
 import { pagesOf } from './pages.ts'
-import { inOrder } from './staged-order.ts'
+import { inOrder, sortByTurns } from './staged-order.ts'
 import type { Store, StoreReader, StoreRow, StoreWrite } from './store.ts'
 
 /** The log position and state hash of a checkpoint. */
@@ -348,11 +348,14 @@ export class Checkpointer {
     }
   }
 
-  /** Converts the gathered rows to their on-disk names. */
+  /**
+   * Converts the gathered rows to their on-disk names, sorted within each kind. A commit copies every page that it
+   * touches, so neighbours must share a commit.
+   */
   async #named(gathered: ReadonlyMap<number, ReadonlyMap<string, NamedRow[1]>>): Promise<NamedRow[]> {
     const rows: NamedRow[] = []
     for (const [kind, ofKind] of gathered)
-      for (const [key, bytes] of ofKind) {
+      for (const [key, bytes] of await sortByTurns(ofKind, this.#pause)) {
         rows.push([rowName(kind, key), bytes])
         // Building a name is much cheaper than encoding a row.
         if (rows.length % (16 * packedPerTurn) === 0) await this.#pause()

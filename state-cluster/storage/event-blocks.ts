@@ -18,8 +18,8 @@ import { allocate } from './slab.ts'
 const headLength = 5
 /** Events that take more space than this are stored uncompressed. */
 const inflatedBytesMax = 2 ** 20
-/** A 4 KiB window covers a block. The default window would be allocated and freed for every block. */
-const deflation = { level: constants.Z_BEST_SPEED, windowBits: 12, memLevel: 5 }
+/** A 4 KiB window covers a block. The default window and output buffer would be allocated and freed for every block. */
+const deflation = { level: constants.Z_BEST_SPEED, windowBits: 12, memLevel: 5, chunkSize: 1_024 }
 
 export const emptyBlock: Uint8Array = new Uint8Array(0)
 

@@ -1,8 +1,8 @@
 /**
- * Sorts staged rows by name, in the store's byte order, without blocking the event loop.
+ * Sorts rows in the store's byte order, without blocking the event loop.
  *
- * A checkpoint under full load stages several hundred thousand rows. Sorting them synchronously at the start
- * of a snapshot would block a leader's heartbeats for seconds and trigger an election.
+ * A checkpoint under full load has several hundred thousand rows. Sorting them synchronously would block a
+ * leader's heartbeats for seconds and trigger an election.
  *
  * Source: docs/reference/spec.md SNAP9.
  */
@@ -11,61 +11,64 @@ import type { NamedRow } from './layout.ts'
 /** Rows sorted or merged between two pauses, which takes a few milliseconds. */
 const rowsAtOnce = 4_096
 
-/** Strings compare faster than bytes. */
-interface TextRow {
-  readonly text: string
-  readonly row: NamedRow
-}
+/** A value under its sort key, which is text because strings compare faster than bytes. */
+type Keyed<T> = readonly [key: string, value: T]
+
+const byKey = (a: Keyed<unknown>, b: Keyed<unknown>): number => (a[0] < b[0] ? -1 : 1)
 
 export function inOrder(rows: readonly NamedRow[]): readonly NamedRow[] {
-  return sorted(rows).map(({ row }) => row)
+  return [...keyRows([rows])].sort(byKey).map(([, row]) => row)
 }
 
-/** A merge sort that pauses after every `rowsAtOnce` rows. */
 export async function inOrderByTurns(
   pieces: Iterable<readonly NamedRow[]>,
   pause: () => Promise<void>,
 ): Promise<readonly NamedRow[]> {
-  let runs: (readonly TextRow[])[] = []
-  for (const piece of pieces) {
-    for (let from = 0; from < piece.length; from += rowsAtOnce) {
-      runs.push(sorted(piece.slice(from, from + rowsAtOnce)))
-      await pause()
-    }
+  return (await sortByTurns(keyRows(pieces), pause)).map(([, row]) => row)
+}
+
+/** A merge sort that pauses after every `rowsAtOnce` entries. The keys must be distinct. */
+export async function sortByTurns<T>(
+  entries: Iterable<Keyed<T>>,
+  pause: () => Promise<void>,
+): Promise<readonly Keyed<T>[]> {
+  let runs: (readonly Keyed<T>[])[] = []
+  let run: Keyed<T>[] = []
+  for (const entry of entries) {
+    if (run.push(entry) < rowsAtOnce) continue
+    runs.push(run.sort(byKey))
+    run = []
+    await pause()
   }
+  runs.push(run.sort(byKey))
   while (runs.length > 1) {
-    const merged: (readonly TextRow[])[] = []
+    const merged: (readonly Keyed<T>[])[] = []
     for (let at = 0; at < runs.length; at += 2)
       merged.push(await merge(runs[at] ?? [], runs[at + 1] ?? [], pause))
     runs = merged
   }
-  return (runs[0] ?? []).map(({ row }) => row)
+  return runs[0] ?? []
 }
 
-function sorted(rows: readonly NamedRow[]): readonly TextRow[] {
-  return rows
-    .map((row): TextRow => ({ text: textOf(row[0]), row }))
-    .sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)))
-}
-
-async function merge(
-  a: readonly TextRow[],
-  b: readonly TextRow[],
+async function merge<T>(
+  a: readonly Keyed<T>[],
+  b: readonly Keyed<T>[],
   pause: () => Promise<void>,
-): Promise<readonly TextRow[]> {
-  const merged: TextRow[] = []
+): Promise<readonly Keyed<T>[]> {
+  const merged: Keyed<T>[] = []
   for (let [atA, atB] = [0, 0]; atA < a.length || atB < b.length; ) {
-    const [nextA, nextB] = [a[atA], b[atB]]
-    const isA = nextB === undefined || (nextA !== undefined && nextA.text <= nextB.text)
-    merged.push((isA ? nextA : nextB) as TextRow)
-    if (isA) atA += 1
-    else atB += 1
+    const isA = atB === b.length || (atA < a.length && byKey(a[atA] as Keyed<T>, b[atB] as Keyed<T>) < 0)
+    merged.push((isA ? a[atA++] : b[atB++]) as Keyed<T>)
     if (merged.length % rowsAtOnce === 0) await pause()
   }
   return merged
 }
 
-/** Converts bytes to a Latin-1 string, which sorts in the same order. */
-function textOf({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString('latin1')
+/** Keys each row by its name as a Latin-1 string, which sorts like the bytes. */
+function* keyRows(pieces: Iterable<readonly NamedRow[]>): Generator<Keyed<NamedRow>> {
+  for (const piece of pieces)
+    for (const row of piece) {
+      const { buffer, byteOffset, length } = row[0]
+      yield [Buffer.from(buffer, byteOffset, length).toString('latin1'), row]
+    }
 }

@@ -220,7 +220,8 @@ export class Changes {
       this.unsaved.remove(object)
       changes.push(this.changeOf(object))
     }
-    this.finished.clear()
+    // Clearing allocates a table, even for an empty set, and this runs in every iteration.
+    if (this.finished.size > 0) this.finished.clear()
     return changes
   }
 
