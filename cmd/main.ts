@@ -3,6 +3,7 @@ import { constants } from 'node:os'
 import { inspect } from 'node:util'
 import { exitCodes, run } from '../clients/cli/index.ts'
 import { runInBackground } from '../lib/runtime/background.ts'
+import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
 import { ProcessOutput } from '../lib/runtime/process-output.ts'
 import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
 /**
@@ -20,6 +21,8 @@ import { readVersion } from './wiring/installation.ts'
 
 // The AWS SDK's warning about Node versions is for maintainers, not for users.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
+
+keepNextTickFast()
 
 const argv = process.argv.slice(2)
 const stopping = new AbortController()
