@@ -101,7 +101,8 @@ export class NodeSocket<SocketSession> implements Socket {
   #isEnding = false
   #isClosed = false
   #corks = 0
-  /** Bytes written since the stream was corked, which the network has not been offered yet. */
+  /** Frames that the network has not been offered yet. One joined write costs less than corking the stream. */
+  #corked: Buffer[] = []
   #corkedBytes = 0
   /** Bytes are waiting in the stream, so `drain` must be reported once the client reads. */
   #isBehind = false
@@ -153,7 +154,7 @@ export class NodeSocket<SocketSession> implements Socket {
   get bufferedBytes(): number {
     const bytes = this.#isClosed ? 0 : this.#stream.writableLength
     // Corked bytes do not count as backpressure, unless other bytes are waiting before them.
-    return bytes === this.#corkedBytes ? 0 : bytes
+    return bytes === 0 ? 0 : bytes + this.#corkedBytes
   }
 
   send(message: string | Uint8Array): boolean {
@@ -166,7 +167,7 @@ export class NodeSocket<SocketSession> implements Socket {
 
   cork(write: () => void): void {
     if (this.#isEnding) return
-    this.#cork()
+    this.#corks += 1
     try {
       write()
     } finally {
@@ -232,7 +233,7 @@ export class NodeSocket<SocketSession> implements Socket {
     this.#pending = []
     if (this.#isEnding) return
     const { bufferedBytesMax, handlers } = this.#context
-    this.#cork()
+    this.#corks += 1
     for (const { message, frame } of batch) {
       if (this.bufferedBytes > bufferedBytesMax) {
         const isBinary = typeof message !== 'string'
@@ -246,32 +247,22 @@ export class NodeSocket<SocketSession> implements Socket {
   }
 
   #write(frame: Buffer): void {
-    this.#stream.write(frame, this.#flushed)
-    if (this.#corks === 0) this.#offered()
-    else {
-      this.#corkedBytes += frame.length
-      if (this.#corkedBytes > offeredBytesMax) {
-        for (let at = 0; at < this.#corks; at += 1) this.#stream.uncork()
-        this.#offered()
-        for (let at = 0; at < this.#corks; at += 1) this.#stream.cork()
-      }
-    }
-  }
-
-  #cork(): void {
-    this.#corks += 1
-    this.#stream.cork()
+    this.#corked.push(frame)
+    this.#corkedBytes += frame.length
+    if (this.#corks === 0 || this.#corkedBytes > offeredBytesMax) this.#offer()
   }
 
   #uncork(): void {
     this.#corks -= 1
-    this.#stream.uncork()
-    if (this.#corks === 0) this.#offered()
+    if (this.#corks === 0 && this.#corked.length > 0) this.#offer()
   }
 
-  /** Called after bytes were passed to the network. Marks the socket as behind if the network did not accept all the bytes. */
-  #offered(): void {
+  /** Passes the frames to the network. Marks the socket as behind if the network does not accept all their bytes. */
+  #offer(): void {
+    const frames = this.#corked
+    this.#corked = []
     this.#corkedBytes = 0
+    this.#stream.write(frames.length === 1 ? (frames[0] as Buffer) : Buffer.concat(frames), this.#flushed)
     if (this.#stream.writableLength > 0) this.#isBehind = true
   }
 
