@@ -87,9 +87,7 @@ export class Gateway {
   readonly #open: Tally
   readonly #shedder: LoadShedder
   readonly #newTokens: TokenQueue
-  readonly #paced = new PacedFrames(new TaskScheduler(setImmediate), (session, frame) =>
-    this.#handle(session, frame),
-  )
+  readonly #paced: PacedFrames
   readonly #frameRate: Rate
   #isDraining = false
   /** When sessions were checked last (monotonic ms). */
@@ -97,6 +95,10 @@ export class Gateway {
 
   constructor(context: GatewayContext) {
     this.#context = context
+    this.#paced = new PacedFrames(
+      new TaskScheduler(setImmediate, undefined, context.clock),
+      (session, frame) => this.#handle(session, frame),
+    )
     this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
     this.#open = new Tally(context.clock)
     this.#newTokens = new TokenQueue(context.tokens, context.admission.heldBytes)

@@ -5,8 +5,13 @@
  * wait for that work. Each iteration spends about `turnCost`. Sweeps run round-robin, so a small one does not
  * wait for a large one to finish. Auction events use sections.ts instead.
  *
- * Source: docs/reference/spec.md FLOW14.
+ * HTTP requests have no such budget, and a crowd's requests make iterations long. With a clock, the budget grows
+ * with them. Otherwise subscriptions would wait until their clients give up and reconnect, which adds to the load.
+ *
+ * Source: docs/reference/spec.md FLOW14, LOAD7.
  */
+import { clamp } from 'es-toolkit'
+import type { Clock } from '../../../lib/runtime/clock.ts'
 
 /** Yields the cost of each step, in frames. */
 export type IncrementalTask = Iterator<number, void>
@@ -15,18 +20,24 @@ export type IncrementalTask = Iterator<number, void>
 export const socketCost = 8
 /** The minimum number of sweeps that can run in one iteration. */
 const slicesPerTurn = 4
+/** An iteration gets one `turnCost` for every so many ms that the last one spent on other work, up to `growthMax`. */
+const otherMsPerCost = 4
+const growthMax = 8
 
 export class TaskScheduler {
   readonly #afterTurn: (work: () => void) => void
   readonly #turnCost: number
+  readonly #clock: Pick<Clock, 'monotonicMs'> | undefined
   /** In round-robin order. */
   readonly #sweeps = new Set<IncrementalTask>()
   #spent = 0
+  #growth = 1
   #isRunning = false
   #isTurnDue = false
 
   /** `afterTurn` calls `work` in the next turn of the event loop, or at the end of this one. The default cost is about a millisecond. */
-  constructor(afterTurn: (work: () => void) => void, turnCost = 1_024) {
+  constructor(afterTurn: (work: () => void) => void, turnCost = 1_024, clock?: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
     this.#turnCost = turnCost
     this.#afterTurn = afterTurn
   }
@@ -41,7 +52,7 @@ export class TaskScheduler {
     this.#isRunning = true
     try {
       for (const sweep of this.#sweeps) {
-        if (this.#spent >= this.#turnCost) break
+        if (this.#spent >= this.#growth * this.#turnCost) break
         // Move the sweep to the end of the set, where this loop will reach it again.
         this.#sweeps.delete(sweep)
         if (this.#slice(sweep)) this.#sweeps.add(sweep)
@@ -65,7 +76,10 @@ export class TaskScheduler {
   #awaitTurn(): void {
     if (this.#isTurnDue || this.#spent === 0) return
     this.#isTurnDue = true
+    const sinceMs = this.#clock?.monotonicMs() ?? 0
     this.#afterTurn(() => {
+      const otherMs = (this.#clock?.monotonicMs() ?? 0) - sinceMs
+      this.#growth = this.#sweeps.size === 0 ? 1 : clamp(otherMs / otherMsPerCost, 1, growthMax)
       this.#isTurnDue = false
       this.#spent = 0
       this.#run()
