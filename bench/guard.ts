@@ -1,8 +1,9 @@
 /**
  * Benchmark: the CPU time and rate of bids, beside the last release on the same Node. Needs a build.
  *
- * Both clusters run throughout and take load in turn, so the result does not depend on the machine. It fails if a bid
- * costs much more CPU than in that release, or if a rare event (RARE1) occurs. The release workflow runs it.
+ * The systems take load in turn, so the result does not depend on the machine. Each run starts a fresh cluster and has
+ * the machine to itself, because an idle cluster uses CPU too. It fails if a bid costs much more CPU than in that
+ * release, or if a rare event (RARE1) occurs. The release workflow runs it.
  */
 import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 import { lastRelease, unpackRelease } from '../tests/support/releases.ts'
@@ -35,22 +36,15 @@ export interface GuardFigures {
 export async function guard({ peers = [], rounds = 7, seconds = 10 }: BenchOptions): Promise<GuardFigures> {
   const release = lastRelease()
   const folder = temporaryFolder()
-  const houses: LoadedHouse[] = []
   const { installed, leftOut } = findPeers([etcd], peers)
-  const others: Contender[] = []
-  async function open(name: string, options?: HouseOptions): Promise<[Contender, LoadedHouse]> {
-    const house = await LoadedHouse.open('cluster', inFlight, options)
-    houses.push(house)
-    const contender = contenderOf(house, name, await house.createAuctions(auctionCount))
-    await contender.run(inFlight, warmUpMs)
-    return [contender, house]
-  }
+  const rare: Record<string, number> = {}
   try {
     const oldMain = unpackRelease(release, folder)
-    const [old] = await open(release.version, { mainOf: () => oldMain })
-    const [current, house] = await open('current')
-    for (const peer of installed) others.push(...(await peer.open()))
-    const before = await house.rare()
+    const old = freshEachRun(release.version, () => openCluster({ mainOf: () => oldMain }, {}))
+    const current = freshEachRun('current', () => openCluster({}, rare))
+    const others = installed.map(({ name, open }) =>
+      freshEachRun(name, async () => (await open())[0] as Contender),
+    )
     const say = (text: string): void => void process.stderr.write(`guard: ${text}\n`)
     const samples = await inTurn([old, current, ...others], {
       inFlightCounts: [inFlight],
@@ -58,7 +52,6 @@ export async function guard({ peers = [], rounds = 7, seconds = 10 }: BenchOptio
       seconds,
       say,
     })
-    const rare = roseFrom(before, await house.rare())
     const ratios = compareBuilds(samples)
     const missed = [
       ...missedZeros(rare),
@@ -78,8 +71,42 @@ export async function guard({ peers = [], rounds = 7, seconds = 10 }: BenchOptio
       missed,
     }
   } finally {
-    for (const one of [...others, ...houses]) await one.close()
     removeFolder(folder)
+  }
+}
+
+/** A contender that is started and warmed up before each run, and stopped after it. */
+function freshEachRun(name: string, open: () => Promise<Contender>): Contender {
+  return {
+    name,
+    async run(count, ms) {
+      const contender = await open()
+      try {
+        await contender.run(count, warmUpMs)
+        return await contender.run(count, ms)
+      } finally {
+        await contender.close()
+      }
+    },
+    close: async () => undefined,
+  }
+}
+
+/** Starts a cluster, whose rare events under load are added to `rare`. */
+async function openCluster(options: HouseOptions, rare: Record<string, number>): Promise<Contender> {
+  const house = await LoadedHouse.open('cluster', inFlight, options)
+  let bidding: Contender | undefined
+  return {
+    name: 'cluster',
+    async run(count, ms) {
+      bidding ??= contenderOf(house, 'cluster', await house.createAuctions(auctionCount))
+      const before = await house.rare()
+      const run = await bidding.run(count, ms)
+      for (const [name, rise] of Object.entries(roseFrom(before, await house.rare())))
+        rare[name] = (rare[name] ?? 0) + rise
+      return run
+    },
+    close: () => house.close(),
   }
 }
 

@@ -1,6 +1,7 @@
 /**
  * Measures several systems in alternating rounds, so that noise affects them equally. Figures are medians of
- * the rounds. An unexpected refusal fails the benchmark.
+ * the rounds. The order reverses with each round, because a system that has just been under load is still
+ * writing a checkpoint, which slows down the next. An unexpected refusal fails the benchmark.
  */
 import type { Contender, Run } from './contender.ts'
 import type { LoadedHouse } from './load/house.ts'
@@ -34,7 +35,7 @@ export async function inTurn(
   const runs = new Map<string, Run[]>()
   for (let round = 0; round < rounds; round++) {
     for (const inFlight of inFlightCounts)
-      for (const contender of contenders) {
+      for (const contender of round % 2 === 0 ? contenders : contenders.toReversed()) {
         const run = await contender.run(inFlight, seconds * 1_000)
         const key = `${contender.name}\n${inFlight}`
         runs.set(key, [...(runs.get(key) ?? []), run])
