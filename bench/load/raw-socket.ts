@@ -13,6 +13,9 @@ const final = 0x80
 const masked = 0x80
 const length16 = 126
 const length64 = 127
+/** All sockets read into this buffer, which costs much less than a stream with a buffer for each read. */
+const readBuffer = Buffer.alloc(64 * 1024)
+const noBytes = Buffer.alloc(0)
 
 export interface RawSocketEvents {
   /**
@@ -36,20 +39,33 @@ export class RawSocket {
   /** Rejects if the server refuses the upgrade. Without a token, the client is anonymous. */
   static async open(url: URL, token: string | undefined, events: RawSocketEvents): Promise<RawSocket> {
     return await new Promise((resolve, reject) => {
+      let opened: RawSocket | undefined
+      const callback = (length: number): boolean => {
+        const chunk = readBuffer.subarray(0, length)
+        if (opened === undefined) read(chunk)
+        else opened.#read(chunk)
+        return true
+      }
       // Node's HTTP client would spend more on the handshake than the server does.
-      const socket = connect(Number(url.port), url.hostname)
+      const socket = connect({
+        port: Number(url.port),
+        host: url.hostname,
+        onread: { buffer: readBuffer, callback },
+      })
       const closed = (): void => reject(new Error('the connection closed before the upgrade'))
       let received = Buffer.alloc(0)
       const read = (chunk: Buffer): void => {
         received = Buffer.concat([received, chunk])
         const end = received.indexOf('\r\n\r\n')
         if (end < 0) return
-        socket.off('data', read).off('close', closed)
+        socket.off('close', closed)
         const [, status] = received.toString('latin1', 0, end).split(' ', 2)
-        if (status === '101') resolve(new RawSocket(socket, received.subarray(end + 4), events))
-        else socket.destroy(new Error(`the upgrade was answered by ${status}`))
+        if (status === '101') {
+          opened = new RawSocket(socket, received.subarray(end + 4), events)
+          resolve(opened)
+        } else socket.destroy(new Error(`the upgrade was answered by ${status}`))
       }
-      socket.on('data', read).on('error', reject).on('close', closed)
+      socket.on('error', reject).on('close', closed)
       const lines = [
         `GET ${url.pathname}${url.search} HTTP/1.1`,
         `Host: ${url.host}`,
@@ -69,12 +85,11 @@ export class RawSocket {
     this.#events = events
     this.#rest = head
     socket.setNoDelay(true)
-    socket.on('data', (chunk: Buffer) => this.#read(chunk))
     // The close event that follows reports the failure.
     socket.on('error', () => undefined)
     socket.on('close', () => events.closed(this.#closeCode))
     // Deferred, so that the caller has the socket before its first message.
-    if (head.length > 0) setImmediate(() => this.#read(Buffer.alloc(0)))
+    if (head.length > 0) setImmediate(() => this.#read(noBytes))
   }
 
   /** Bytes that are buffered because the server is not reading. */
@@ -118,7 +133,7 @@ export class RawSocket {
       this.#take((bytes[at] as number) & 0x0f, bytes, payloadAt, end)
       at = end
     }
-    this.#rest = bytes.subarray(at)
+    this.#rest = at === bytes.length ? noBytes : Buffer.from(bytes.subarray(at))
   }
 
   #take(opcode: number, bytes: Buffer, from: number, to: number): void {

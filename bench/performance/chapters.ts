@@ -113,7 +113,7 @@ const room = defineChapter(
     return {
       title: 'A full room',
       text: `The last minute of a silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and
-returns to the catalogue. A tenth of the guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
+returns to the catalogue. A few hundred guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
 Each guest cost ${formatTime(phases.arrival.cpuMs / guests)} of CPU on arrival, ${formatTime(phases.close.cpuMs / guests)} at the close and ${formatTime(phases.invoices.cpuMs / guests)} for the invoice.
 Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.
 The load generator used ${format((100 * pages.generatorCpuMs) / pages.ms)}% of a core for the pages, and ${format((100 * bare.generatorCpuMs) / bare.ms)}% for the bare sockets.`,

@@ -2,9 +2,11 @@
 import { randomInt, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { clamp } from 'es-toolkit'
 import pLimit from 'p-limit'
 import { connectHttp } from '../../clients/core/index.ts'
 import type { Fetch } from '../../clients/core/ports.ts'
+import { keepNextTickFast } from '../../lib/runtime/next-tick.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { cardsMax } from '../../protocol/lot-ranges.ts'
 import { type Account, areReplayersIdle, Replayer } from './replay.ts'
@@ -33,10 +35,10 @@ const bidEveryMs = 30_000
 const onLotMs = 3_000
 /** A phase ends after this long without a request. It exceeds the delay of the last replayer. */
 const quietMs = 1_200
-/** One guest in this many runs the pages' code. The others replay what it sends (replay.ts). */
-const copies = 10
-/** Each replayer sends this much later than the one before it, so that a guest's ten bids do not arrive together. */
-const copyDelayMs = 106
+/** About this many guests at most run the pages' code. The others replay what they send (replay.ts). */
+const originalsMax = 250
+/** A guest's replayers are spread over this time, so that their bids do not arrive together. */
+const replayMs = 1_060
 
 const { guests, isBare, lots, saleId, seconds, url } = JSON.parse(process.argv[2] ?? '') as Setting
 const { RoomGuest } = (await import(
@@ -44,6 +46,8 @@ const { RoomGuest } = (await import(
 )) as {
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
+/** A guest and its replayers. Each needs a page of cards of its own, after the first. */
+const copies = clamp(Math.round(guests / originalsMax), 10, Math.floor(lots / cardsMax) - 1)
 const originals = Math.round(guests / copies)
 /** A multiple of `cardsMax`, so that replayers request the same aligned pages of cards as real guests do. */
 const lotsPerCopy = Math.floor((lots - cardsMax) / copies / cardsMax) * cardsMax
@@ -115,8 +119,8 @@ const listCards = (from: number): string[] =>
   Array.from({ length: cardsShown }, (_, at) => `${saleId}:${from + at + 1}`)
 const seats: { readonly guest: Guest; readonly cards: readonly string[] }[] = []
 const prices = new Map<string, number>()
-/** With their replayers, 60 guests act at the same time. */
-const limit = pLimit(6)
+/** With their replayers, at least 60 guests act at the same time. */
+const limit = pLimit(Math.ceil(60 / copies))
 
 async function register(): Promise<Account> {
   const account = await connectHttp(url).send<Account>('POST', '/buyers', { name: 'Guest' })
@@ -137,7 +141,7 @@ async function registerWithCopies(): Promise<string> {
       original,
       own,
       shift: (at + 1) * lotsPerCopy,
-      delayMs: (at + 1) * copyDelayMs,
+      delayMs: Math.round(((at + 1) * replayMs) / copies),
     })
   replayers.set(original.token, others.map(copy))
   return original.token
@@ -195,6 +199,7 @@ const phases = {
 
 export type Phase = keyof typeof phases
 
+keepNextTickFast()
 process.on('message', (phase: Phase) => {
   const timer = setTimeout(
     () => process.send?.({ fault: `${phase} did not finish` }),

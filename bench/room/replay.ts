@@ -1,8 +1,8 @@
 /**
  * Replays what one guest sends, as another guest on other lots, a fixed time later.
  *
- * The pages' code needs more CPU than the server does, so one process cannot run it for a full room. A tenth of the
- * guests run it, and each is copied by nine replayers, which parse almost nothing. Copy `n` bids on the `n`th tenth of
+ * The pages' code needs more CPU than the server does, so one process cannot run it for a full room. A few of the
+ * guests run it, and each is copied by several replayers, which parse almost nothing. Copy `n` bids on the `n`th part of
  * the catalogue, so every lot has the same history as its original, and the same requests fit it.
  */
 import { cardsMax, readLotRanges, writeLotRanges } from '../../protocol/lot-ranges.ts'

@@ -2,7 +2,7 @@
  * An evening in a full room against one process: arrival, browsing, the last minute, a restart, the close and the invoices.
  *
  * Each guest has 20 cards near the screen and, every 30 s, opens one, bids and comes back. The baseline is the same bids
- * and watches from bare sockets. Nine in ten guests are replayed (replay.ts), and their bids are timed. A run in which the load
+ * and watches from bare sockets. Most guests are replayed (replay.ts), and their bids are timed. A run in which the load
  * generator falls behind is reported as invalid.
  */
 import { fileURLToPath } from 'node:url'
