@@ -20,8 +20,9 @@ export type IncrementalTask = Iterator<number, void>
 export const socketCost = 8
 /** The minimum number of sweeps that can run in one iteration. */
 const slicesPerTurn = 4
-/** An iteration gets one `turnCost` for every so many ms that the last one spent on other work, up to `growthMax`. */
+/** An iteration gets one `turnCost` for every so many ms that the last one spent on other work. */
 const otherMsPerCost = 4
+/** How many times its usual share of subscriptions a long event-loop iteration handles. The others wait. */
 const growthMax = 8
 
 export class TaskScheduler {
