@@ -1,6 +1,6 @@
 /** The process that plays the guests of the room benchmark, as pages or as bare sockets. It runs one phase for each message. */
 import { randomInt, randomUUID } from 'node:crypto'
-import { once } from 'node:events'
+import { on, once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { clamp } from 'es-toolkit'
 import pLimit from 'p-limit'
@@ -109,9 +109,19 @@ async function connectBare(token: string): Promise<Guest> {
       for (const auctionId of watched) send({ type: 'unsubscribe', auctionId })
       for (const auctionId of ids) send({ type: 'subscribe', auctionId })
       watched = ids
+      // Without this wait, all guests would subscribe at the same moment, and a refusal would go unnoticed.
+      let awaited = ids.length
+      for await (const [frame] of on(socket, 'message', { close: ['close'] })) {
+        if (String(frame).startsWith('{"type":"error"')) throw new Error(`a bare socket got ${frame}`)
+        if (String(frame).startsWith('{"type":"subscribed"') && --awaited === 0) return
+      }
+      throw new Error('the server closed a bare socket')
     },
-    bid: async (auctionId, nextAmount) =>
-      send({ type: 'place_bid', auctionId, amount: nextAmount(), kind: 'exact', requestId: randomUUID() }),
+    async bid(auctionId, nextAmount) {
+      send({ type: 'place_bid', auctionId, amount: nextAmount(), kind: 'exact', requestId: randomUUID() })
+      // A page takes as long. Without it, the first bids of all guests would arrive together.
+      await sleep(100)
+    },
   }
 }
 
