@@ -179,6 +179,8 @@ const sustained = z.object({
   perSecond: count,
   p99Ms: count,
   cpuMicros: count,
+  leastPerSecond: count,
+  mostPerSecond: count,
 })
 const guard = defineChapter(
   z.object({
@@ -187,14 +189,17 @@ const guard = defineChapter(
     samples: z.tuple([sustained, sustained], sustained),
     ratios: z.object({ cpu: count, rate: count }),
   }),
-  ({ baseline, ratios, samples: [, own, ...peers], ...run }) => {
+  ({ baseline, ratios, samples: [old, own, ...peers], ...run }) => {
+    const ranges = [own, old, ...peers].map(
+      (one) => `${format(one.leastPerSecond)} to ${format(one.mostPerSecond)} (${one.name})`,
+    )
     const others = peers.map(
       ({ name, p99Ms, perSecond }) =>
         ` That is ${(own.perSecond / perSecond).toFixed(2)} times the rate of ${name}, with ${(own.p99Ms / p99Ms).toFixed(2)} times its p99.`,
     )
     return {
       title: 'Sustained bidding',
-      text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${format(own.perSecond)} per second, for ${format(own.cpuMicros)} µs of CPU each: ${ratios.rate} times the rate and ${ratios.cpu} times the CPU of release ${baseline}.${others.join('')} ${formatRounds(run)}`,
+      text: `With ${own.inFlight} bids in flight on 1,000 auctions, a cluster committed ${format(own.perSecond)} per second, for ${format(own.cpuMicros)} µs of CPU each: ${ratios.rate} times the rate and ${ratios.cpu} times the CPU of release ${baseline}.${others.join('')} ${formatRounds(run)} Each had a fresh cluster, and their rates were ${ranges.join(', ')}.`,
     }
   },
 )
