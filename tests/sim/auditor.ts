@@ -1287,7 +1287,9 @@ export class Auditor {
         hammerPrice,
         ...this.sales.charged(lot, hammerPrice ?? 0),
       })
-    if (status === 'sold' && this.#correctsBids && lot.isBooked) this.#notify(lot.owner, lot)
+    // The notice of a void purchase picks its server anew, and the reopened lot may have tipped the balance.
+    if (status === 'sold' && this.#correctsBids && lot.isBooked)
+      this.#notify(this.#ownerFor(lot.owner.id), lot)
     this.#notify(lot.owner, lot)
     // End-of-auction notifications that are still pending no longer have to be published.
     this.outboxEntries = this.outboxEntries.filter((entry) => !entry.startsWith(`END_OF_AUCTION ${lot.id} `))
