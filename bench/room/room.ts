@@ -26,7 +26,7 @@ const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4
 /** A run is invalid if the load generator uses a larger share of a core, or sends later than this at p99. */
 const generatorShareMax = 0.7
 const lateMsMax = 50
-/** Eleven pages of cards: the first, which all guests see, and one for each tenth of the guests. */
+/** Eleven pages of cards: the first, which all guests see, and one each for a guest and at least nine replayers. */
 const lotsMin = 264
 
 interface PhaseFigures extends Traffic {

@@ -22,7 +22,7 @@ export const socketCost = 8
 const slicesPerTurn = 4
 /** An iteration gets one `turnCost` for every so many ms that the last one spent on other work. */
 const otherMsPerCost = 4
-/** How many times its usual share of subscriptions a long event-loop iteration handles. The others wait. */
+/** A busy server handles up to this many times more subscriptions per event-loop iteration. The rest wait. */
 const growthMax = 8
 
 export class TaskScheduler {
