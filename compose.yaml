@@ -197,6 +197,7 @@ services:
     profiles: [cluster]
     build: { context: ., target: queue }
     image: martillo-queue
+    restart: unless-stopped
     # The emulator handles no signals, so it needs an init process to stop it.
     init: true
 

@@ -75,10 +75,9 @@ function readShift(text: string): number {
 }
 
 async function startEmulator(): Promise<{ readonly env: NodeJS.ProcessEnv; stop(): Promise<void> }> {
-  const { startLocalQueue, variablesOf } = await import('./local-queue.ts')
+  const { listQueueSettings, startLocalQueue } = await import('./local-queue.ts')
   const queue = await startLocalQueue()
-  // The AWS SDK would prefer a profile to the emulator's key.
-  return { env: { ...variablesOf(queue), AWS_PROFILE: undefined }, stop: queue.stop }
+  return { env: listQueueSettings(queue), stop: queue.stop }
 }
 
 async function supervise(

@@ -26,14 +26,17 @@ export function localQueueUrl(local: LocalQueueEndpoint, name: string): string {
   return `${local.endpoint}/${accountId}/${name}`
 }
 
-/** The variables that point a server or a notifier at the endpoint. */
-export function variablesOf(local: LocalQueueEndpoint): Readonly<Record<string, string>> {
+/**
+ * The variables that point a server or a notifier at the endpoint. They leave the AWS SDK's own region and credentials
+ * alone, because the operator's buckets need those.
+ */
+export function listQueueSettings(local: LocalQueueEndpoint): Readonly<Record<string, string>> {
   return {
     SQS_QUEUE_URL: localQueueUrl(local, 'notification-events.fifo'),
     AWS_ENDPOINT_URL_SQS: local.endpoint,
-    AWS_REGION: local.region,
-    AWS_ACCESS_KEY_ID: local.credentials.accessKeyId,
-    AWS_SECRET_ACCESS_KEY: local.credentials.secretAccessKey,
+    MARTILLO_SQS_REGION: local.region,
+    MARTILLO_SQS_ACCESS_KEY_ID: local.credentials.accessKeyId,
+    MARTILLO_SQS_SECRET_ACCESS_KEY: local.credentials.secretAccessKey,
   }
 }
 

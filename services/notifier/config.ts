@@ -33,6 +33,20 @@ export const notifierConfig = configSection(
       env: 'AWS_ENDPOINT_URL_SQS',
       doc: 'URL of an SQS-compatible service to use instead of Amazon SQS.',
     },
+    sqsRegion: {
+      is: text().optional(),
+      doc: 'Region of the queue, if it differs from that of the buckets. Default: that of the AWS SDK.',
+    },
+    sqsAccessKeyId: {
+      is: text().optional(),
+      secret: true,
+      doc: 'Access key for the queue alone, if it differs from that of the buckets. Default: the credentials of the AWS SDK.',
+    },
+    sqsSecretAccessKey: {
+      is: text().optional(),
+      secret: true,
+      doc: 'The secret of MARTILLO_SQS_ACCESS_KEY_ID.',
+    },
     sqsCreateQueues: {
       is: choice(['auto', 'always', 'never']).default('auto'),
       doc: 'Whether to create the queue and its dead-letter queue if they are missing. auto creates them only if AWS_ENDPOINT_URL_SQS is set.',
@@ -105,6 +119,10 @@ export const notifierConfig = configSection(
   },
   [
     mailRule,
+    {
+      reason: 'MARTILLO_SQS_ACCESS_KEY_ID and MARTILLO_SQS_SECRET_ACCESS_KEY must be set together',
+      holds: (config) => (config.sqsAccessKeyId === undefined) === (config.sqsSecretAccessKey === undefined),
+    },
     {
       reason: 'webhookBackoffBaseMs must not be greater than webhookBackoffMaxMs',
       holds: (config) => config.webhookBackoffBaseMs <= config.webhookBackoffMaxMs,

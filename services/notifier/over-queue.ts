@@ -29,7 +29,9 @@ const heldMessagesMax = 2_000
 
 /** Rejects with `QueueError`. */
 export async function openConfiguredQueue(config: QueueConfig): Promise<Queue> {
-  const { sqsQueueUrl, sqsEndpointUrl, sqsCreateQueues } = config
+  const { sqsQueueUrl, sqsEndpointUrl, sqsCreateQueues, sqsRegion } = config
+  const { sqsAccessKeyId: accessKeyId, sqsSecretAccessKey: secretAccessKey } = config
+  const hasOwnKey = accessKeyId !== undefined && secretAccessKey !== undefined
   const mayCreate = sqsCreateQueues === 'auto' ? sqsEndpointUrl !== undefined : sqsCreateQueues === 'always'
   const create = {
     visibilityTimeoutS: config.notifierVisibilityTimeoutS,
@@ -38,6 +40,8 @@ export async function openConfiguredQueue(config: QueueConfig): Promise<Queue> {
   return await openQueue({
     queueUrl: sqsQueueUrl,
     ...(sqsEndpointUrl === undefined ? {} : { endpoint: sqsEndpointUrl }),
+    ...(sqsRegion === undefined ? {} : { region: sqsRegion }),
+    ...(hasOwnKey ? { credentials: { accessKeyId, secretAccessKey } } : {}),
     ...(mayCreate ? { create } : {}),
   })
 }

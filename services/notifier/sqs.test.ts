@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { DeleteQueueCommand, SQSClient } from '@aws-sdk/client-sqs'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
@@ -10,6 +11,7 @@ import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { localQueueUrl, startLocalQueue, variablesOf } from '../../tests/support/local-queue.ts'
 import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { notifierConfig, startNotifier } from './index.ts'
+import { openConfiguredQueue } from './over-queue.ts'
 import { openQueue } from './sqs.ts'
 
 afterEach(() => vi.unstubAllEnvs())
@@ -39,9 +41,29 @@ it('NOTE18 an endpoint of its own needs neither a region nor credentials, and ta
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'given')
   const given = await openQueue(options)
   given.close()
+  const env = {
+    SQS_QUEUE_URL: options.queueUrl,
+    AWS_ENDPOINT_URL_SQS: endpoint,
+    MARTILLO_SQS_CREATE_QUEUES: 'never',
+    MARTILLO_SQS_REGION: 'sa-east-1',
+    MARTILLO_SQS_ACCESS_KEY_ID: 'own',
+    MARTILLO_SQS_SECRET_ACCESS_KEY: 'own',
+  }
+  const { notifier } = loadConfig({ notifier: notifierConfig }, { env })
+  const own = await openConfiguredQueue({ ...notifier, sqsQueueUrl: options.queueUrl })
+  own.close()
   sqs.close()
-  expect(signed).toEqual(['none/us-east-1', 'given/eu-west-1'])
+  expect(signed).toEqual(['none/us-east-1', 'given/eu-west-1', 'own/sa-east-1'])
 })
+
+it.each(['MARTILLO_SQS_ACCESS_KEY_ID', 'MARTILLO_SQS_SECRET_ACCESS_KEY'])(
+  'NOTE18 %s alone is refused',
+  (name) => {
+    expect(() => loadConfig({ notifier: notifierConfig }, { env: { [name]: 'half' } })).toThrow(
+      'must be set together',
+    )
+  },
+)
 
 async function openLocalQueue(prepare?: Parameters<typeof startLocalQueue>[0]) {
   const local = await startLocalQueue(prepare)
@@ -53,6 +75,27 @@ async function openLocalQueue(prepare?: Parameters<typeof startLocalQueue>[0]) {
   })
   return { local, queue }
 }
+
+it.each(['send', 'receive'] as const)(
+  'NOTE23 a queue that vanishes is created again by the next %s',
+  async (method) => {
+    const { local, queue } = await openLocalQueue()
+    const client = new SQSClient(local)
+    onTestFinished(() => client.destroy())
+    for (const QueueUrl of [queue.url, queue.deadLetterUrl])
+      await client.send(new DeleteQueueCommand({ QueueUrl }))
+    const message = { deduplicationId: 'one', groupId: 'lot', body: 'You won' }
+    const use = {
+      send: () => queue.send([message]),
+      receive: () => queue.receive({ holdS: 30, waitS: 0 }, new AbortController().signal),
+    }
+    await expect(use[method]()).rejects.toMatchObject({ code: 'QueueDoesNotExist' })
+    expect(await use.send()).toEqual([])
+    expect(await use.receive()).toMatchObject([{ message }])
+    await queue.deadLetter(message, 'refused')
+    expect(await queue.holdLetters(1)).toMatchObject([{ reason: 'refused' }])
+  },
+)
 
 it.each(['remove', 'hide'] as const)(
   '%s retries the entries that SQS failed, and reports what is left',

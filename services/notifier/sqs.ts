@@ -49,7 +49,8 @@ export interface QueueOptions {
   /** Default: the SDK's provider chain. With `endpoint`, a placeholder is the last resort. */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string }
   /**
-   * If set, a missing queue and dead-letter queue are created with these settings. Meant for local endpoints.
+   * If set, a missing queue and dead-letter queue are created with these settings, also if they vanish later. Meant
+   * for local endpoints.
    */
   readonly create?: { readonly visibilityTimeoutS: number; readonly receivesMax: number }
 }
@@ -120,7 +121,9 @@ export async function openQueue(options: QueueOptions): Promise<Queue> {
     },
   })
   try {
-    const created = options.create && (await createQueues(client, name, options.create))
+    const { create } = options
+    const created = create && (await createQueues(client, name, create))
+    if (create !== undefined) whenQueueIsGone(client, () => createQueues(client, name, create))
     const url = created?.url ?? options.queueUrl
     const { deadLetterTargetArn, maxReceiveCount } = await readRedrivePolicy(client, url)
     const deadLetterUrl = created?.deadLetterUrl ?? (await findQueue(client, deadLetterTargetArn))
@@ -132,6 +135,26 @@ export async function openQueue(options: QueueOptions): Promise<Queue> {
     client.destroy()
     throw error instanceof QueueError ? error : queueError(error)
   }
+}
+
+/**
+ * Calls `recreate` when sending or receiving finds no queue, as after the restart of an emulator that keeps its queues in
+ * memory. The request still fails, and its caller retries.
+ */
+function whenQueueIsGone(client: SQSClient, recreate: () => Promise<unknown>): void {
+  const commands = ['SendMessageBatchCommand', 'ReceiveMessageCommand']
+  client.middlewareStack.add(
+    (next, { commandName = '' }) =>
+      async (request) => {
+        try {
+          return await next(request)
+        } catch (error) {
+          if (error instanceof QueueDoesNotExist && commands.includes(commandName)) await recreate()
+          throw error
+        }
+      },
+    { step: 'initialize' },
+  )
 }
 
 function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undefined): Queue {

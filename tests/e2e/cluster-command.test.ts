@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ClusterView, clusterView } from '../../protocol/cluster-view.ts'
+import { noMetadataService, runJson } from '../support/backups.ts'
+import { type LocalS3, startLocalS3 } from '../support/local-queue.ts'
 import { holdPort } from '../support/ports.ts'
 import {
   call,
@@ -26,6 +28,15 @@ const folder = temporaryFolder()
 let command: ChildProcess
 let output: ReturnType<typeof collect>
 let started: Started
+/** It refuses every key but its own, which is not the key of the cluster's queue. */
+let bucket: LocalS3
+const backupLocation = 's3://reports/cluster'
+const bucketEnv = () => ({
+  ...bucket.env,
+  ...noMetadataService,
+  AWS_REGION: 'eu-west-1',
+  MARTILLO_BACKUP_S3_ENDPOINT: bucket.env['AWS_ENDPOINT_URL_S3'],
+})
 
 /** Finds a port offset that no concurrent run uses. The port ending in 9 is held as a lock for those before it. */
 async function freeShift(): Promise<number> {
@@ -51,7 +62,11 @@ const findProcess = (name: string) => started.processes.find((one) => one.name =
 
 beforeAll(async () => {
   const shift = `--shift=${await freeShift()}`
-  command = spawnMartillo(['cluster', '--demo', '--json', '--port', '0', '--data', folder, shift])
+  bucket = await startLocalS3()
+  command = spawnMartillo(['cluster', '--demo', '--json', '--port', '0', '--data', folder, shift], {
+    ...bucketEnv(),
+    MARTILLO_BACKUP_TO: backupLocation,
+  })
   output = collect(command)
   await Promise.race([
     until('the cluster is up', () => listEvents('listening').length > 0),
@@ -60,9 +75,16 @@ beforeAll(async () => {
   started = listEvents('listening')[0] as unknown as Started
 })
 
-afterAll(() => {
+afterAll(async () => {
   command.kill('SIGKILL')
+  await bucket.stop()
   removeFolder(folder)
+})
+
+test("NOTE18 the backup reaches its bucket with the operator's key, and the queue works with its own", async () => {
+  await until('a notification has passed the queue', () => listEvents('notified').length > 0)
+  const countBackedUp = async () => (await runJson(['verify', backupLocation], bucketEnv()))['auctions']
+  await expect.poll(countBackedUp, { interval: 2_000, timeout: 200_000 }).toBeGreaterThan(0)
 })
 
 test('WATCH12 the office, the monitor, doctor and state members all name a node that hangs', async () => {

@@ -1,12 +1,18 @@
 /** The emulator of `martillo cluster`, as a queue and as S3, for tests and benchmarks. */
-import { startLocalQueue } from '../../cmd/cluster/local-queue.ts'
+import { type LocalQueueEndpoint, localQueueUrl, startLocalQueue } from '../../cmd/cluster/local-queue.ts'
 
-export {
-  type LocalQueueEndpoint,
-  localQueueUrl,
-  startLocalQueue,
-  variablesOf,
-} from '../../cmd/cluster/local-queue.ts'
+export { type LocalQueueEndpoint, localQueueUrl, startLocalQueue }
+
+/** Points a server or a notifier at the endpoint through the AWS SDK's own variables, which every release reads. */
+export function variablesOf(local: LocalQueueEndpoint): Readonly<Record<string, string>> {
+  return {
+    SQS_QUEUE_URL: localQueueUrl(local, 'notification-events.fifo'),
+    AWS_ENDPOINT_URL_SQS: local.endpoint,
+    AWS_REGION: local.region,
+    AWS_ACCESS_KEY_ID: local.credentials.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: local.credentials.secretAccessKey,
+  }
+}
 
 export interface LocalS3 {
   /** The variables that point the SDK at it. */
