@@ -7,15 +7,26 @@
  * fills in missing checksums from the registry, and changes nothing else.
  *
  * It prints the packages that the registry lacks. docs/internals/dependencies.md must list them, which
- * lock.test.ts checks.
+ * lock.test.ts checks. It refuses a lock file that somebody else's next release would break (lock-ranges.mjs).
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { findMovingDependencies } from './lock-ranges.mjs'
 
 const path = fileURLToPath(new URL('../package-lock.json', import.meta.url))
 const lock = JSON.parse(readFileSync(path, 'utf8'))
 const { packages } = lock
+
+const { overrides } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
+const moving = findMovingDependencies(lock, overrides)
+if (moving.length > 0) {
+  for (const sentence of moving) console.error(`lock: ${sentence}`)
+  console.error(
+    'lock: give each a version under "overrides" in package.json, run `npm install`, and try again.',
+  )
+  process.exit(1)
+}
 
 const systems = ['android', 'darwin', 'freebsd', 'linux', 'openharmony', 'win32']
 const processors = ['arm64', 'x64', 'arm', 'ia32', 'ppc64', 'riscv64', 's390x']

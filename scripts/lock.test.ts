@@ -1,9 +1,13 @@
-/** Every package in the lock file has a checksum, except those listed in docs/internals/dependencies.md. */
+/**
+ * The lock file decides what is installed: no dependency can move, and every package has a checksum, except those listed in
+ * docs/internals/dependencies.md.
+ */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import manifest from '../package.json' with { type: 'json' }
 import { outside } from '../vite.server.config.ts'
+import { findMovingDependencies } from './lock-ranges.mjs'
 
 interface Entry {
   readonly name?: string
@@ -20,6 +24,30 @@ const page = read('docs/internals/dependencies.md')
 const locked = Object.entries(packages).filter(([place, { link }]) => place !== '' && link !== true)
 const nameOf = (place: string, { name }: Entry): string =>
   name ?? place.slice(place.lastIndexOf('node_modules/') + 'node_modules/'.length)
+
+test('no new release of another package can break the lock file', () => {
+  expect(findMovingDependencies({ packages }, manifest.overrides)).toEqual([])
+})
+
+test('tags, git and URL dependencies are refused unless an override gives them a version', () => {
+  const lockWith = (spec: string) => ({ packages: { 'node_modules/a': { dependencies: { b: spec } } } })
+  for (const spec of [
+    'latest',
+    'npm:@c/d@next',
+    'npm:c',
+    'github:c/d',
+    'c/d#main',
+    'https://example.org/b.tgz',
+  ]) {
+    expect(findMovingDependencies(lockWith(spec)), spec).toEqual([expect.stringContaining(`b as "${spec}"`)])
+    expect(findMovingDependencies(lockWith(spec), { b: 'latest' }), spec).toHaveLength(1)
+    expect(findMovingDependencies(lockWith(spec), { b: '1.0.0' }), spec).toEqual([])
+    expect(findMovingDependencies(lockWith(spec), { a: { b: '1.0.0' } }), spec).toEqual([])
+    expect(findMovingDependencies(lockWith(spec), { other: { b: '1.0.0' } }), spec).toHaveLength(1)
+  }
+  for (const spec of ['1.0.0', '^1 || >=2.1', '*', '', 'npm:@c/d@^1.0.0'])
+    expect(findMovingDependencies(lockWith(spec)), spec).toEqual([])
+})
 
 test('every locked package has a checksum, or is listed as one without', () => {
   expect(locked.length).toBeGreaterThan(300)
