@@ -11,9 +11,7 @@ COPY package.json package-lock.json ./
 # Without scripts: `prepare` builds, and the sources are not here yet.
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-# `npm sbom` needs a complete install, build tools included, so it runs in this stage. It omits nothing, because the
-# packages that are bundled into dist/ are development dependencies.
-RUN npm run --silent build && npm sbom --sbom-format=cyclonedx > sbom.cdx.json
+RUN npm run --silent build
 
 FROM ${BASE} AS dependencies
 WORKDIR /app
@@ -24,10 +22,11 @@ RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
 
 FROM ${BASE} AS queue
 WORKDIR /app
-COPY package.json package.json
-RUN version=$(node -p "require('./package.json').devDependencies.fauxqs") \
- && rm package.json \
- && npm install --ignore-scripts --no-audit --no-fund "fauxqs@$version"
+COPY package.json package-lock.json ./
+# A manifest with one dependency makes `npm ci` install only that part of the lock file.
+RUN manifest=$(node -p "JSON.stringify({ dependencies: { fauxqs: require('./package.json').devDependencies.fauxqs } })") \
+ && echo "$manifest" > package.json \
+ && npm ci --ignore-scripts --no-audit --no-fund
 ENV FAUXQS_LOGGER=false
 USER 1000:1000
 EXPOSE 4566
@@ -48,7 +47,7 @@ RUN rm -rf /usr/local/lib/node_modules /usr/local/include /opt/yarn-* \
  && ln -s /app/dist/main.js /usr/local/bin/martillo \
  && mkdir /data /pictures && chown 1000:1000 /data /pictures
 COPY --from=dependencies /app /app
-COPY --from=build /app/sbom.cdx.json /app/sbom.cdx.json
+COPY --from=build /app/dist/sbom.cdx.json /app/sbom.cdx.json
 COPY --from=build /app/dist /app/dist
 ENV NODE_ENV=production \
     MARTILLO_HOST=0.0.0.0 \

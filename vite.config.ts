@@ -29,7 +29,7 @@ export default defineConfig({
     emptyOutDir: true,
     target: ['ios15', 'safari15', 'chrome100', 'firefox100'],
     assetsInlineLimit: 0,
-    license: true,
+    license: { fileName: 'packages.json' },
     // In kB. The API reference and the video player are large, and load on demand. `web:size` guards a bidder's first load.
     chunkSizeWarningLimit: 2_000,
     modulePreload: { polyfill: false },

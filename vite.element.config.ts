@@ -12,6 +12,7 @@ export default defineConfig({
     emptyOutDir: false,
     target: ['ios15', 'safari15', 'chrome100', 'firefox100'],
     modulePreload: false,
+    license: { fileName: 'packages.json' },
     rolldownOptions: {
       input: 'clients/web/element/index.tsx',
       preserveEntrySignatures: 'strict',

@@ -36,7 +36,7 @@ export default defineConfig({
     // The oldest supported Node.js.
     target: 'node20.19',
     minify: false,
-    license: true,
+    license: { fileName: 'packages.json' },
     sourcemap: true,
     rolldownOptions: {
       input: { main: 'cmd/main.ts', 'pdf-worker': 'lib/pdf/worker.ts' },

@@ -21,10 +21,14 @@ import {
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
+import { formatLicences, formatSbom } from './shipped-packages.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const staging = mkdtempSync(join(root, '.dist-'))
 
+const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
+
+/** Returns the packages that it bundled, which each Vite config writes to packages.json. */
 function build(title, config, outDir) {
   const started = Date.now()
   const vite = join(root, 'node_modules/vite/bin/vite.js')
@@ -37,6 +41,10 @@ function build(title, config, outDir) {
     process.exit(1)
   }
   console.error(`build: ${title} (${Date.now() - started} ms)`)
+  const report = join(outDir, 'packages.json')
+  const packages = readJson(report)
+  rmSync(report)
+  return packages
 }
 
 const compressible = new Set(['.html', '.js', '.css', '.json', '.webmanifest', '.svg', '.txt'])
@@ -60,20 +68,22 @@ function copyFonts(folder) {
     copyFileSync(join(fontPackage, 'ttf', name), join(folder, name))
 }
 
-/** Moves the licences of the packages that each build bundled into one file, and adds the licence of the fonts. */
-function joinLicences(outDirs) {
-  const texts = outDirs.map((outDir) => readFileSync(join(outDir, '.vite/license.md'), 'utf8'))
-  texts.push(`## dejavu-fonts-ttf\n\n${readFileSync(join(fontPackage, 'LICENSE'), 'utf8')}`)
-  writeFileSync(join(staging, 'LICENSE-packages.md'), texts.join('\n'))
-  for (const outDir of outDirs) rmSync(join(outDir, '.vite'), { recursive: true })
+/** Returns the font package in the form in which Vite reports a bundled package. */
+function describeFonts() {
+  const { name, version } = readJson(join(fontPackage, 'package.json'))
+  return { name, version, text: readFileSync(join(fontPackage, 'LICENSE'), 'utf8') }
 }
 
 const web = join(staging, 'web')
-build('server and command line', 'vite.server.config.ts', staging)
-build('web page', 'vite.config.ts', web)
-build('auction for other pages', 'vite.element.config.ts', web)
+const bundled = [
+  ...build('server and command line', 'vite.server.config.ts', staging),
+  ...build('web page', 'vite.config.ts', web),
+  ...build('auction for other pages', 'vite.element.config.ts', web),
+  describeFonts(),
+]
 copyFonts(join(staging, 'fonts'))
-joinLicences([staging, web])
+writeFileSync(join(staging, 'LICENSE-packages.md'), formatLicences(bundled))
+writeFileSync(join(staging, 'sbom.cdx.json'), formatSbom(bundled, readJson(join(root, 'package-lock.json'))))
 compress(web)
 chmodSync(join(staging, 'main.js'), 0o755)
 // A temporary folder is private to its owner, but other users must be able to run an installed build.

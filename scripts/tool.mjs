@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 
 /** The command and the description of each tool. npm puts node_modules/.bin on the PATH. */
 const tools = {
+  audit: ['tsx scripts/audit.ts', 'run npm audit on the packages that ship, bundled ones included'],
   'aws:check': ['tsx scripts/aws-check.ts', 'apply the AWS module to moto, and run Martillo on it'],
   'bench:report': ['tsx bench/performance/main.ts', 'regenerate the performance page from bench/results'],
   'client:package': ['tsx scripts/client-package.ts', 'pack the JavaScript client as martillo-client'],
@@ -18,7 +19,7 @@ const tools = {
   format: ['biome check --write .', 'format the code and apply safe lint fixes'],
   'interface:fuzz': ['tsx scripts/interface-fuzz.ts', 'check the HTTP API against its OpenAPI document'],
   jmeter: ['tsx scripts/jmeter.ts', 'run the JMeter plan against a local cluster'],
-  lock: ['node scripts/complete-lock.mjs', 'complete package-lock.json after npm install'],
+  lock: ['node scripts/complete-lock.mjs', 'check and complete package-lock.json after npm install'],
   'pulsar:fetch': [
     'mvn --batch-mode --quiet --file tests/support/pulsar/pom.xml --global-settings tests/support/pulsar/settings.xml -DoutputDirectory=../../../node_modules/.cache/pulsar org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies',
     'download the Pulsar broker for tests (needs Maven, and Java 17 or later)',

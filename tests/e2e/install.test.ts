@@ -21,6 +21,7 @@ test('the tarball holds the build and no sources, tests or source maps', async (
       'dist/web/index.html',
       'dist/fonts/DejaVuSans.ttf',
       'dist/LICENSE-packages.md',
+      'dist/sbom.cdx.json',
     ]),
   )
   const others = packedFiles.filter((path) => !/^(dist|node_modules\/commander)\//.test(path))
