@@ -32,6 +32,7 @@ import {
   type HttpRequest,
   type KeptHeader,
   ListenError,
+  streamIdleMs,
   type UpgradeDecision,
 } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
@@ -40,8 +41,6 @@ import type { TlsPair } from './tls-files.ts'
 const headTimeoutMs = 10_000
 /** How long a client that closes may take to end its connection. */
 const closeTimeoutMs = 2000
-/** A streamed response that makes no progress for this long is dropped. */
-const streamIdleMs = 120_000
 /** How long a connection may stay open after its final response. */
 const lingerMs = 2000
 /** The most pipelined requests that may wait on a connection. A client that sends more is disconnected. */

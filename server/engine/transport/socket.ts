@@ -93,6 +93,9 @@ export interface HttpAnswer {
   readonly isLast?: boolean
 }
 
+/** A streamed response whose client makes no room for this long is dropped. */
+export const streamIdleMs = 120_000
+
 export type BodyRead =
   | { readonly ok: true; readonly bytes: Uint8Array }
   /** `aborted`: the client is gone; no answer can be sent. */

@@ -1,9 +1,13 @@
 import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { hasUws } from '../../../tests/support/carriers.ts'
 import { edgeBench, type OpenEdge, ok, raw } from '../../testing/edge-bench.ts'
+import { eventually } from '../../testing/test-server.ts'
 import { carrierContract } from './carrier-contract.ts'
 import { fuzzContract } from './fuzz-contract.ts'
+import { streamIdleMs } from './socket.ts'
 import { socketContract } from './socket-contract.ts'
 import { EdgeUnavailableError, loadNative, nativeCandidates, openNativeEdge } from './uws.ts'
 
@@ -29,16 +33,16 @@ describe('the native module', () => {
     expect(tried).toEqual(['uws-node22', 'uws-node20'])
   })
 
-  test('EDGE1 the build of this Node loads', async () => {
+  test.runIf(hasUws)('EDGE1 the build of this Node loads', async () => {
     expect(await loadNative()).toHaveProperty('App')
   })
 })
 
-describe('HTTP', () => carrierContract(openUws))
-describe('WebSockets', () => socketContract(openUws))
-describe('the fuzz', () => fuzzContract(openUws))
+describe.runIf(hasUws)('HTTP', () => carrierContract(openUws))
+describe.runIf(hasUws)('WebSockets', () => socketContract(openUws))
+describe.runIf(hasUws)('the fuzz', () => fuzzContract(openUws))
 
-describe('what uWebSockets.js does not do', () => {
+describe.runIf(hasUws)('what uWebSockets.js does not do', () => {
   const open = edgeBench(openUws)
 
   test('EDGE14 HTTP/1.0 and absolute-form targets are refused with 505 in HTML, and the next client is served', async () => {
@@ -55,7 +59,7 @@ describe('what uWebSockets.js does not do', () => {
   })
 })
 
-describe('long responses', () => {
+describe.runIf(hasUws)('long responses', () => {
   const open = edgeBench(openUws)
 
   test("a stream outlasts uWebSockets.js's own timeout of 10 s, with and without backpressure before the pause", async () => {
@@ -70,5 +74,32 @@ describe('long responses', () => {
       return (await (await fetch(url)).arrayBuffer()).byteLength
     })
     expect(await Promise.all(sizes)).toEqual([16_385, 16_384_001])
+  })
+
+  /** Starts a download that is larger than the sockets' buffers, and returns once the server waits for the client. */
+  async function startStalledDownload(options = {}) {
+    const stream = Readable.from(Array(1_000).fill(Buffer.alloc(65_536)), { objectMode: false })
+    const { url } = await open({ http: async () => ({ ...ok, stream }) }, options)
+    const response = await fetch(url)
+    await eventually(() => stream.isPaused())
+    return { response, stream }
+  }
+
+  test('EDGE23 a client that makes no room for longer than that timeout still gets everything', async () => {
+    const { response } = await startStalledDownload()
+    await sleep(18_000)
+    expect((await response.arrayBuffer()).byteLength).toBe(65_536_000)
+  })
+
+  test('EDGE23 a client that makes no room for two minutes is dropped', async () => {
+    const clock = new ManualClock()
+    const { response, stream } = await startStalledDownload({ clock })
+    clock.advance(streamIdleMs - 5_000)
+    expect(stream.destroyed).toBe(false)
+    await eventually(() => {
+      clock.advance(streamIdleMs)
+      return stream.destroyed
+    })
+    await expect(response.arrayBuffer()).rejects.toThrow()
   })
 })

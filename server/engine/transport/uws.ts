@@ -15,7 +15,7 @@
  * Source: docs/reference/spec.md EDGE; the documentation of uWebSockets.js.
  */
 import { STATUS_CODES } from 'node:http'
-import type { Readable } from 'node:stream'
+import { createRequire } from 'node:module'
 import type {
   HttpRequest as NativeRequest,
   HttpResponse as NativeResponse,
@@ -43,6 +43,7 @@ import type {
 } from './socket.ts'
 import { keptHeaders, ListenError } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
+import { sendStream } from './uws-stream.ts'
 
 /** The typings lack the form of `listen` with a host and options. */
 type NativeApp = Omit<TemplatedApp, 'listen'> & {
@@ -72,10 +73,13 @@ export function nativeCandidates(nodeMajor: number): readonly ('uws-node20' | 'u
   return nodeMajor < 24 ? ['uws-node20'] : ['uws-node22']
 }
 
+/** With `import`, Node 20 would also report a failure as an unhandled rejection, even if the caller handles it. */
+const requirePackage = async (alias: string): Promise<unknown> => createRequire(import.meta.url)(alias)
+
 /** Loads the version that runs here. Rejects with `EdgeUnavailableError`, which names the remedy. */
 export async function loadNative(
   nodeVersion: string = process.versions.node,
-  load: (alias: string) => Promise<unknown> = (alias) => import(alias),
+  load: (alias: string) => Promise<unknown> = requirePackage,
 ): Promise<Native> {
   const reasons: string[] = []
   // The library reads this when it is loaded; its default is 4 KiB.
@@ -332,7 +336,7 @@ class NativeExchange<SocketSession> implements HttpExchange {
     this.take((response) => {
       response.writeStatus(line)
       for (const [name, value] of Object.entries(headers)) response.writeHeader(name, value)
-      if (stream !== undefined) return sendStream(response, stream)
+      if (stream !== undefined) return sendStream(response, stream, this.#clock)
       // With any argument `endWithoutBody` leaves its request without an end, and the next one ends the connection.
       const isHead = this.request.method === 'HEAD'
       if (isHead && !isBare) response.writeHeader('Content-Length', String(length))
@@ -364,37 +368,6 @@ function sendAsRead(response: NativeResponse, body: string | Uint8Array, length:
   if (isDone) return
   const bytes = typeof body === 'string' ? Buffer.from(body) : body
   response.onWritable((offset) => response.tryEnd(bytes.subarray(offset - from), length)[0])
-}
-
-/** Sends a chunked response. uWebSockets.js buffers what the client has not read, so the stream pauses until it has. */
-function sendStream(response: NativeResponse, stream: Readable): void {
-  let isOpen = true
-  const finish = (end: () => void): void => {
-    if (!isOpen) return
-    isOpen = false
-    end()
-  }
-  // Pausing the input turns off the 10 s timeout, which writes do not renew. A client that stops reading still times out.
-  response.pause()
-  response.onAborted(() => finish(() => stream.destroy()))
-  response.onWritable(() => {
-    stream.resume()
-    return true
-  })
-  stream
-    .on('data', (chunk: Uint8Array) => {
-      if (isOpen) response.cork(() => response.write(chunk) || stream.pause())
-    })
-    .on('end', () =>
-      finish(() =>
-        response.cork(() => {
-          response.resume()
-          response.end()
-        }),
-      ),
-    )
-    .on('error', () => undefined)
-    .on('close', () => finish(() => response.close()))
 }
 
 /** Requests per address that are served in one event-loop iteration. Further GET and HEAD requests wait. */
