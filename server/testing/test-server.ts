@@ -24,8 +24,8 @@ import { answerFault } from './answer-check.ts'
 import { MemoryCluster } from './memory-cluster.ts'
 import { StandingClock } from './standing-clock.ts'
 
-/** The project `node-carrier` in vitest.config.ts runs the same tests on the other transport. */
-export const carrierOfTests = process.env['MARTILLO_TEST_CARRIER'] ?? 'uws'
+/** The server chooses, as in production. The project `node-carrier` in vitest.config.ts repeats tests on Node's transport. */
+export const carrierOfTests = process.env['MARTILLO_TEST_CARRIER'] ?? 'auto'
 
 /** A disk that always has 100 GiB free. */
 export const readAmpleFreeBytes: ReadFreeBytes = () => 100 * 2 ** 30

@@ -5,6 +5,7 @@
  * Only ports, addresses and file paths are substituted, and each must occur in the text. A proxy that is not
  * installed is skipped with a message; CI requires nginx and HAProxy.
  */
+
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
@@ -18,6 +19,7 @@ import { systemClock } from '../../lib/runtime/clock.ts'
 import { TestAuthority } from '../../lib/wire/testing/tls.ts'
 import { tokenLengthMax } from '../../protocol/limits.ts'
 import { openSession } from '../support/bidder.ts'
+import { carriers, hasUws } from '../support/carriers.ts'
 import {
   collect,
   freePort,
@@ -323,7 +325,7 @@ for (const proxy of proxies) {
   describe(proxy.name, () => {
     const it = test.runIf(proxy.isHere)
 
-    for (const carrier of ['uws', 'node']) {
+    for (const carrier of carriers) {
       it(`PROXY1 pages, sockets, preflights and the longest tokens pass, at the root and under a path (${carrier})`, async () => {
         const { url, house, folder } = await behind((place) => proxy.command(place), carrier)
         for (const base of [url, `${url}/sales`]) {
@@ -361,7 +363,7 @@ for (const proxy of proxies) {
     }
 
     it('PROXY3 a drain reaches the sockets behind it, and they come back with the house', async () => {
-      const scene = await behind((place) => proxy.command(place), 'uws', { MARTILLO_DRAIN_GRACE_MS: '500' })
+      const scene = await behind((place) => proxy.command(place), 'auto', { MARTILLO_DRAIN_GRACE_MS: '500' })
       const operator = http(scene.url, scene.house.operatorToken())
       const { id } = await operator.createAuction({
         title: 'A',
@@ -403,7 +405,7 @@ describe('HAProxy and health', () => {
     return `${cell('status')} ${cell('check_status')} ${cell('check_code')}`
   }
 
-  for (const carrier of ['uws', 'node'])
+  for (const carrier of carriers)
     it(`PROXY4 its check on the page finds the house, and one that drains (${carrier})`, async () => {
       const { folder, house } = await behind((place) => haproxyCommand(place), carrier, {
         MARTILLO_DRAIN_GRACE_MS: '120000',
@@ -426,6 +428,7 @@ describe('HAProxy and health', () => {
     ] as const
     const node = await behind((place) => haproxyCommand(place, byDefault), 'node')
     await until('the server is up', async () => (await standing(node.folder)) === 'UP L7OK 204')
+    if (!hasUws) return
     const uws = await behind((place) => haproxyCommand(place, byDefault), 'uws')
     await until('the server is down', async () => (await standing(uws.folder)) === 'DOWN L7STS 505')
   })
@@ -434,7 +437,7 @@ describe('HAProxy and health', () => {
 test.runIf(proxies[0]?.isHere === true && chromiumPath !== undefined)(
   'CLIENT40 a person buys at a page under a path, behind nginx',
   async () => {
-    const { url, house } = await behind((place) => (proxies[0] as Proxy).command(place), 'uws')
+    const { url, house } = await behind((place) => (proxies[0] as Proxy).command(place), 'auto')
     const operator = http(url, house.operatorToken())
     const { id } = await operator.createAuction({
       title: 'A sextant',
@@ -473,7 +476,7 @@ test('TLS1 a house with a certificate of its own serves the command line, sessio
   const { cert, key, ca } = authority.issue({ hosts: ['localhost'], addresses: ['127.0.0.1'] })
   for (const [name, text] of Object.entries({ cert, key, ca }))
     writeFileSync(join(folder, `${name}.pem`), text)
-  for (const carrier of ['uws', 'node']) {
+  for (const carrier of carriers) {
     const house = await startHouse({
       dataDir: join(folder, carrier),
       env: {

@@ -1,9 +1,10 @@
 import { afterEach, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
+import { hasUws } from '../../../tests/support/carriers.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 import { type CarrierChoice, openEdge } from './open-edge.ts'
 import type { Edge, EdgeHandlers, EdgeOptions } from './socket.ts'
-import { EdgeUnavailableError, loadNative } from './uws.ts'
+import { EdgeUnavailableError } from './uws.ts'
 
 const options: EdgeOptions = {
   host: '127.0.0.1',
@@ -47,7 +48,7 @@ test('EDGE1 where uWebSockets.js does not load the other carrier is taken, with 
   ])
 })
 
-test('EDGE1 where it loads it is taken, without a warning', async () => {
+test.runIf(hasUws)('EDGE1 where it loads it is taken, without a warning', async () => {
   const warnings: unknown[] = []
   edge = await openEdge({ carrier: 'auto', warn: (cost) => warnings.push(cost) }, options, handlers)
   expect(edge.carrier).toBe('uws')
@@ -79,8 +80,11 @@ test('EDGE1 a server says in one line of its log that the slower carrier is take
   expect(JSON.parse(warnings[0] as string)).toMatchObject({ level: 'warn', reason: 'it is set' })
   expect(house.logLines.find((line) => line.includes('server_listening'))).toContain('"carrier":"node"')
   await house.close()
+})
+
+test.runIf(hasUws)('EDGE1 a server on uWebSockets.js logs no such line', async () => {
   const fast = await TestHouse.open({ settings: { carrier: 'auto' } })
   expect(fast.logLines.filter((line) => line.includes('slow_carrier'))).toEqual([])
-  expect(await loadNative()).toHaveProperty('App')
+  expect(fast.logLines.find((line) => line.includes('server_listening'))).toContain('"carrier":"uws"')
   await fast.close()
 })

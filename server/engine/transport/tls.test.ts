@@ -9,6 +9,7 @@ import { type TLSSocket, connect as tlsConnect } from 'node:tls'
 import { afterEach, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { TestAuthority } from '../../../lib/wire/testing/tls.ts'
+import { carriers } from '../../../tests/support/carriers.ts'
 import { edgeBench, type OpenEdge, ok } from '../../testing/edge-bench.ts'
 import { eventually, TestHouse } from '../../testing/test-server.ts'
 import { openNodeEdge } from './node.ts'
@@ -72,14 +73,14 @@ function socketTo(port: number): {
   return { ws, received, isOpen: new Promise((resolve) => ws.on('open', resolve)) }
 }
 
-const carriers: Readonly<Record<string, OpenEdge>> = {
+const openers: Readonly<Record<'uws' | 'node', OpenEdge>> = {
   uws: async (options, handlers) => openNativeEdge(await loadNative(), options, handlers),
   node: openNodeEdge,
 }
 
-for (const [name, openEdge] of Object.entries(carriers))
+for (const name of carriers)
   describe(name, () => {
-    const open = edgeBench(openEdge)
+    const open = edgeBench(openers[name])
 
     test('TLS1 pages and sockets over TLS; a client without it gets nothing and harms nobody', async () => {
       const { files } = certificate()
@@ -202,7 +203,7 @@ describe('a server', () => {
     serverTlsKey: files.keyFile,
   })
 
-  for (const carrier of ['uws', 'node'])
+  for (const carrier of carriers)
     test(`TLS2 follows its files, and serves on when they cannot be served (${carrier})`, async () => {
       const { files, write } = certificate()
       const house = await TestHouse.open({ settings: { ...settingsOf(files), host: '0.0.0.0', carrier } })

@@ -4,6 +4,7 @@
  * Expected: a client behind a trusted proxy has exactly one rate limit of its own, however its address is
  * written. A client with a whole network cannot use up the shared limits. Source: spec RATE16, RATE17.
  */
+import { carriers } from '../../support/carriers.ts'
 import type { Attack } from '../attack.ts'
 
 const spellings: Readonly<Record<string, (at: number) => string>> = {
@@ -17,7 +18,7 @@ export const attack: Attack = {
   point: 22,
   title: 'ports and brackets in X-Forwarded-For',
   async run(scene) {
-    for (const carrier of ['uws', 'node']) {
+    for (const carrier of carriers) {
       const house = await scene.house({
         env: {
           MARTILLO_SERVER_CARRIER: carrier,

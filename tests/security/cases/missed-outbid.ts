@@ -5,9 +5,11 @@
  * Expected: `resumed` gives the bidder's current standing, and each missed private frame reaches the client
  * once. Source: spec SESSION13, CLIENT22.
  */
+
 import type { Session, Socket, SocketHandlers, Transport } from '../../../clients/core/index.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { houseHttp, openSession, transport } from '../../support/bidder.ts'
+import { carriers } from '../../support/carriers.ts'
 import { TestCluster } from '../../support/cluster.ts'
 import { until } from '../../support/processes.ts'
 import type { Station } from '../../support/station.ts'
@@ -128,8 +130,7 @@ export const attack: Attack = {
   point: 20,
   title: 'outbid while away: the standing and the private frames come with the resume',
   async run(scene) {
-    await onCarrier(scene, 'uws')
-    await onCarrier(scene, 'node')
+    for (const carrier of carriers) await onCarrier(scene, carrier)
     await afterKill(scene)
   },
 }

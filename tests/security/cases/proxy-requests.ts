@@ -5,6 +5,7 @@
  * on the third, as docs/operating/running-behind-a-proxy.md says. No request takes effect without a response. Source: spec
  * EDGE14, EDGE22.
  */
+import { carriers } from '../../support/carriers.ts'
 import { call } from '../../support/processes.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import type { Attack } from '../attack.ts'
@@ -25,7 +26,7 @@ export const attack: Attack = {
   point: 15,
   title: 'HTTP/1.0, absolute-form targets and pipelined requests',
   async run(scene) {
-    for (const carrier of ['uws', 'node'] as const) {
+    for (const carrier of carriers) {
       const house = await scene.house({ env: { MARTILLO_SERVER_CARRIER: carrier } })
       for (const [name, text] of Object.entries(requests)) {
         const client = await RawClient.open(house.url)

@@ -4,6 +4,7 @@
  * Expected: several X-Forwarded-For lines form one list, read from the right. Nothing after an ambiguously
  * framed request is read as a request. The longest token fits. Source: spec EDGE9, EDGE16, RATE16.
  */
+import { carriers } from '../../support/carriers.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import type { Attack } from '../attack.ts'
 
@@ -30,7 +31,7 @@ export const attack: Attack = {
   point: 10,
   title: 'two lengths, two X-Forwarded-For, long tokens',
   async run(scene) {
-    for (const carrier of ['uws', 'node']) {
+    for (const carrier of carriers) {
       const house = await scene.house({
         env: {
           MARTILLO_SERVER_CARRIER: carrier,

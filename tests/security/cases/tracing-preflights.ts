@@ -4,6 +4,7 @@
  * Expected: responses without a body have no length header, and every requested header is allowed. Source:
  * spec EDGE10, HTTP17.
  */
+import { carriers } from '../../support/carriers.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import type { Attack } from '../attack.ts'
 
@@ -11,7 +12,7 @@ export const attack: Attack = {
   point: 14,
   title: 'preflights with request headers of a page',
   async run(scene) {
-    for (const carrier of ['uws', 'node']) {
+    for (const carrier of carriers) {
       const house = await scene.house({ env: { MARTILLO_SERVER_CARRIER: carrier } })
       const client = await RawClient.open(house.url)
       scene.onEnd(() => client.destroy())
