@@ -4,30 +4,13 @@
  *
  * Source: docs/reference/spec.md CONFIG1 to CONFIG7.
  */
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { parse } from 'yaml'
+import { parseCompose, composeText as text } from './containers/compose.ts'
 import type { K8sObject, Workload } from './k8s/objects.ts'
 import { processesOf, settingFaults } from './k8s/settings.ts'
 
-interface Service {
-  readonly image?: string
-  readonly command?: readonly string[]
-  readonly environment?: Readonly<Record<string, string | number>>
-  readonly volumes?: readonly string[]
-}
-
-const text = readFileSync(new URL('../compose.yaml', import.meta.url), 'utf8')
-
-function parseServices(compose: string, shell: NodeJS.ProcessEnv): Readonly<Record<string, Service>> {
-  const filled = compose.replace(/\$\{(\w+):-([^}]*)\}/g, (_, name: string, otherwise: string) =>
-    JSON.stringify(shell[name] ?? otherwise),
-  )
-  return (parse(filled, { merge: true }) as { services: Readonly<Record<string, Service>> }).services
-}
-
 function faultsIn(compose: string, shell: NodeJS.ProcessEnv = {}): Promise<readonly string[]> {
-  const services = parseServices(compose, shell)
+  const services = parseCompose(compose, shell).services
   const names = Object.keys(services)
   // Presents each service's variables as a ConfigMap, so that the Kubernetes checks can read them.
   const objects = Object.entries(services).map(([name, { environment = {} }]): K8sObject => {
@@ -79,6 +62,11 @@ test('CONFIG1: every service of compose.yaml has the settings that its role need
   )
 })
 
+test('every service of compose.yaml is restarted when it exits', () => {
+  for (const [name, { restart }] of Object.entries(parseCompose(text, {}).services))
+    expect(restart, name).toBe('unless-stopped')
+})
+
 test('every after-sale service of compose.yaml has a database that is created', async () => {
   const used = [...text.matchAll(/_DATABASE_URL: .*@postgres:5432\/(\w+)/g)].map(([, name]) => name)
   const created = [...text.matchAll(/CREATE DATABASE (\w+);/g)].map(([, name]) => name)
@@ -101,7 +89,7 @@ test('compose.yaml passes the public URL, mail and Stripe to the services that u
     MARTILLO_MAIL_FROM: 'bids@example.org',
     MARTILLO_STRIPE_KEY: 'sk_test_1',
   }
-  const services = Object.entries(parseServices(text, shell))
+  const services = Object.entries(parseCompose(text, shell).services)
   const listUsers = (name: keyof typeof shell): string[] =>
     services.flatMap(([service, { environment }]) => (environment?.[name] === shell[name] ? service : []))
   const servers = ['house', 'server-1', 'server-2']
@@ -112,7 +100,7 @@ test('compose.yaml passes the public URL, mail and Stripe to the services that u
 })
 
 test("the cluster's servers share their pictures, and state nodes accept the names that backups use", () => {
-  const services = parseServices(text, {})
+  const services = parseCompose(text, {}).services
   for (const { environment = {}, volumes } of [services['server-1'] ?? {}, services['server-2'] ?? {}]) {
     expect(volumes).toContain(`pictures:${environment['MARTILLO_PICTURES']}`)
     for (const url of String(environment['MARTILLO_BACKUP_NODES']).split(',')) {

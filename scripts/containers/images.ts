@@ -18,11 +18,11 @@ export const standInBase = 'localhost/martillo-base:trixie-node24'
 const certificates = '/etc/ssl/certs/ca-certificates.crt'
 
 /** Takes some minutes. It needs root, debootstrap, and the registries of Debian and npm. */
-async function makeBase(): Promise<void> {
+async function makeBase(env: NodeJS.ProcessEnv): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'martillo-base-'))
   const system = join(folder, 'system')
   const run = (command: string, ...args: readonly string[]): void => {
-    execFileSync(command, args, { stdio: ['ignore', 'ignore', 'inherit'] })
+    execFileSync(command, args, { env, stdio: ['ignore', 'ignore', 'inherit'] })
   }
   /** Unpacks an npm package, whose archive holds a folder named `package`. */
   const unpack = (name: string, to: string): void => {
@@ -53,6 +53,18 @@ async function makeBase(): Promise<void> {
   }
 }
 
+/** Returns the name of the stand-in base image, which is made first if podman does not have it. `env` is for npm. */
+export async function prepareStandInBase(env: NodeJS.ProcessEnv = process.env): Promise<string> {
+  if ((await tryPodman('image', 'exists', standInBase)).code !== 0) await makeBase(env)
+  return standInBase
+}
+
+/** Builds the Dockerfile, unchanged, on `base`. */
+export async function buildImage(tag: string, base: string, ...options: readonly string[]): Promise<void> {
+  const how = ['--isolation', 'chroot', ...limits, '--build-arg', `BASE=${base}`]
+  await podman('build', ...how, ...options, '--tag', tag, root)
+}
+
 export interface Images {
   /** Two builds of the same sources under different versions. */
   readonly first: string
@@ -65,15 +77,11 @@ export interface Images {
 
 /** `base` is an image that podman has or can pull. Default: the stand-in base image. */
 export async function buildImages(base: string | undefined, note: (text: string) => void): Promise<Images> {
-  if (base === undefined && (await tryPodman('image', 'exists', standInBase)).code !== 0) {
-    note(`making ${standInBase}`)
-    await makeBase()
-  }
-  const from = base ?? standInBase
+  if (base === undefined) note(`preparing ${standInBase}`)
+  const from = base ?? (await prepareStandInBase())
   const build = async (tag: string, ...more: readonly string[]): Promise<string> => {
     note(`building ${tag}`)
-    const how = ['--isolation', 'chroot', ...limits, '--build-arg', `BASE=${from}`]
-    await podman('build', ...how, ...more, '--tag', tag, root)
+    await buildImage(tag, from, ...more)
     return tag
   }
   const first = await build('localhost/martillo:drill-1', '--build-arg', 'VERSION=drill-1')

@@ -1,12 +1,12 @@
-/**
- * The container image builds the same program as a full checkout: .dockerignore excludes no source of the
- * build.
- */
+/** The container image: the Dockerfile builds, its image sells a lot, and .dockerignore excludes no source of the build. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
-import { builtMain, removeFolder, root, sourcesOf, temporaryFolder } from '../support/processes.ts'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { limits, podman, tryPodman } from '../../scripts/containers/podman.ts'
+import { sellToHighestBidder } from '../support/competing-bids.ts'
+import { canBuildImages, imageForTest } from '../support/images.ts'
+import { builtMain, freePort, removeFolder, root, sourcesOf, temporaryFolder } from '../support/processes.ts'
 
 const folder = temporaryFolder()
 afterAll(() => removeFolder(folder))
@@ -40,3 +40,40 @@ test('an image is built from the same sources as this build', () => {
   expect(status, stderr).toBe(0)
   expect(sourcesOf(join(folder, 'dist'))).toEqual(sourcesOf(dirname(builtMain())))
 })
+
+test.runIf(canBuildImages())(
+  'the image builds, takes competing bids on uWebSockets.js, names the winner and stops on SIGTERM',
+  { timeout: 1_800_000 },
+  async () => {
+    const image = await imageForTest('house')
+    const name = `martillo-image-${process.pid}`
+    const port = await freePort()
+    const url = `http://127.0.0.1:${port}`
+    onTestFinished(async () => void (await tryPodman('rm', '--force', '--time', '0', '--volumes', name)))
+    const options = [
+      '--name',
+      name,
+      '--volume',
+      '/data',
+      '--network',
+      'host',
+      '--env',
+      `MARTILLO_PORT=${port}`,
+    ]
+    await podman('run', '--detach', ...options, ...limits, image)
+    const readPage = async () => (await fetch(url)).text()
+    await expect.poll(readPage, { interval: 500, timeout: 240_000 }).toContain('<script')
+
+    await sellToHighestBidder(await podman('exec', name, 'cat', '/data/operator.token'), url)
+    expect(
+      await podman('exec', name, 'martillo', 'auction', 'list', '--status', 'sold', '--url', url),
+    ).toContain('A clock')
+    expect(await podman('exec', name, 'cat', '/app/sbom.cdx.json')).toContain('pkg:npm/nodemailer@')
+
+    await podman('stop', '--time', '120', name)
+    expect(await podman('inspect', '--format', '{{.State.ExitCode}}', name)).toBe('0')
+    const { stderr, stdout } = await tryPodman('logs', name)
+    expect(stdout + stderr).toContain('Martillo is open at')
+    expect(stdout + stderr).not.toContain('slow_carrier')
+  },
+)

@@ -1,9 +1,10 @@
 /** Packs the current build and installs it with npm, as a user would. */
 import { spawn } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
 import manifest from '../../package.json' with { type: 'json' }
+import { sellToHighestBidder } from './competing-bids.ts'
 import { builtMain, collect, hasTool, listening, root, succeeded } from './processes.ts'
 import { oncePerRun } from './run-folder.ts'
 
@@ -68,23 +69,19 @@ export const installGlobally = (): Promise<string> =>
     ),
   )
 
-async function sellLot(command: string, cwd: string) {
+async function sellLot(command: string, cwd: string): Promise<void> {
   const server = spawn(command, ['start', '--after-sale', '--json', '--port', '0'], { cwd, env: userEnv })
   const { exit } = collect(server)
   try {
     const { url } = await listening(server, exit.then(JSON.stringify))
     expect(await (await fetch(url)).text()).toContain('<script')
-    const martillo = async (...args: string[]) =>
-      JSON.parse(await runProgram(command, [...args, '--url', url, '--json'], cwd))
-    const { id } = await martillo('auction', 'create', '--title', 'A clock', '--opening', '10')
-    await martillo('bid', id, '12.50', '--exact')
-    await martillo('auction', 'close', id)
+    const operatorToken = readFileSync(join(cwd, 'data/operator.token'), 'utf8').trim()
+    const id = await sellToHighestBidder(operatorToken, url)
     await expect
       .poll(() => runProgram(command, ['after-sale', 'orders', '--url', url, '--json'], cwd), {
         interval: 1_000,
       })
       .toContain(id)
-    return await (await fetch(`${url}/auctions/${id}`)).json()
   } finally {
     server.kill()
     await exit
@@ -95,5 +92,5 @@ async function sellLot(command: string, cwd: string) {
 export async function expectWorkingCommand(command: string, folder: string): Promise<void> {
   const cwd = mkdtempSync(join(folder, 'my sale '))
   expect(await runProgram(command, ['--version'], cwd)).toBe(`${manifest.version}\n`)
-  expect(await sellLot(command, cwd)).toMatchObject({ status: 'sold', price: 1_250 })
+  await sellLot(command, cwd)
 }
