@@ -17,7 +17,7 @@ import {
   succeeded,
   temporaryFolder,
 } from '../support/processes.ts'
-import { lastRelease, unpackRelease } from '../support/releases.ts'
+import { currentBuild, lastRelease, unpackBuild, unpackRelease, withFeature } from '../support/releases.ts'
 import { hasStripeMock, startStripeMock } from '../support/stripe/stripe-mock.ts'
 
 const outside = await startOutsideServices()
@@ -189,7 +189,9 @@ test('an upgrade takes backups that the previous release can restore, and waits 
   const old = await houseForTest({ dataDir: data, main })
   await createLot(old.url, old.operatorToken())
   await old.stop()
-  const { url, operatorToken } = await houseForTest({ dataDir: data })
+  // This build may have no feature that the release lacks, so it gets one.
+  const next = unpackBuild(withFeature(currentBuild(), 'test_feature', 65_000), 'next', join(own, 'next'))
+  const { url, operatorToken } = await houseForTest({ dataDir: data, main: next })
   const backups = join(data, 'before-upgrade')
   async function verifyWithPrevious(): Promise<unknown> {
     const files = readdirSync(backups).map((name) => join(backups, name))
