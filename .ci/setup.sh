@@ -7,9 +7,11 @@ as_root=(env DEBIAN_FRONTEND=noninteractive)
 [ "$(id -u)" = 0 ] || as_root=(sudo "${as_root[@]}")
 
 need=()
-command -v chromium >/dev/null || command -v google-chrome >/dev/null || need+=(chromium)
-# Lighter than the whole browser. Only Debian has it.
-[ -x /usr/bin/chromium-headless-shell ] || ! grep -q '^ID=debian' /etc/os-release || need+=(chromium-headless-shell)
+if ! command -v google-chrome >/dev/null; then
+  command -v chromium >/dev/null || need+=(chromium)
+  # Lighter than the whole browser. Only Debian has it.
+  command -v chromium-headless-shell >/dev/null || ! grep -q '^ID=debian' /etc/os-release || need+=(chromium-headless-shell)
+fi
 # The pages use the device's font, and the tests lay them out in Android's.
 [ -d /usr/share/fonts/truetype/roboto ] || need+=(fonts-roboto-unhinted)
 command -v curl >/dev/null || need+=(curl)
@@ -24,6 +26,13 @@ command -v openssl >/dev/null || need+=(openssl)
 command -v pebble >/dev/null || need+=(pebble)
 command -v hledger >/dev/null || need+=(hledger)
 command -v pdftoppm >/dev/null || need+=(poppler-utils)
+command -v ps >/dev/null || need+=(procps)
+# For .ci/only-node.
+command -v bwrap >/dev/null || need+=(bubblewrap)
+# The image is built and run with podman, on a base that debootstrap assembles unless TEST_BASE_IMAGE names one.
+command -v podman >/dev/null || need+=(podman)
+command -v runc >/dev/null || need+=(runc)
+[ -x /usr/sbin/debootstrap ] || need+=(debootstrap)
 command -v stripe-mock >/dev/null || command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
 
 if [ "${1:-}" = peers ]; then
@@ -37,6 +46,11 @@ if [ "${1:-}" = peers ]; then
   command -v xvfb-run >/dev/null || need+=(xvfb xauth)
   command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
   export PATH=$PATH:/usr/local/go/bin
+  # The network between the services of compose.yaml, and the init process of its queue.
+  [ -x /usr/lib/podman/netavark ] || need+=(netavark)
+  [ -x /usr/lib/podman/aardvark-dns ] || need+=(aardvark-dns)
+  [ -x /usr/sbin/iptables ] || need+=(iptables)
+  command -v catatonit >/dev/null || need+=(catatonit)
   command -v mvn >/dev/null || need+=(maven)
   command -v g++ >/dev/null || need+=(g++)
   [ -f /usr/include/quickfix/Application.h ] || need+=(libquickfix-dev)

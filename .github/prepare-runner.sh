@@ -6,3 +6,5 @@ set -euo pipefail
 sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
 dirname "$(command -v stripe-mock)" >>"$GITHUB_PATH"
 echo "TEST_REQUIRE_TOOLS=$TEST_REQUIRE_TOOLS" >>"$GITHUB_ENV"
+# A runner can pull the image's real base.
+echo "TEST_BASE_IMAGE=$(sed -n 's/^ARG BASE=//p' Dockerfile)" >>"$GITHUB_ENV"

@@ -36,6 +36,7 @@ const peers = [
   'tests/browser/other-browsers.test.ts',
   'tests/chaos/after-sale-house.test.ts',
   'tests/chaos/linearizability/',
+  'tests/e2e/compose.test.ts',
   'tests/e2e/install-from-git.test.ts',
   'tests/e2e/order-services.test.ts',
   'tests/e2e/proxies.test.ts',
@@ -44,27 +45,33 @@ const peers = [
   'tests/e2e/sqs/foreign-endpoints.test.ts',
 ]
 
-/** Unit tests run in `npm test` unless they are listed here: simulations, fuzzers, and other slow files. */
-const slowUnit = [
-  'bench/',
-  'clients/conformance/',
-  'clients/fix/fix.test.ts',
-  'clients/reports/run.test.ts',
+/** The engine, whose unit tests are in `npm test`: what a bid passes through, from the client to the disk and out as a notification. */
+const engine = [
+  'clients/core/',
+  'lib/runtime/',
+  'lib/wire/',
+  'monitor/',
+  'protocol/',
+  'server/engine/',
+  'services/notifier/',
+  'state-cluster/',
+]
+
+/** Left to `npm run test:all`, although they are in those folders: the office's parts, fuzzers, and other slow files. */
+const notQuick = [
+  'clients/core/billing/',
+  'clients/core/catalogue/',
+  'clients/core/platforms/',
+  'clients/core/tables/',
   'lib/runtime/traces.test.ts',
-  'scripts/alerts.test.ts',
-  'scripts/client-package.test.ts',
-  'scripts/k8s-check.test.ts',
-  'scripts/matching.test.ts',
-  'scripts/monitoring.test.ts',
-  'scripts/raft.test.ts',
-  'server/office/people/sign-in/email-sign-in.test.ts',
-  'server/office/people/identity/devices.test.ts',
+  'server/engine/access/secrecy.test.ts',
+  'server/engine/catalogue/room.test.ts',
   'server/engine/dispatch/access-table.test.ts',
   'server/engine/dispatch/resent-writes.test.ts',
   'server/engine/limits/abuse.test.ts',
   'server/engine/transport/node.test.ts',
   'server/engine/transport/tls.test.ts',
-  'server/engine/transport/uws.test.ts',
+  'services/notifier/by-hand.test.ts',
   'services/notifier/notifier.test.ts',
   'state-cluster/link/client/',
   'state-cluster/machine/billing-fuzz.test.ts',
@@ -72,6 +79,8 @@ const slowUnit = [
   'state-cluster/machine/codec.test.ts',
   'state-cluster/machine/fuzz.test.ts',
   'state-cluster/machine/live-fuzz.test.ts',
+  'state-cluster/machine/office/',
+  'state-cluster/migration/',
   'state-cluster/node/',
   'state-cluster/raft/fuzz/',
   'state-cluster/replica/archive.test.ts',
@@ -83,17 +92,22 @@ const slowUnit = [
   'state-cluster/storage/data-file.test.ts',
   'state-cluster/storage/folder-lock.test.ts',
   'state-cluster/storage/journal.test.ts',
-  'tests/sim/',
 ]
 
-/** End-to-end tests run in `npm run test:all`, except for these, which pass once over each main path. */
-const quickEndToEnd = [
-  'tests/e2e/command.test.ts',
+/** These are in `npm test` too, and pass once over each main path: starting, bidding, failover, a sale, and its invoices. */
+const mainPaths = [
+  'server/office/billing/invoice-routes.test.ts',
+  'server/office/sales/sales.test.ts',
   'tests/e2e/cluster.test.ts',
-  'tests/e2e/demo.test.ts',
   'tests/e2e/examples.test.ts',
-  'tests/browser/order-page.test.ts',
+  'tests/e2e/first-start.test.ts',
 ]
+
+/**
+ * A file that can skip a test is never in `npm test`. CI runs that suite with nothing but Node, so the test would be skipped
+ * there, and run nowhere.
+ */
+const canSkip = /\.(runIf|skipIf|skip)\(/
 
 /**
  * Unit tests share worker processes, so that each module is imported once per worker instead of once per file. A file gets a
@@ -109,6 +123,7 @@ const longUnit = ['scripts/matching.test.ts', 'tests/sim/']
 /** These start first, in this order, so that no long file is left running alone at the end. */
 export const longestFirst = [
   'tests/e2e/every-read.test.ts',
+  'tests/e2e/image.test.ts',
   'tests/sim/sim.test.ts',
   'tests/explore/',
   'tests/e2e/guides.test.ts',
@@ -128,9 +143,13 @@ export const covers = (entry, file) => (entry.endsWith('/') ? file.startsWith(en
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
   if (isIn(peers)) return 'peers'
-  if (!isIn(unitFolders)) return isIn(quickEndToEnd) ? 'smoke' : 'slow'
-  const step = isIn(slowUnit) ? 'slow' : 'unit'
-  const canShare = !isIn(longUnit) && !needsOwnProcess.test(readFileSync(join(root, file), 'utf8'))
+
+  const source = readFileSync(join(root, file), 'utf8')
+  const isQuick = (isIn(mainPaths) || (isIn(engine) && !isIn(notQuick))) && !canSkip.test(source)
+  if (!isIn(unitFolders)) return isQuick ? 'smoke' : 'slow'
+
+  const step = isQuick ? 'unit' : 'slow'
+  const canShare = !isIn(longUnit) && !needsOwnProcess.test(source)
   return canShare ? `${step}-shared` : step
 }
 

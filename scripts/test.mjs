@@ -1,6 +1,6 @@
 /**
- * `npm test` runs the quick suite, `npm run test:all` adds the slow tests, and `npm run test:peers` runs the tests against
- * heavy outside programs. test-suites.mjs says which file belongs where.
+ * `npm test` runs the quick suite, which needs only Node. `npm run test:all` adds the other tests, and `npm run test:peers` runs
+ * those against heavy outside programs. test-suites.mjs says which file belongs where.
  *
  * The last line is `N passed, N failed`. A test case counts as one, and so does a step such as the linter. The exit
  * code is 0 only when tests ran and nothing failed.
@@ -39,8 +39,8 @@ const steps = {
   peers: { vitest: [...projects, ...listFiles('peers')] },
   schemathesis: { node: [tsx, 'scripts/interface-fuzz.ts', '--examples', '5'] },
 }
-const quickSteps = ['build', 'types', 'lint', 'unused', 'spec', 'unit-shared', 'unit', 'smoke']
-const slowSteps = ['node-carrier', 'slow-shared', 'slow']
+const quickSteps = ['build', 'types', 'lint', 'unit-shared', 'unit', 'smoke']
+const slowSteps = ['unused', 'spec', 'node-carrier', 'slow-shared', 'slow']
 const peerSteps = ['build', 'peers', 'schemathesis']
 
 const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…
