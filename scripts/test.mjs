@@ -1,5 +1,5 @@
 /**
- * `npm test` runs the quick suite, which needs only Node. `npm run test:all` adds the other tests, and `npm run test:peers` runs
+ * `npm test` runs the quick suite, which needs only Node. `npm run test:all` adds the static checks and the other tests, and `npm run test:peers` runs
  * those against heavy outside programs. test-suites.mjs says which file belongs where.
  *
  * The last line is `N passed, N failed`. A test case counts as one, and so does a step such as the linter. The exit
@@ -39,8 +39,8 @@ const steps = {
   peers: { vitest: [...projects, ...listFiles('peers')] },
   schemathesis: { node: [tsx, 'scripts/interface-fuzz.ts', '--examples', '5'] },
 }
-const quickSteps = ['build', 'types', 'lint', 'unit-shared', 'unit', 'smoke']
-const slowSteps = ['unused', 'spec', 'node-carrier', 'slow-shared', 'slow']
+const quickSteps = ['build', 'unit-shared', 'unit', 'smoke']
+const slowSteps = ['types', 'lint', 'unused', 'spec', 'node-carrier', 'slow-shared', 'slow']
 const peerSteps = ['build', 'peers', 'schemathesis']
 
 const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…
