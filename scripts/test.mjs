@@ -1,6 +1,6 @@
 /**
- * `npm test` runs the quick suite, which needs only Node. `npm run test:all` adds the static checks and the other tests, and `npm run test:peers` runs
- * those against heavy outside programs. test-suites.mjs says which file belongs where.
+ * `npm test` runs the quick suite, which needs only Node. `npm run test:all` adds the static checks and the other
+ * tests, and `npm run test:peers` runs those against heavy outside programs. test-suites.mjs says which file belongs where.
  *
  * The last line is `N passed, N failed`. A test case counts as one, and so does a step such as the linter. The exit
  * code is 0 only when tests ran and nothing failed.

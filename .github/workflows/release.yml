@@ -58,6 +58,7 @@ jobs:
           npm run --silent test:all | tee "$RUNNER_TEMP/test.log"
           echo "passed=$(grep -oP '^\d+(?= passed, 0 failed)' "$RUNNER_TEMP/test.log" | tail -1)" >> "$GITHUB_OUTPUT"
       - run: npm run --silent test:peers
+      - run: npm run --silent tool -- audit --audit-level=high
       - run: npm run --silent bench -- guard
       - run: npm run --silent k8s:check
 

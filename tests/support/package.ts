@@ -49,6 +49,7 @@ export async function installPackage(
   place: string,
 ): Promise<string> {
   const args = ['install', source, '--prefer-offline', '--no-audit', '--no-fund']
+  if (source.startsWith('git+')) args.push('--allow-git=root')
   mkdirSync(place)
   if (scope === 'globally') {
     await runProgram('npm', [...args, '--global', '--prefix', place], place)
