@@ -47,11 +47,18 @@ export async function waitUntilReady(options: TargetOptions, io: Io): Promise<vo
   if (options.waitReady === undefined) return
   const { url } = new Target(options, io)
   const untilMs = systemClock.monotonicMs() + readDuration(options.waitReady)
-  const isReady = (): Promise<boolean> =>
-    fetch(`${url}/readyz`, { method: 'HEAD', signal: AbortSignal.timeout(2_000) }).then(
-      ({ ok }) => ok,
-      () => false,
-    )
+  const isReady = (): Promise<boolean> => {
+    // Node's `fetch` can miss that a proxy has closed a new connection. The timer of `AbortSignal.timeout` would not keep the
+    // process alive then.
+    const limit = new AbortController()
+    const cancel = systemClock.setTimer(2_000, () => limit.abort())
+    return fetch(`${url}/readyz`, { method: 'HEAD', signal: limit.signal })
+      .then(
+        ({ ok }) => ok,
+        () => false,
+      )
+      .finally(cancel)
+  }
   for (let attempt = 0; !(await isReady()); attempt += 1) {
     if (io.signal.aborted || systemClock.monotonicMs() >= untilMs)
       throw new CliFailure(

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -125,4 +127,17 @@ describe('a restore', () => {
     await expect(restore(join(parent, 'volume'))).rejects.toThrow(reason)
     expect(readdirSync(join(parent, 'volume'))).toEqual(['lost+found'])
   })
+})
+
+test("an encrypted stream passes on its reader's error, and closes its source", async () => {
+  const encrypt = (await loadEncryption(
+    await generateKey().then(({ recipient }) => ({ recipient })),
+  )) as Encrypt
+  const source = new Readable({ read: () => source.push(randomBytes(65_536)) })
+  const stream = Readable.from(encrypt(source))
+  await once(stream, 'readable')
+  const failed = once(stream, 'error')
+  stream.destroy(new Error('the client left'))
+  expect(await failed).toMatchObject([{ message: 'the client left' }])
+  await expect.poll(() => source.destroyed, { timeout: 60_000 }).toBe(true)
 })

@@ -50,7 +50,7 @@ export async function loadEncryption({
     }
   }
   return async function* (plain) {
-    yield* await encrypter.encrypt(toWebStream(plain))
+    yield* fromWebStream(await encrypter.encrypt(toWebStream(plain)))
   }
 }
 
@@ -86,12 +86,17 @@ export async function* decrypt(source: Bytes, decrypter: Decrypter | undefined):
     const text = `the key or passphrase is wrong, or the backup is damaged (${describeError(cause)})`
     throw new BackupError(text, { cause })
   })
-  yield* plain
+  yield* fromWebStream(plain)
 }
 
 /** Reads ahead by one chunk at most. */
 const toWebStream = (source: Bytes): ReadableStream<Uint8Array> =>
   Readable.toWeb(Readable.from(source, { highWaterMark: 1 })) as ReadableStream<Uint8Array>
+
+/** A web stream's own iterator has no `throw`, so `yield*` on it would replace a reader's error with a TypeError. */
+async function* fromWebStream(stream: Bytes): Bytes {
+  for await (const chunk of stream) yield chunk
+}
 
 async function readPassphrase(path: string): Promise<string> {
   const [passphrase = ''] = (await readKeyFile(path)).split(/\r?\n/)

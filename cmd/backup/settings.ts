@@ -98,7 +98,9 @@ export function describeDeployment(
       ...named('amqpUrl', (url) => `messages waiting in ${withoutCredentials(url)}`),
       ...named('pulsarUrl', (url) => `messages waiting in ${withoutCredentials(url)}`),
       ...(defaultPictures === undefined
-        ? ["the cluster secret, and other processes' keys and dead letters"]
+        ? [
+            "keys and dead letters outside the backed-up data folder, which may include the cluster secret and the servers' key for tokens",
+          ]
         : []),
       'settings (environment variables, the --config file, Settings in the office, certificates) and logs',
     ],

@@ -48,6 +48,7 @@ export class Deployment {
       MARTILLO_PICTURES: join(data, 'pictures'),
       MARTILLO_LOG_DIR: join(data, 'logs'),
       MARTILLO_DRAIN_GRACE_MS: '500',
+      MARTILLO_BACKUP_NODES: ports.nodeHealth.map((port) => `http://${loopback}:${port}`).join(','),
       MARTILLO_JWT_SECRET: readFileSync(keepSecret(join(data, 'jwt.secret')), 'utf8').trim(),
       ...env,
       MARTILLO_HOST: loopback,

@@ -31,10 +31,12 @@ export async function reservePorts(data: string, wanted: number | undefined): Pr
   if (kept !== undefined && wanted !== undefined && kept !== wanted)
     throw new CliFailure(exitCodes.usage, `${data} was created with --shift ${kept}, which cannot change`)
   const fixed = kept ?? wanted
+  let busyPort: number | undefined
   for (const shift of fixed === undefined ? range(0, 100, 10) : [fixed]) {
     const ports = listPorts(shift)
     const lock = await tryListening(7100 + shift)
-    if (lock !== undefined && (await areFree(Object.values(ports).flat()))) {
+    busyPort = lock === undefined ? 7100 + shift : await findBusy(Object.values(ports).flat())
+    if (lock !== undefined && busyPort === undefined) {
       writeFileSync(file, `${shift}\n`)
       lock.unref()
       return ports
@@ -45,16 +47,19 @@ export async function reservePorts(data: string, wanted: number | undefined): Pr
     kept === undefined
       ? 'choose others with --shift'
       : 'is it already running? If not, use another --data folder'
-  throw new CliFailure(exitCodes.refused, `the ports of the cluster in ${data} are in use: ${advice}`)
+  throw new CliFailure(
+    exitCodes.refused,
+    `the cluster in ${data} needs port ${busyPort}, which is in use: ${advice}`,
+  )
 }
 
-async function areFree(ports: readonly number[]): Promise<boolean> {
+async function findBusy(ports: readonly number[]): Promise<number | undefined> {
   for (const port of ports) {
     const server = await tryListening(port)
-    if (server === undefined) return false
+    if (server === undefined) return port
     await once(server.close(), 'close')
   }
-  return true
+  return undefined
 }
 
 function tryListening(port: number): Promise<Server | undefined> {

@@ -87,6 +87,12 @@ test("NOTE18 the backup reaches its bucket with the operator's key, and the queu
   await expect.poll(countBackedUp, { interval: 2_000, timeout: 200_000 }).toBeGreaterThan(0)
 })
 
+test('a backup can be downloaded from the one address', async () => {
+  const file = join(folder, 'download.tar.gz')
+  await runJson(['backup', file, '--url', started.url, '--data', folder])
+  expect((await runJson(['verify', file]))['auctions']).toBeGreaterThan(0)
+})
+
 test('WATCH12 the office, the monitor, doctor and state members all name a node that hangs', async () => {
   await until('a notification has passed the queue', () => listEvents('notified').length > 0)
   const { nodes } = await readView()
@@ -135,7 +141,7 @@ test('a second start on the same folder, or a wrong option, is refused', async (
     martillo(['cluster', '--port', '0', '--data', folder]),
     martillo(['cluster', '--shift', 'far']),
   ])
-  expect(twice).toMatchObject({ code: 1, stderr: expect.stringContaining('already running') })
+  expect(twice).toMatchObject({ code: 1, stderr: expect.stringMatching(/needs port \d+, .*already running/) })
   expect(wrong).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('--shift') })
 })
 

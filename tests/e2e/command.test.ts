@@ -2,9 +2,12 @@
  * The built `martillo` command against a real server: exit codes, and one clear error line instead of a stack
  * trace.
  */
+
+import { once } from 'node:events'
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import {
   call,
   type Exit,
@@ -66,6 +69,15 @@ describe('exit codes', () => {
     const port = await freePort()
     const exit = await martillo(['bid', 'a1', '10', '--url', `http://127.0.0.1:${port}`, '--data', dataDir])
     expectOneClearLine(exit, 3, new RegExp(`127\\.0\\.0\\.1:${port}`))
+  })
+
+  test('--wait-ready keeps waiting while a load balancer closes every connection, and then is 3', async () => {
+    const balancer = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+    await once(balancer, 'listening')
+    onTestFinished(() => void balancer.close())
+    const url = `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`
+    const exit = await martillo(['auction', 'list', '--url', url, '--wait-ready', '3s'])
+    expect(exit).toMatchObject({ code: 3, stderr: expect.stringContaining('is not ready') })
   })
 
   test('a wrong option, verb or amount is 2', async () => {

@@ -35,6 +35,15 @@ export interface BackupContext {
   readonly drill?: Drill | undefined
 }
 
+/** The transport ends a stream prematurely when its client has left or has stopped reading. */
+function describeFailure(
+  error: NodeJS.ErrnoException,
+): { readonly reason: string } | { readonly error: Error } {
+  return error.code === 'ERR_STREAM_PREMATURE_CLOSE'
+    ? { reason: 'the connection to the client was closed or stalled' }
+    : { error }
+}
+
 export function backupHandlers({
   clock,
   logger,
@@ -75,7 +84,9 @@ export function backupHandlers({
       try {
         const { body, extension } = await openBackup()
         const stream = Readable.from(body, { objectMode: false })
-          .on('error', (error) => logger.warn('backup_download_failed', { subject, error }))
+          .on('error', (error) =>
+            logger.warn('backup_download_failed', { subject, ...describeFailure(error) }),
+          )
           .on('end', () => logger.info('backup_downloaded', { subject, address: call.address }))
           .on('close', () => (downloads -= 1))
         const time = new Date(clock.nowMs()).toISOString().slice(0, 19).replaceAll(':', '-')

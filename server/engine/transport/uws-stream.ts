@@ -24,8 +24,8 @@ export interface ChunkedResponse {
 }
 
 /**
- * Version 20.51 collects corked writes in a buffer of 16 KiB. If a write does not fit there and the socket is full, it drops
- * the bytes but sends their chunk header. A piece of this size always fits, with its headers.
+ * Bytes of a streamed response in one write. It must fit, with its headers, into the 16 KiB in which uWebSockets.js 20.51 collects
+ * writes. Otherwise the library drops the bytes when the socket is full, but sends their chunk header.
  */
 const pieceBytesMax = 15 * 1024
 
