@@ -24,17 +24,20 @@ export const unitFolders = [
 ]
 
 /**
- * Tests against heavy outside programs, which only `npm run test:peers` runs. .ci/setup.sh installs the programs. The after-sale
- * services are complete, so their long tests are here too, and the other suites pass once over each of their main paths.
+ * Tests against heavy outside programs, which only `npm run test:peers` runs. .ci/setup.sh installs the programs. The exchange and
+ * the after-sale services are complete, so their long tests are here too, and `test:all` passes once over each of their main paths.
  */
 const peers = [
   'cmd/wiring/order-books.test.ts',
+  'scripts/matching.test.ts',
   'services/after-sale/after-sale.test.ts',
   'services/after-sale/bus/amqp.test.ts',
   'services/after-sale/bus/pulsar.test.ts',
   'services/after-sale/kit/',
+  'tests/browser/order-page.test.ts',
   'tests/browser/other-browsers.test.ts',
   'tests/chaos/after-sale-house.test.ts',
+  'tests/chaos/books.test.ts',
   'tests/chaos/linearizability/',
   'tests/e2e/compose.test.ts',
   'tests/e2e/install-from-git.test.ts',
@@ -118,7 +121,7 @@ const needsOwnProcess =
   /\bvi\.(?!fn\b|spyOn|restoreAllMocks|waitFor|waitUntil)|\bprocess\.(?!env\['\w+'\](?! =[^=])|execPath)|\bglobalThis\b|testing\/postgres/
 
 /** These take long, so they run beside the end-to-end tests instead of holding up a shared worker. */
-const longUnit = ['scripts/matching.test.ts', 'tests/sim/']
+const longUnit = ['tests/sim/']
 
 /** These start first, in this order, so that no long file is left running alone at the end. */
 export const longestFirst = [
