@@ -99,4 +99,16 @@ if (stopsItself)
     void exitAfterFlush(exitCodes.refused)
   })
 
-await exitAfterFlush(await run(argv, shell.io, readVersion(), (program) => registerRoleVerbs(program, shell)))
+/**
+ * Node's `fetch` may never settle if a proxy closes a new connection immediately. The command then has nothing left to wait
+ * for, and Node would exit with 13 and no message.
+ */
+function reportLostConnection(): void {
+  stderr.write('martillo: the connection was closed without a response: check that the server is running\n')
+  void exitAfterFlush(exitCodes.unreachable)
+}
+
+process.once('beforeExit', reportLostConnection)
+const exitCode = await run(argv, shell.io, readVersion(), (program) => registerRoleVerbs(program, shell))
+process.off('beforeExit', reportLostConnection)
+await exitAfterFlush(exitCode)

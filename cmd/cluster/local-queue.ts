@@ -27,8 +27,8 @@ export function localQueueUrl(local: LocalQueueEndpoint, name: string): string {
 }
 
 /**
- * The variables that point a server or a notifier at the endpoint. They leave the AWS SDK's own region and credentials
- * alone, because the operator's buckets need those.
+ * The variables that point a server or a notifier at the emulator. AWS_REGION and the AWS credentials are not among them,
+ * because the operator's buckets need the operator's values.
  */
 export function listQueueSettings(local: LocalQueueEndpoint): Readonly<Record<string, string>> {
   return {

@@ -28,7 +28,7 @@ const folder = temporaryFolder()
 let command: ChildProcess
 let output: ReturnType<typeof collect>
 let started: Started
-/** It refuses every key but its own, which is not the key of the cluster's queue. */
+/** An S3 emulator that accepts only the operator's access key, so a backup signed with the queue's key fails. */
 let bucket: LocalS3
 const backupLocation = 's3://reports/cluster'
 const bucketEnv = () => ({

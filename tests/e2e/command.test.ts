@@ -71,13 +71,15 @@ describe('exit codes', () => {
     expectOneClearLine(exit, 3, new RegExp(`127\\.0\\.0\\.1:${port}`))
   })
 
-  test('--wait-ready keeps waiting while a load balancer closes every connection, and then is 3', async () => {
+  test('a load balancer that closes every connection gives a message, and --wait-ready keeps waiting', async () => {
     const balancer = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
     await once(balancer, 'listening')
     onTestFinished(() => void balancer.close())
     const url = `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`
     const exit = await martillo(['auction', 'list', '--url', url, '--wait-ready', '3s'])
     expect(exit).toMatchObject({ code: 3, stderr: expect.stringContaining('is not ready') })
+    const backup = await martillo(['backup', join(dataDir, 'never.tar.gz'), '--url', url, '--data', dataDir])
+    expect(backup).toMatchObject({ code: 3, stderr: expect.stringContaining('response') })
   })
 
   test('a wrong option, verb or amount is 2', async () => {

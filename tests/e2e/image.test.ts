@@ -1,4 +1,4 @@
-/** The container image: the Dockerfile builds, its image sells a lot, and .dockerignore excludes no source of the build. */
+/** Checks that the Dockerfile builds, that a container of it can run an auction, and that .dockerignore keeps every source file. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'

@@ -115,7 +115,7 @@ class ResponseWriter extends Writable {
     this.#onWritable = goOn
     this.#cancelRenewal = this.#clock.setTimer(renewMs, () => {
       if (waitedMs + renewMs >= streamIdleMs) return void this.destroy()
-      // `resume` restores what the last `pause` found, so it needs one of its own.
+      // `resume` restarts the timeout. It also restores the socket events that `pause` saved, so `pause` must come first.
       this.#response?.pause()
       this.#response?.resume()
       this.#waitForClient(goOn, waitedMs + renewMs)

@@ -73,7 +73,7 @@ export function nativeCandidates(nodeMajor: number): readonly ('uws-node20' | 'u
   return nodeMajor < 24 ? ['uws-node20'] : ['uws-node22']
 }
 
-/** With `import`, Node 20 would also report a failure as an unhandled rejection, even if the caller handles it. */
+/** Uses `require`, because on Node 20 a failed `import` of this package ends the process even if the error is caught. */
 const requirePackage = async (alias: string): Promise<unknown> => createRequire(import.meta.url)(alias)
 
 /** Loads the version that runs here. Rejects with `EdgeUnavailableError`, which names the remedy. */
