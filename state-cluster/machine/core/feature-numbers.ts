@@ -72,4 +72,6 @@ export const featureNumbers = {
   agreed_incidents: 30,
   /** A new date moves a whole sale by local time, and two guests' paddles can be swapped. */
   moved_dates: 31,
+  /** The loss of a server extends every lot that is about to close, and so does a late removal of bids under a soft close. */
+  fair_closes: 32,
 } as const satisfies Readonly<Record<string, number>>
