@@ -75,6 +75,7 @@ interface Followed {
   /** The longest recent gap between heartbeats that was not a failure, after decay. */
   pauseTicks: number
   isLeaving: boolean
+  isCutOff: boolean
   down: { readonly reason: Suspect['reason']; readonly untilMs: number } | undefined
   /** Whether its current failure has been handled. */
   isSettled: boolean
@@ -104,6 +105,7 @@ export class Detector {
         silentTicks: 0,
         pauseTicks: 0,
         isLeaving: false,
+        isCutOff: false,
         down: undefined,
         isSettled: false,
         downs: [],
@@ -130,6 +132,7 @@ export class Detector {
     const one = this.#byConnection.get(connection)
     if (one === undefined) return
     one.sockets = heartbeat.sockets
+    one.isCutOff = heartbeat.isCutOff === true
     for (const { groupId, epoch } of heartbeat.epochs) one.epochs.set(groupId, epoch)
     // A briefly starved server may be starved again, but a long hang does not raise its timeout.
     const { patienceMax, silentTicksMax } = this.#limits
@@ -193,6 +196,11 @@ export class Detector {
   isUp(serverId: ServerId): boolean {
     const one = this.#servers.get(serverId)
     return one !== undefined && one.connection !== undefined && one.down === undefined
+  }
+
+  /** Whether this server's last heartbeat said that it cannot reach the state nodes. */
+  isCutOff(serverId: ServerId): boolean {
+    return this.#servers.get(serverId)?.isCutOff === true
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * The frames that a server sends to a monitor, and the hello of both sides.
  *
- *     heartbeat   [sockets, [[group, epoch] …]]                every `heartbeatMs`
+ *     heartbeat   [sockets, [[group, epoch] …], cut off?]      every `heartbeatMs`
  *     farewell    []                                            before a planned stop
  *
  * The connection itself is handled by `lib/wire/`. A monitor sends no frames of its own after its hello.
@@ -9,7 +9,7 @@
  * Source: docs/reference/spec.md WATCH1 and WATCH2.
  */
 
-import { type Codec, count, list, message, type ValueOf } from '../lib/wire/codec.ts'
+import { added, type Codec, count, flag, list, message, type ValueOf } from '../lib/wire/codec.ts'
 import type { ConnectionLimits } from '../lib/wire/connection.ts'
 import { type Hello, helloWithoutNode } from '../lib/wire/handshake.ts'
 import { frameKinds } from '../lib/wire/kinds.ts'
@@ -34,6 +34,8 @@ const heartbeat = message('heartbeat', {
   sockets: count,
   /** The epoch that the server acts under in each group, where it has one. */
   epochs: list(message('epoch', { groupId: count as Codec<GroupId>, epoch: count }), 1_024),
+  /** Whether the server cannot reach the state nodes. */
+  isCutOff: added(flag),
 })
 
 export type Heartbeat = { readonly type: 'heartbeat' } & ValueOf<typeof heartbeat>

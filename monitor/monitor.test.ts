@@ -22,6 +22,8 @@ class Bench {
   readonly epochs = new Map<ServerId, number>()
   /** Servers that send heartbeats, both to the monitors and to the log. */
   readonly up = new Set<ServerId>()
+  /** Servers that reach only the monitors. */
+  readonly cutOff = new Set<ServerId>()
 
   add(monitorId: string): { monitor: Monitor; detector: Detector } {
     const detector = new Detector()
@@ -69,7 +71,7 @@ class Bench {
       this.clock.advance(10)
       if (at % 60 === 0) this.#beat()
       if (at % 250 === 0)
-        for (const serverId of this.up)
+        for (const serverId of [...this.up].filter((one) => !this.cutOff.has(one)))
           this.cluster
             .propose(group, { type: 'conduct', serverId, epoch: this.epochs.get(serverId) ?? 0 })
             .catch(() => undefined)
@@ -81,7 +83,8 @@ class Bench {
     for (const [at, name] of ['s1', 's2', 's3'].entries()) {
       const epoch = this.epochs.get(id(name))
       if (!this.up.has(id(name)) || epoch === undefined) continue
-      const beat: Heartbeat = { type: 'heartbeat', sockets: 1, epochs: [{ groupId: group, epoch }] }
+      const isCutOff = this.cutOff.has(id(name))
+      const beat: Heartbeat = { type: 'heartbeat', sockets: 1, epochs: [{ groupId: group, epoch }], isCutOff }
       for (const { detector } of this.monitors) detector.received(at + 1, beat)
     }
   }
@@ -125,6 +128,26 @@ async function house(): Promise<Bench> {
 }
 
 describe('the monitor', () => {
+  test('WATCH13 a server that is cut off loses its auctions to one that is not', async () => {
+    await house()
+    await bench.create('a', 's1')
+    bench.cutOff.add(id('s1'))
+    await bench.advance(5_000)
+    expect(await bench.owner('a')).toBe('s2')
+  })
+
+  test('WATCH13 nothing moves while all servers are cut off, nor when they return a second apart', async () => {
+    await house()
+    await bench.create('a', 's1')
+    bench.cutOff.add(id('s1')).add(id('s2'))
+    await bench.advance(6_000)
+    bench.cutOff.delete(id('s2'))
+    await bench.advance(1_000)
+    bench.cutOff.clear()
+    await bench.advance(2_000)
+    expect([await bench.owner('a'), await bench.standing('s1')]).toEqual(['s1', 'live'])
+  })
+
   test('WATCH7 one acts, the other stands by, and takes over when the first is silent', async () => {
     await house()
     const [first, second] = bench.monitors

@@ -49,6 +49,11 @@ const sweepMs = 500
 const pulseLostMs = 2_500
 /** A monitor that has just become active gives servers this long to connect. */
 const settleMs = 2_500
+/**
+ * A server that says that it is cut off keeps its work until another has been doing better for this long. After an outage
+ * of the state nodes, servers reconnect up to a second apart.
+ */
+const cutOffAloneMs = 1_500
 const recentMax = 100
 
 export interface Reassignment {
@@ -73,6 +78,8 @@ interface Group {
   /** Servers that are being handed over. */
   readonly busy: Set<ServerId>
   owners: OwnersView | undefined
+  /** For each server without owner heartbeats, the monotonic time since which another server has had them. */
+  quietAloneSinceMs: ReadonlyMap<ServerId, number>
 }
 
 export interface MonitorStatus {
@@ -112,6 +119,7 @@ export class Monitor {
       actingSinceMs: 0,
       busy: new Set(),
       owners: undefined,
+      quietAloneSinceMs: new Map(),
     }))
   }
 
@@ -247,6 +255,7 @@ export class Monitor {
     const nowMs = clock.monotonicMs()
     const hasSettled =
       this.#isActing(group) && nowMs - group.actingSinceMs >= scaleTimeout(this.#context, settleMs)
+    const quietAloneSinceMs = new Map<ServerId, number>()
     const hasLive = owners.servers.some(({ standing }) => standing === 'live')
     for (const { serverId, standing, epoch, auctions, outboxEntries, lastConductedMs } of owners.servers) {
       if (standing === 'dead' || standing === 'left') detector.settled(serverId, nowMs)
@@ -259,11 +268,17 @@ export class Monitor {
             other.standing === 'live' &&
             owners.atMs - other.lastConductedMs <= scaleTimeout(this.#context, pulseLostMs),
         )
-        if (hasSettled && isQuiet && hasOther && !detector.isUp(serverId))
-          this.#handOver(group, serverId, epoch, 'no_pulse')
+        if (!hasSettled || !isQuiet || !hasOther) continue
+
+        const sinceMs = group.quietAloneSinceMs.get(serverId) ?? nowMs
+        quietAloneSinceMs.set(serverId, sinceMs)
+        const isCutOffAlone =
+          detector.isCutOff(serverId) && nowMs - sinceMs >= scaleTimeout(this.#context, cutOffAloneMs)
+        if (isCutOffAlone || !detector.isUp(serverId)) this.#handOver(group, serverId, epoch, 'no_pulse')
       } else if (hasWork && hasLive && (standing === 'dead' || (standing === 'left' && isQuiet)))
         this.#handOver(group, serverId, epoch, 'left_behind')
     }
+    group.quietAloneSinceMs = quietAloneSinceMs
   }
 
   #handOver(group: Group, serverId: ServerId, epoch: number, reason: Reassignment['reason']): void {

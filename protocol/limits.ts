@@ -133,3 +133,6 @@ export const resumedEventsMax = 10_000
 
 /** Corrections that an auction's view lists. Older ones remain in its history. */
 export const correctionsMax = 20
+
+/** Addresses of other servers that a server announces, and that a client accepts. */
+export const serverUrlsMax = 16

@@ -387,6 +387,13 @@ const possiblyStale = z
     'No leader has confirmed the snapshot, so it may lack acknowledged changes. They follow as events',
   )
 
+const cutOff = z
+  .literal(true)
+  .exactOptional()
+  .describe('The server cannot reach the state nodes: its views may be old, and its bids cannot commit')
+
+const otherUrls = z.array(z.string()).describe("The base URLs of the deployment's other servers")
+
 export const serverFrames = {
   hello: z
     .strictObject({
@@ -397,6 +404,8 @@ export const serverFrames = {
       heartbeatMs: count,
       canResume: z.literal(true).exactOptional().describe('The server knows the `resume` frame'),
       you: z.strictObject({ id: subjectId, roles: z.array(z.enum(roles)) }).exactOptional(),
+      cutOff,
+      otherUrls: otherUrls.exactOptional(),
     })
     .describe('The first frame of every session. `you` is present if a token was accepted'),
   subscribed: z
@@ -557,9 +566,12 @@ export const serverFrames = {
   book_unsubscribed: z.strictObject({ type: z.literal('book_unsubscribed'), replyTo, bookId: z.string() }),
   ...bookFrames,
 
+  server_status: z
+    .strictObject({ type: z.literal('server_status'), cutOff, otherUrls })
+    .describe('Replaces the same fields of `hello`, when one of them has changed'),
   drain: z
     .strictObject({ type: z.literal('drain'), graceMs: count })
-    .describe('The server stops after `graceMs`; close 1012 follows'),
+    .describe('Reconnect within `graceMs`. The server is cut off, or it is stopping and close 1012 follows'),
 } as const
 
 export type ServerFrameType = keyof typeof serverFrames

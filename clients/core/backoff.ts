@@ -28,10 +28,13 @@ export class Backoff {
     this.#random = random
   }
 
-  /** The delay before the next attempt, in ms. `isLate` uses the longest step, for an overloaded server. */
-  next(isLate = false): number {
+  /**
+   * The delay before the next attempt, in ms. `isLate` uses the longest step, for an overloaded server. Otherwise the step is
+   * at most `stepMsMax`.
+   */
+  next(isLate = false, stepMsMax = Number.POSITIVE_INFINITY): number {
     const { baseMs, topMs } = this.#options
-    const step = isLate ? topMs : Math.min(topMs, baseMs * 2 ** Math.min(this.#attempt, 30))
+    const step = isLate ? topMs : Math.min(topMs, stepMsMax, baseMs * 2 ** Math.min(this.#attempt, 30))
     this.#attempt += 1
     return Math.round(step / 2 + (step / 2) * this.#random())
   }

@@ -3,9 +3,11 @@
  *
  * A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
  * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
+ * A bid without a response after two seconds is sent once more, beside the first attempt.
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
  * Source: docs/reference/spec.md CLIENT14.
  */
+import { staleHeader } from '../../protocol/consistency.ts'
 import type { RequestId } from '../../protocol/ids.ts'
 import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/ignored-fields.ts'
 import { readJson } from '../../protocol/json.ts'
@@ -14,11 +16,15 @@ import type { Problem } from '../../protocol/problems.ts'
 import { unkeyedWrites } from '../../protocol/unkeyed-writes.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { ClientError, ProblemError } from './errors.ts'
+import { overdueMs } from './pending-requests.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from './ports.ts'
+import type { Session } from './session.ts'
 
 export interface HouseHttpOptions {
   /** The server's base URL, such as `http://127.0.0.1:8080`. */
   readonly url: string
+  /** Requests go to the server that this session is connected to, and move with it. */
+  readonly session?: Pick<Session, 'on' | 'otherUrls' | 'url'>
   readonly token?: () => string | undefined
   readonly fetch: Fetch
   readonly clock: Clock
@@ -32,6 +38,8 @@ export interface HouseHttpOptions {
   readonly timeoutMs?: number
   /** Called when the server did not know some fields of a write, with their dotted paths. */
   readonly onIgnoredFields?: (paths: readonly string[]) => void
+  /** Called when no leader has confirmed a response, which may therefore be out of date. */
+  readonly onPossiblyStale?: () => void
 }
 
 const repeatsMaxDefault = 5
@@ -43,6 +51,7 @@ const retryAfterMsMax = 10_000
 /** A request that accepts any media type gets its response as bytes. */
 const anyType = '*/*'
 const json = 'application/json'
+const bidPaths = /^\/(bids|auctions\/[^/]+\/(buy-now|(withdraw|commit|reveal)-bid))$/
 
 const malformedToken: Problem = {
   type: '/problems/token_invalid',
@@ -90,11 +99,16 @@ declare const AbortController: new () => { readonly signal: unknown; abort(): vo
 
 export class HttpRequester {
   readonly #options: HouseHttpOptions
-  readonly #base: string
+  /** Whether the copy of an overdue bid is in flight. One at a time cannot add much to an overload. */
+  #isCopying = false
 
   constructor(options: HouseHttpOptions) {
     this.#options = options
-    this.#base = options.url.replace(/\/+$/, '')
+  }
+
+  get #base(): string {
+    const { session, url } = this.#options
+    return toHttpBase(session?.url ?? url)
   }
 
   /** Calls any GET route that returns JSON. */
@@ -171,7 +185,7 @@ export class HttpRequester {
     const backoff = new Backoff(defaultBackoff, random)
     const sentMs = clock.monotonicMs()
     for (let request = first; ; ) {
-      const received = await this.#ask(path, request).catch((cause: unknown) => {
+      const received = await this.#ask(path, request, sentMs).catch((cause: unknown) => {
         if (unreachableRepeatsMax > 0) return undefined
         throw new ClientError('unreachable', `no response from ${this.#base}`, { cause })
       })
@@ -182,36 +196,71 @@ export class HttpRequester {
         const { headers, status } = received.response
         const ignored = headers.get(ignoredFieldsHeader)
         if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
+        if (headers.get(staleHeader)) this.#options.onPossiblyStale?.()
         if (status >= 200 && status < 300) return received
         const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
         if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
         repeatsMax -= 1
         await this.#pause(headers.get('retry-after'))
       }
-      const age = String(Math.max(1, Math.ceil(clock.monotonicMs() - sentMs)))
-      if (write) request = { ...first, headers: { ...first.headers, 'idempotency-age': age } }
+      if (write) request = this.#withAge(first, sentMs)
     }
   }
 
-  /** Makes one attempt. Rejects if the whole response has not arrived within the time limit. */
-  #ask(path: string, request: HttpRequest): Promise<Received> {
+  #withAge(write: HttpRequest, sentMs: number): HttpRequest {
+    if (write.body === undefined) return write
+    const age = String(Math.max(1, Math.ceil(this.#options.clock.monotonicMs() - sentMs)))
+    return { ...write, headers: { ...write.headers, 'idempotency-age': age } }
+  }
+
+  /**
+   * Makes one attempt. Rejects if the whole response has not arrived within the time limit. If the server may have failed
+   * meanwhile, a copy of the request races the original.
+   */
+  #ask(path: string, request: HttpRequest, sentMs: number): Promise<Received> {
     const wantsFile = request.headers['accept'] === anyType
     const hasFile = wantsFile || typeof request.body === 'object'
-    const { clock, fetch, timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault } = this.#options
+    const {
+      clock,
+      fetch,
+      session,
+      timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault,
+    } = this.#options
     const aborter = new AbortController()
-    const receive = async (): Promise<Received> => {
-      const response = await fetch(this.#base + path, { ...request, signal: aborter.signal } as HttpRequest)
+    const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
+      const response = await fetch(base + path, { ...sent, signal: aborter.signal } as HttpRequest)
       return wantsFile && response.status === 200
         ? { response, text: '', file: await response.arrayBuffer?.() }
         : { response, text: await response.text() }
     }
-    return new Promise((resolve, reject) => {
-      const cancel = clock.setTimer(timeoutMs, () => {
-        reject(new Error('the request timed out'))
-        aborter.abort()
-      })
-      receive().finally(cancel).then(resolve, reject)
+
+    const ends = [() => aborter.abort()]
+    const attempt = new Promise<Received>((resolve, reject) => {
+      // A copy that fails, or that finds its server busy, leaves the outcome to the original.
+      const sendCopy = (base: string): Promise<unknown> =>
+        receive(base, this.#withAge(request, sentMs)).then(
+          (received) =>
+            received.response.status < 500 && received.response.status !== 429 && resolve(received),
+          () => undefined,
+        )
+
+      ends.push(clock.setTimer(timeoutMs, () => reject(new Error('the request timed out'))))
+      const isRepeatable = request.method === 'GET' || (!hasFile && !unkeyedWrites.test(path))
+      if (session && isRepeatable) ends.push(session.on('moved', () => sendCopy(this.#base)))
+      if (request.method === 'POST' && bidPaths.test(path))
+        ends.push(clock.setTimer(overdueMs, () => this.#copyBid(sendCopy)))
+      receive(this.#base, request).then(resolve, reject)
     })
+    return attempt.finally(() => {
+      for (const end of ends) end()
+    })
+  }
+
+  async #copyBid(sendCopy: (base: string) => Promise<unknown>): Promise<void> {
+    if (this.#isCopying) return
+    this.#isCopying = true
+    await sendCopy(toHttpBase(this.#options.session?.otherUrls[0] ?? this.#base))
+    this.#isCopying = false
   }
 
   #pause(retryAfter: string | null): Promise<void> {
@@ -226,6 +275,8 @@ export class HttpRequester {
     })
   }
 }
+
+const toHttpBase = (url: string): string => url.replace(/^ws/i, 'http').replace(/\/+$/, '')
 
 function answerOf<Answer>({ response, text }: Received): Answer {
   // Callers of routes that return 204 read no fields, so an empty object is enough.

@@ -28,11 +28,19 @@ interface Pending {
   /** When it was sent for the first time, by the monotonic clock. */
   sentMs: number | undefined
   cancelTimers: (() => void)[]
+  /** Whether it has been sent over a second connection. */
+  isCopied: boolean
+  /** Whether the server has refused it for load. A copy would add to that load. */
+  isHeldBack: boolean
 }
 
 const pendingMax = 10_000
 const retryBaseMs = 200
 const retryTopMs = 5_000
+/** A bid without a decision after this long is sent once more, over a new connection. */
+export const overdueMs = 2_000
+/** The most bids that go to the spare connection together, so that a program cannot double a flood of its own. */
+const copiesMax = 16
 
 export interface PendingRequestsOptions {
   readonly clock: Clock
@@ -70,7 +78,15 @@ export class PendingRequests {
         if (!(outcome instanceof ClientError)) resolve(outcome)
         else reject(Object.assign(outcome, 'requestId' in frame && { requestId: frame.requestId }))
       }
-      const bid: Pending = { frame, settle, retries: 0, sentMs: undefined, cancelTimers: [] }
+      const bid: Pending = {
+        frame,
+        settle,
+        retries: 0,
+        sentMs: undefined,
+        cancelTimers: [],
+        isCopied: false,
+        isHeldBack: false,
+      }
       const { clock, patienceMs } = this.#options
       bid.cancelTimers.push(clock.setTimer(patienceMs, () => this.#giveUp(id, 'the request timed out')))
       this.#pending.set(id, bid)
@@ -80,17 +96,52 @@ export class PendingRequests {
 
   #send(bid: Pending): void {
     const { clock, send } = this.#options
-    const { frame, sentMs } = bid
-    const nowMs = clock.monotonicMs()
+    if (send(this.#withAge(bid))) bid.sentMs ??= clock.monotonicMs()
+  }
+
+  #withAge({ frame, sentMs }: Pending): RequestFrame {
+    if (sentMs === undefined || !('requestId' in frame)) return frame
     // A retry's age is at least 1 ms, because 0 means a first attempt.
-    const isFirst = sentMs === undefined || !('requestId' in frame)
-    const aged = isFirst ? frame : { ...frame, ageMs: Math.max(1, Math.ceil(nowMs - sentMs)) }
-    if (send(aged)) bid.sentMs ??= nowMs
+    return { ...frame, ageMs: Math.max(1, Math.ceil(this.#options.clock.monotonicMs() - sentMs)) }
+  }
+
+  /** Whether a bid is pending, as opposed to only orders. */
+  get hasBids(): boolean {
+    return [...this.#pending.values()].some(({ frame }) => 'requestId' in frame)
+  }
+
+  /** Whether a bid is due to be sent over a second connection. None is while an earlier copy is unanswered. */
+  get hasOverdue(): boolean {
+    return !this.hasCopied && this.#listOverdue().length > 0
+  }
+
+  /** Whether a bid that went over two connections still has no response. */
+  get hasCopied(): boolean {
+    return [...this.#pending.values()].some(({ isCopied }) => isCopied)
+  }
+
+  /** Sends the overdue bids over a second connection. Orders are never copied, because they belong to their socket. */
+  copyOverdue(send: (frame: RequestFrame) => void): void {
+    for (const bid of this.#listOverdue().slice(0, copiesMax)) {
+      bid.isCopied = true
+      send(this.#withAge(bid))
+    }
+  }
+
+  #listOverdue(): Pending[] {
+    const dueMs = this.#options.clock.monotonicMs() - overdueMs
+    return [...this.#pending.values()].filter(
+      ({ frame, isCopied, isHeldBack, sentMs = Number.POSITIVE_INFINITY }) =>
+        'requestId' in frame && !isCopied && !isHeldBack && sentMs <= dueMs,
+    )
   }
 
   /** Sends all pending requests on a new socket, in their original order. */
   resend(): void {
-    for (const bid of this.#pending.values()) this.#send(bid)
+    for (const bid of this.#pending.values()) {
+      bid.isCopied = bid.sentMs !== undefined && 'requestId' in bid.frame
+      this.#send(bid)
+    }
   }
 
   #take(id: unknown): Pending | undefined {
@@ -114,8 +165,11 @@ export class PendingRequests {
     )
   }
 
-  answered(outcome: Outcome): void {
-    this.#take(outcome.replyTo)?.settle(outcome)
+  /** Returns false if the request has been answered before. */
+  answered(outcome: Outcome): boolean {
+    const bid = this.#take(outcome.replyTo)
+    bid?.settle(outcome)
+    return bid !== undefined
   }
 
   /**
@@ -128,6 +182,7 @@ export class PendingRequests {
       this.#take(error.replyTo)?.settle(new ClientError('outcome_unknown', error.message))
       return true
     }
+    bid.isHeldBack ||= error.code === 'overloaded' || error.code === 'rate_limited'
     // Unknown codes, which a newer server may send, are not retried.
     if (isRetried(error.code)) this.#retryLater(bid, error.retryAfterMs)
     else

@@ -72,6 +72,8 @@ export interface ConnectOptions
   readonly token?: string | (() => string | undefined)
   /** Required on Node 20, which has no built-in WebSocket. Pass the class from the `ws` package. */
   readonly WebSocket?: WebSocketClass
+  /** Called when no leader has confirmed an HTTP response, which may therefore be out of date. */
+  readonly onPossiblyStale?: () => void
 }
 
 export interface Connected {
@@ -79,7 +81,7 @@ export interface Connected {
    * For bids, watches and streams. It connects immediately and keeps reconnecting until `close` is called.
    */
   readonly session: Session
-  /** All other requests. */
+  /** All other requests. They go to the session's server. */
   readonly http: HouseHttp
 }
 
@@ -89,15 +91,13 @@ function commonOptions(url: string, token: ConnectOptions['token']) {
 }
 
 /** Creates a session and an HTTP client for the server at a URL such as `https://auctions.example`. */
-export function connect(url: string, { token, WebSocket, ...options }: ConnectOptions = {}): Connected {
-  return {
-    session: new Session({
-      ...options,
-      ...commonOptions(url, token),
-      transport: platformTransport(WebSocket),
-    }),
-    http: connectHttp(url, token),
-  }
+export function connect(
+  url: string,
+  { onPossiblyStale, token, WebSocket, ...options }: ConnectOptions = {},
+): Connected {
+  const common = commonOptions(url, token)
+  const session = new Session({ ...options, ...common, transport: platformTransport(WebSocket) })
+  return { session, http: new HouseHttp({ ...common, session, ...(onPossiblyStale && { onPossiblyStale }) }) }
 }
 
 /** Creates only an HTTP client. It needs no WebSocket, and there is nothing to close. */

@@ -19,7 +19,10 @@ export interface SessionOptions {
    * The server's base URL, such as `http://127.0.0.1:8080` (or https, ws, wss). The session adds the path.
    */
   readonly url: string
-  /** Other servers of the same deployment. After a lost connection, the session tries the next one. */
+  /**
+   * Other servers of the same deployment, in addition to those that the server announces. After a lost connection, the
+   * session tries the next one.
+   */
   readonly otherUrls?: readonly string[]
   /**
    * Called for every connection, so that a renewed token is used. Without a token, the session can only
@@ -45,10 +48,12 @@ export interface SessionOptions {
   /** Replaces `attemptsMax` until the first successful connection. Default: `attemptsMax`. */
   readonly firstAttemptsMax?: number
   /**
-   * How long an attempt may wait for `hello`. Default: 10,000. With `otherUrls`, the socket must also open
-   * within 2,000 ms.
+   * How long an attempt may wait for `hello`. Default: 10,000. If other servers are known, a bid is pending or a
+   * watched lot is about to close, the socket must also open within about 2,000 ms.
    */
   readonly helloTimeoutMs?: number
+  /** Always applies that shorter limit, for a session that is opened in order to bid. */
+  readonly isUrgent?: boolean
   /**
    * How long a bid or order waits for a response, across reconnects, before it is rejected. Default: 60,000.
    */
@@ -64,6 +69,8 @@ export type SessionReason =
   | 'connection_lost'
   /** Nothing was received for longer than the heartbeat. */
   | 'heartbeat'
+  /** The server could not reach the state nodes, and another server could. */
+  | 'cut_off'
   | 'drain'
   | 'going_away'
   | 'restart'
@@ -154,10 +161,12 @@ export interface SessionEvents {
   state: SessionState
   hello: ServerFrameOf<'hello'>
   /**
-   * Whether frames are arriving. It turns false soon after the server goes silent, long before the connection
-   * counts as lost.
+   * Whether frames are arriving from a server that is not cut off. It turns false soon after the server goes silent,
+   * long before the connection counts as lost.
    */
   live: boolean
+  /** The session has left a server for another, whose base URL this is. Behind a load balancer, the URL stays the same. */
+  moved: string
   /**
    * This bidder's private events (outbid, won, lost), also for auctions that are not watched. Each is emitted
    * once, but events missed while disconnected may arrive after newer ones.

@@ -3,12 +3,13 @@
  * watches without gaps or duplicates, and resends each bid until it gets a response.
  *
  * This file manages the connection. Watches are in `subscriptions.ts`, and pending bids and orders are in
- * `pending-requests.ts`. At most one socket is in use, and late frames from an abandoned socket are dropped.
+ * `pending-requests.ts`. One socket is in use, and late frames from an abandoned socket are dropped. While the server is
+ * in doubt, `spare-connection.ts` tries a second one.
  *
  *   connecting ──hello──▶ open ──lost, drain, heartbeat──▶ reconnecting ──hello──▶ open
  *        └────── close(), token, unreachable ──▶ closed (permanently)
  *
- * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20.
+ * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT49.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import { type CloseMeaning, meaningOfClose } from '../../protocol/close-codes.ts'
@@ -21,12 +22,12 @@ import type {
 } from '../../protocol/server-frames.ts'
 import { bearerSubprotocol } from '../../protocol/subprotocols.ts'
 import type { TopicKind, TopicValues } from '../../protocol/topics.ts'
+import { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { type BookDepth, type BookWatchEvent, BookWatches } from './book-watches.ts'
 import { type Codec, jsonCodec } from './codec.ts'
 import { ClientError } from './errors.ts'
 import { type BidFrame, type OrderFrame, PendingRequests } from './pending-requests.ts'
-import type { Socket } from './ports.ts'
 import type {
   BidOutcome,
   BidRequest,
@@ -41,6 +42,7 @@ import type {
   SessionState,
   WithdrawRequest,
 } from './session-types.ts'
+import { type Line, SpareConnection } from './spare-connection.ts'
 import { type FollowListener, Streams } from './streams.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { TimeSync } from './time-sync.ts'
@@ -48,8 +50,14 @@ import { type TopicListener, Topics } from './topics.ts'
 import type { CurrentListener, WatchListener } from './watch.ts'
 
 const helloTimeoutMsDefault = 10_000
-/** The time allowed for a socket to open, if there are other servers to try. */
+/**
+ * The time allowed for a socket to open, if there are other servers to try or no time to lose. It grows after every
+ * `attemptsPerTimeout` failures, so that a slow network or a crowded server still connects.
+ */
 const openTimeoutMs = 2_000
+const attemptsPerTimeout = 3
+/** The longest step of the backoff while a bid is pending or a lot is about to close. */
+const urgentStepMsMax = 4_000
 /**
  * A connection that stayed open this long counts as healthy, so the session reconnects without backoff when
  * it is lost.
@@ -59,11 +67,14 @@ const bidPatienceMsDefault = 60_000
 const syncBurst = 4
 const syncEveryMsMin = 1_000
 const syncEveryMsMax = 15_000
-/**
- * The probe interval while a bid is pending and other servers are known. After two silent intervals, the
- * session switches servers.
- */
-const quietMs = 500
+/** How often the session checks its server. The next three limits count these intervals. */
+const checkMs = 500
+/** Near a close, a server that has sent nothing for this long is probed. */
+const quietChecksMax = 3
+/** A server that has not answered a probe for this long is silent. */
+const unansweredChecksMax = 4
+/** The same, while a bid is pending and another server is known. */
+const unansweredChecksWithBidMax = 2
 /** After a network change, the connection counts as lost if a probe gets no response within this time. */
 const promptMs = 2_000
 
@@ -103,16 +114,23 @@ export class Session {
   readonly #books: BookWatches
   readonly #listeners = new Map<keyof SessionEvents, Set<(event: never) => void>>()
   #state: SessionState = { name: 'connecting', reason: 'first' }
-  #socket: Socket | undefined
-  /** Incremented for each socket, so that callbacks from earlier sockets can be ignored. */
+  #line: Line | undefined
+  readonly #spare: SpareConnection
+  /** Incremented whenever a socket is abandoned, so that work for it can stop. */
   #generation = 0
   #wasOpen = false
   #openedMs = 0
   #isLive = false
   #subject: SubjectId | undefined
-  readonly #urls: readonly string[]
-  /** Selects the URL for the next connection, round-robin. */
-  #urlAt = 0
+  readonly #addresses: Addresses
+  /** The address of the current or next attempt. */
+  #attemptUrl: string
+  /** The address of the last server that sent `hello`. */
+  #url: string
+  /** Whether the server has not answered an urgent probe. */
+  #isSilent = false
+  /** Whether the server says that it cannot reach the state nodes. */
+  #isCutOff = false
   #nextFrameId = 1
   #receivedMs = 0
   #receivedCount = 0
@@ -129,7 +147,9 @@ export class Session {
 
   constructor(options: SessionOptions) {
     this.#options = options
-    this.#urls = [options.url, ...(options.otherUrls ?? [])]
+    this.#addresses = new Addresses([options.url, ...(options.otherUrls ?? [])], options.random)
+    this.#attemptUrl = this.#addresses.take()
+    this.#url = this.#attemptUrl
     this.#codec = options.codec ?? jsonCodec
     this.#backoff = new Backoff(options.backoff ?? defaultBackoff, options.random)
     this.#bids = new PendingRequests({
@@ -137,6 +157,17 @@ export class Session {
       random: options.random,
       patienceMs: options.bidPatienceMs ?? bidPatienceMsDefault,
       send: (frame) => this.#send(frame),
+    })
+    this.#spare = new SpareConnection({
+      clock: options.clock,
+      random: options.random,
+      codec: this.#codec,
+      addresses: this.#addresses,
+      readUrl: () => this.#url,
+      bids: this.#bids,
+      dial: (url, failures, onTimeout) => this.#dial(url, options.token?.(), failures, onTimeout),
+      isFailing: () => this.#isSilent || this.#isCutOff,
+      move: (line, hello) => this.#move(line, hello),
     })
     const ports = {
       random: options.random,
@@ -156,7 +187,22 @@ export class Session {
     return this.#state
   }
 
-  /** Whether frames are arriving from the server. While this is false, watched views may be out of date. */
+  /** The base URL of the server that the session is connected to, or was connected to last. */
+  get url(): string {
+    return this.#url
+  }
+
+  /** The base URLs of the other servers that the session could move to. */
+  get otherUrls(): readonly string[] {
+    return this.#addresses.all.filter((url) => url !== this.#url)
+  }
+
+  /** Whether the server has said that it cannot reach the state nodes. The session is then looking for another. */
+  get isCutOff(): boolean {
+    return this.#isCutOff
+  }
+
+  /** Whether frames are arriving from a server that is not cut off. While this is false, watched views may be out of date. */
   get isLive(): boolean {
     return this.#isLive
   }
@@ -330,7 +376,7 @@ export class Session {
     const { name, reason } = this.#state
     if (name === 'closed') return
     if (!isOnline) this.#setLive(false)
-    else if (this.#isLive) this.#probeNow()
+    else if (this.#isLive || this.#isCutOff) this.#probeNow()
     // Reconnecting early would add to the load of an overloaded server.
     else if (reason !== 'overloaded' && reason !== 'rate') this.#reconnectNow()
   }
@@ -374,46 +420,66 @@ export class Session {
    * `hello`.
    */
   #send(frame: ClientFrame): boolean {
-    if (this.#state.name !== 'open' || this.#socket === undefined) return false
-    this.#socket.send(this.#codec.encode(frame))
+    if (this.#state.name !== 'open' || this.#line === undefined) return false
+    this.#line.socket.send(this.#codec.encode(frame))
     return true
   }
 
   // Connecting and losing connections.
 
   #connect(): void {
-    const { transport, clock } = this.#options
-    const url = this.#urls[this.#urlAt % this.#urls.length] as string
     this.#isSpread = false
-    this.#generation += 1
-    const generation = this.#generation
-    const isCurrent = (): boolean => generation === this.#generation
     const token = this.#options.token?.()
     // No handshake could carry such a token, and the failure would look like a lost connection.
     if (/[^\w.~+-]/.test(token ?? '')) {
       this.#later(0, () => this.#onClose(meaningOfClose(4401)))
       return
     }
-    const offered = [this.#codec.subprotocol, ...(token === undefined ? [] : [bearerSubprotocol(token)])]
-    const { helloTimeoutMs = helloTimeoutMsDefault } = this.#options
-    this.#later(helloTimeoutMs, () => this.#lose('connection_lost'))
-    // A server that has opened the socket is alive, so it gets longer to send `hello`. It may have thousands
-    // of tokens to verify first.
-    let isOpened = false
-    if (this.#urls.length > 1) this.#later(openTimeoutMs, () => isOpened || this.#lose('connection_lost'))
-    this.#receivedMs = clock.monotonicMs()
-    this.#socket = transport.open(socketUrl(url), offered, {
-      onOpen: (subprotocol) => {
-        isOpened = true
-        if (isCurrent() && subprotocol !== this.#codec.subprotocol) this.#end('not_a_house')
+
+    this.#receivedMs = this.#options.clock.monotonicMs()
+    this.#line = this.#dial(this.#attemptUrl, token, this.#failures, () => this.#lose('connection_lost'))
+  }
+
+  /** Opens a socket, for the session itself or as its spare. Calls `onTimeout` if the attempt hangs. */
+  #dial(url: string, token: string | undefined, failures: number, onTimeout: () => void): Line {
+    const { helloTimeoutMs = helloTimeoutMsDefault, transport } = this.#options
+    const { subprotocol } = this.#codec
+    const offered = [subprotocol, ...(token === undefined ? [] : [bearerSubprotocol(token)])]
+    const receive = (frame: ServerFrame | undefined): void => {
+      line.isGreeted ||= frame?.type === 'hello'
+      if (line === this.#line) this.#onMessage(frame)
+      else this.#spare.onFrame(line, frame)
+    }
+    const socket = transport.open(socketUrl(url), offered, {
+      onOpen: (selected) => {
+        line.isOpened = true
+        if (selected !== subprotocol) receive(undefined)
       },
-      onMessage: (data) => {
-        if (isCurrent()) this.#onMessage(data)
-      },
+      onMessage: (data) => receive(this.#codec.decode(data)),
       onClose: (code) => {
-        if (isCurrent()) this.#onClose(meaningOfClose(code))
+        const meaning = meaningOfClose(code)
+        if (line === this.#line) this.#onClose(meaning)
+        else this.#spare.onLost(line, meaning.retry !== 'soon')
       },
     })
+    const line: Line = { url, socket, isOpened: false, isGreeted: false }
+
+    // The kernel of a frozen server still accepts connections, so only a timeout reveals it. A server that has opened
+    // the socket is alive, and gets longer to send `hello`. It may have thousands of tokens to verify first.
+    const checkOpened = (): void => {
+      if (line.isOpened) return
+      if (line !== this.#line || this.#addresses.all.length > 1 || this.#isUrgent()) onTimeout()
+      else this.#later(checkMs, checkOpened)
+    }
+    this.#later(openTimeoutMs * (1 + Math.floor(failures / attemptsPerTimeout)), checkOpened)
+    this.#later(helloTimeoutMs, () => line.isGreeted || onTimeout())
+    return line
+  }
+
+  /** Whether a lost second could cost the bidder a lot. */
+  #isUrgent(): boolean {
+    if (this.#options.isUrgent || this.#bids.hasBids) return true
+    return this.#subscriptions.hasLotNearClose(this.serverNowMs())
   }
 
   /** Starts a timer that is cancelled when the socket closes. */
@@ -438,15 +504,35 @@ export class Session {
     this.#streams.reset()
     this.#setLive(false)
     this.#probe = undefined
-    const socket = this.#socket
-    this.#socket = undefined
-    socket?.close(code, reason)
+    this.#isSilent = false
+    this.#isCutOff = false
+    this.#spare.close()
+    const line = this.#line
+    this.#line = undefined
+    line?.socket.close(code, reason)
+  }
+
+  /** Continues on the spare connection, whose server has sent `hello`. */
+  #move(line: Line, hello: ServerFrameOf<'hello'>): void {
+    const reason = this.#isCutOff ? 'cut_off' : 'heartbeat'
+    const former = this.#line as Line
+    this.#line = undefined
+    this.#abandon(1000, reason)
+    if (this.#bids.hasBids) this.#spare.keepFormer(former)
+    else former.socket.close(1000, reason)
+
+    this.#line = line
+    this.#attemptUrl = line.url
+    this.#receivedMs = this.#options.clock.monotonicMs()
+    this.#enter({ name: 'reconnecting', reason, retryInMs: 0 })
+    // A listener may have closed the session.
+    if (this.#line === line) this.#onHello(hello, true)
   }
 
   #onClose(meaning: CloseMeaning): void {
     const reason = meaning.reason as SessionReason
     const { renewToken } = this.#options
-    this.#socket = undefined
+    this.#line = undefined
     if (reason === 'token' && renewToken !== undefined) void this.#renew(renewToken)
     else if (meaning.retry === 'never') this.#end(reason)
     else this.#lose(reason, meaning.retry === 'later')
@@ -476,16 +562,23 @@ export class Session {
       this.#end(reason === 'token' ? reason : 'unreachable')
       return
     }
-    this.#urlAt += 1
+    this.#attemptUrl = this.#addresses.take()
     const wasSteady =
       this.#state.name === 'open' && this.#options.clock.monotonicMs() - this.#openedMs >= steadyMs
     const isSoon = wasSteady && !isLate
     // After a drain, clients have already left at random times. A pending bid must not wait either.
     const spreadMs = reason === 'drain' || this.#bids.size > 0 ? undefined : this.#spreadMs
     this.#isSpread = isSoon && spreadMs !== undefined
-    const retryInMs = isSoon ? this.#backoff.soon(spreadMs) : this.#backoff.next(isLate)
+    const stepMsMax = this.#isUrgent() ? urgentStepMsMax : undefined
+    const retryInMs = isSoon ? this.#backoff.soon(spreadMs) : this.#backoff.next(isLate, stepMsMax)
     this.#later(retryInMs, () => this.#connect())
     this.#enter({ name: this.#wasOpen ? 'reconnecting' : 'connecting', reason, retryInMs })
+  }
+
+  /** The peer does not speak the protocol. That ends the session only at an address that the caller chose. */
+  #rejectPeer(): void {
+    if (this.#addresses.isGiven(this.#attemptUrl)) this.#end('not_a_house')
+    else this.#lose('connection_lost')
   }
 
   #end(reason: SessionReason): void {
@@ -499,22 +592,28 @@ export class Session {
 
   // Frames received.
 
-  #onMessage(data: string | Uint8Array): void {
+  #onMessage(frame: ServerFrame | undefined): void {
     this.#receivedMs = this.#options.clock.monotonicMs()
     this.#receivedCount += 1
-    const frame = this.#codec.decode(data)
+    this.#isSilent = false
     if (frame === undefined) {
       // An invalid message before `hello` means that the peer is not Martillo. After it, the connection is
       // broken.
       if (this.#state.name === 'open') this.#lose('connection_lost')
-      else this.#end('not_a_house')
+      else this.#rejectPeer()
     } else if (this.#state.name === 'open') {
-      this.#setLive(true)
+      if (frame.type === 'server_status') this.#takeStatus(frame)
+      this.#setLive(!this.#isCutOff)
       this.#onFrame(frame)
     } else if (frame.type === 'hello') this.#onHello(frame)
   }
 
-  #onHello(hello: ServerFrameOf<'hello'>): void {
+  #takeStatus({ cutOff, otherUrls }: ServerFrameOf<'hello' | 'server_status'>): void {
+    this.#isCutOff = cutOff === true
+    if (otherUrls !== undefined) this.#addresses.learn(otherUrls, this.#url)
+  }
+
+  #onHello(hello: ServerFrameOf<'hello'>, hasMoved = this.#attemptUrl !== this.#url): void {
     this.#cancelTimers()
     this.#backoff.reset()
     this.#failures = 0
@@ -525,8 +624,11 @@ export class Session {
     this.#time.restart()
     if (!keepsTime) this.#time.hint(hello.serverTime, this.#openedMs)
     this.#subject = hello.you?.id
+    this.#url = this.#attemptUrl
+    this.#takeStatus(hello)
+    if (hasMoved) this.#emit('moved', this.#url)
     this.#enter({ name: 'open', reason: 'hello' })
-    this.#setLive(true)
+    this.#setLive(!this.#isCutOff)
     this.#emit('hello', hello)
     // Bids go first, because they are more urgent than watches.
     this.#bids.resend()
@@ -572,6 +674,9 @@ export class Session {
         return
       case 'resync':
         this.#subscriptions.onResync(frame)
+        return
+      case 'server_status':
+        this.#spare.review(this.#spreadMs)
         return
       case 'drain':
         this.#onDrain(frame.graceMs)
@@ -654,6 +759,8 @@ export class Session {
    * clients do not all move together.
    */
   #onDrain(graceMs: number): void {
+    // A server that is cut off sends this for older clients. This session leaves when it has found a better server.
+    if (this.#isCutOff) return
     this.#later(Math.round((graceMs / 2) * this.#options.random()), () => this.#lose('drain'))
   }
 
@@ -712,27 +819,36 @@ export class Session {
         if (this.#receivedMs < sentMs) this.#setLive(false)
       })
     })
-    if (this.#urls.length > 1) this.#watchBids()
+    this.#watchServer()
   }
 
   /**
-   * Switches servers if this one goes silent while a bid is pending, long before the heartbeat would time
-   * out.
+   * Probes the server while a request is pending or a lot is about to close, and has the spare connection look for
+   * another server long before the heartbeat would time out.
    */
-  #watchBids(): void {
-    let isWaiting = false
-    /** Consecutive silent intervals that started with a bid pending. */
-    let waited = 0
-    this.#countSilence(quietMs, (turns) => {
-      waited = isWaiting ? Math.min(turns, waited + 1) : 0
-      isWaiting = this.#bids.size > 0
-      if (isWaiting && waited > 1) this.#lose('heartbeat')
-      else if (isWaiting) this.#syncTime()
+  #watchServer(): void {
+    /** Intervals since the first probe after which nothing has arrived, or -1 without such a probe. */
+    let unanswered = -1
+    this.#countSilence(checkMs, (turns) => {
+      const isWaiting = this.#bids.size > 0
+      if (turns === 0) unanswered = -1
+      if (unanswered >= 0) unanswered += 1
+      else if (isWaiting || (turns >= quietChecksMax && this.#isUrgent())) {
+        unanswered = 0
+        this.#syncTime()
+      }
+
+      const canHurry = isWaiting && this.#addresses.all.length > 1
+      if (unanswered >= (canHurry ? unansweredChecksWithBidMax : unansweredChecksMax)) {
+        this.#isSilent = true
+        this.#setLive(false)
+      }
+      if (this.#state.name === 'open') this.#spare.review(this.#spreadMs)
     })
   }
 
   #closedError(reason: SessionReason): ClientError {
-    const url = this.#urls.join(', ')
+    const url = this.#addresses.all.toSorted().join(', ')
     if (reason === 'unreachable') return new ClientError('unreachable', `no response from ${url}`)
     if (reason === 'not_a_house')
       return new ClientError('unexpected_answer', `the server at ${url} does not speak the Martillo protocol`)

@@ -24,6 +24,10 @@ const turnMs = 40
 const unansweredMax = 48
 /** The base delay before a refused `subscribe` is retried, if the server gives no `retryAfterMs`. */
 const repeatMs = 500
+/** The longest base delay before a snapshot that no leader confirmed is requested again. */
+const confirmMsMax = 4_000
+/** A lot is about to close from this long before its deadline. */
+const nearCloseMs = 30_000
 
 export interface SubscriptionsOptions {
   readonly random: Random
@@ -82,6 +86,13 @@ export class Subscriptions {
     return this.#watches.get(auctionId)?.view
   }
 
+  /** Whether a watched lot is about to close, or is on the block in a live sale, where it can close at any moment. */
+  hasLotNearClose(serverNowMs: number): boolean {
+    return [...this.#watches.values()].some(
+      ({ view }) => view?.status === 'open' && (view.live || view.closesAt - serverNowMs <= nearCloseMs),
+    )
+  }
+
   /** Subscribes every watch on a socket that has just opened, starting with the lots that close first. */
   resume(inOneFrame = false): void {
     const closesAt = ({ view }: Watch): number => (view?.status === 'open' ? view.closesAt : Number.MAX_VALUE)
@@ -124,10 +135,13 @@ export class Subscriptions {
     for (const watch of this.#watches.values()) watch.asked()
   }
 
-  /** Tells every watch whether frames are arriving from the server. */
+  /** Tells every watch whether frames are arriving from a server that is not cut off. */
   setLive(isLive: boolean): void {
     this.#isLive = isLive
-    for (const watch of this.#watches.values()) watch.setLive(isLive)
+    for (const watch of this.#watches.values()) {
+      watch.setLive(isLive)
+      this.#confirm(watch)
+    }
   }
 
   /** Ends all watches. */
@@ -136,7 +150,18 @@ export class Subscriptions {
   }
 
   onSubscribed(frame: ServerFrameOf<'subscribed'>): void {
-    this.#answered(frame.replyTo)?.subscribed(frame)
+    const watch = this.#answered(frame.replyTo)
+    watch?.subscribed(frame)
+    if (watch === undefined || watch.unconfirmedCount === 0) return
+
+    const { later, random } = this.#options
+    const stepMs = Math.min(confirmMsMax, repeatMs * watch.unconfirmedCount)
+    later(stepMs * (1 + random()), () => this.#confirm(watch))
+  }
+
+  /** Requests another snapshot if no leader confirmed the last one. A server that is cut off is not asked. */
+  #confirm(watch: Watch): void {
+    if (this.#isLive && watch.unconfirmedCount > 0 && !watch.isAsking) this.#enqueue(watch)
   }
 
   onResumed(frame: ServerFrameOf<'resumed'>): void {

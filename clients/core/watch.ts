@@ -30,7 +30,7 @@ export type WatchListener = (event: WatchEvent) => void
 
 /**
  * Called with false when the view may be out of date, and with true when it has caught up. The first view
- * counts as current.
+ * counts as current, unless a call with false follows it immediately.
  */
 export type CurrentListener = (isCurrent: boolean) => void
 
@@ -60,6 +60,8 @@ export class Watch {
   /** The `seq` that the view must reach to be current, taken from the response to `subscribe`. */
   #dueSeq = 0
   #isCurrent = true
+  /** How many snapshots in a row no leader has confirmed. */
+  unconfirmedCount = 0
   /** Whether events were left out since the last `subscribe` was sent. */
   hasGap = false
   /** The type of the last private event at each recent `seq`, for dropping duplicates. */
@@ -107,7 +109,8 @@ export class Watch {
 
   /** The position from which the next `subscribe` resumes. Undefined if a snapshot is needed. */
   get since(): Since | undefined {
-    return this.#isSnapshotDue || this.#joining.size > 0 ? undefined : this.#last
+    const needsSnapshot = this.#isSnapshotDue || this.#joining.size > 0 || this.unconfirmedCount > 0
+    return needsSnapshot ? undefined : this.#last
   }
 
   /** Whether the watch is waiting for a response to `subscribe`. */
@@ -130,7 +133,8 @@ export class Watch {
 
   #judge(): void {
     const reached = this.#last?.seq ?? -1
-    const isCurrent = this.#isLive && !this.#isAsking && reached >= this.#dueSeq
+    const isCurrent =
+      this.#isLive && !this.#isAsking && this.unconfirmedCount === 0 && reached >= this.#dueSeq
     // Before the first view there is nothing that could be out of date.
     if (this.#view === undefined || isCurrent === this.#isCurrent) return
     this.#isCurrent = isCurrent
@@ -139,11 +143,13 @@ export class Watch {
 
   subscribed(frame: ServerFrameOf<'subscribed'>): void {
     const missed = this.#last !== undefined && (frame.seq > this.#last.seq || this.#isOther(frame))
+    const isRepeat = frame.possiblyStale && this.unconfirmedCount > 0 && !missed
     const isNews = this.#last === undefined || frame.seq >= this.#last.seq || this.#isOther(frame)
+    this.unconfirmedCount = frame.possiblyStale ? this.unconfirmedCount + 1 : 0
     this.#isAsking = false
     this.#isSnapshotDue = false
     if (this.#isOther(frame)) this.#ownSeqs.clear()
-    if (isNews) {
+    if (isNews && !isRepeat) {
       this.#view = frame.auction
       this.#last = { epoch: frame.epoch, seq: frame.seq }
       this.#tell({ type: 'snapshot', auction: frame.auction, missed })

@@ -22,6 +22,7 @@ import { stripeAccountSettings, stripeRule, stripeServerSettings } from '../../l
 import { isId } from '../../protocol/ids.ts'
 import { pictureBytesMax, tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { parseMoment } from '../../protocol/moments.ts'
+import { parseServerUrl } from './server-urls.ts'
 
 export const serverSection = configSection(
   'server',
@@ -36,6 +37,13 @@ export const serverSection = configSection(
         )
         .optional(),
       doc: 'Public URL of this deployment. Links in e-mail and notifications, and the single sign-on redirect, are based on it',
+    },
+    serverUrls: {
+      is: list(
+        (entry) => parseServerUrl(entry) !== undefined,
+        'must be pairs such as server-1=https://a.auctions.example, without a trailing slash',
+      ).default([]),
+      doc: 'Public URL of each server, as ID=URL. Clients move to another of them when their server fails',
     },
     carrier: {
       env: 'MARTILLO_SERVER_CARRIER',

@@ -12,6 +12,7 @@ import type { ServerConfig } from './config.ts'
 import type { OpenBackup } from './deployment/backup-routes.ts'
 import type { Notifications } from './jobs/notification-routes.ts'
 import type { NotificationSink } from './jobs/publisher.ts'
+import type { ServerUrl } from './server-urls.ts'
 
 export interface EngineOptions {
   readonly config: ServerConfig
@@ -39,6 +40,8 @@ export interface EngineOptions {
   readonly beforeUpgrade?: () => Promise<void>
   /** In drill mode, notifications stay in the outbox, and neither the mail server nor Stripe is called. */
   readonly drill?: Drill
+  /** Returns the current address of every server, this one included. It is called often. Default: `config.serverUrls`. */
+  readonly readServerUrls?: () => readonly ServerUrl[]
   /** The folder of the built web client. If it is unset or missing, no pages are served. */
   readonly webDir?: string
 }
@@ -62,6 +65,8 @@ export interface RunningEngine {
 
 export interface ServerLoad {
   readonly sockets: number
+  /** Present while the server cannot reach the state nodes. */
+  readonly isCutOff?: true
   readonly epochs: readonly { readonly groupId: GroupId; readonly epoch: number }[]
 }
 

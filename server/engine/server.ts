@@ -24,6 +24,7 @@ import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
 import { warmUp } from './auth/warm-up.ts'
 import { Catalogues } from './catalogue/catalogues.ts'
+import { CutOffWatch } from './cut-off.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
 import { Faults } from './faults.ts'
 import { type Engine, type Job, type Office, openFeatures } from './feature.ts'
@@ -46,6 +47,7 @@ import { type Listener, listen } from './listener.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
+import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
 import { Topics } from './topics/topics.ts'
 import { Books } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
@@ -120,6 +122,8 @@ class Server<O extends Office> {
   readonly #backlog: Backlog
   readonly #following: Following
   readonly #exportPace: ExportPace
+  readonly #cutOff: CutOffWatch
+  readonly #readServerUrls: () => readonly ServerUrl[]
   #endFeeds: readonly (() => void)[] = []
   #listener: Listener | undefined
   #cancelTending: CancelTimer = () => undefined
@@ -148,6 +152,9 @@ class Server<O extends Office> {
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
     this.#exportPace = new ExportPace(clock)
     this.#houseTime = new HouseTime(clock)
+    this.#cutOff = new CutOffWatch({ cluster, clock, changed: (isCutOff) => this.#onCutOff(isCutOff) })
+    const configuredUrls = config.serverUrls.flatMap((entry) => parseServerUrl(entry) ?? [])
+    this.#readServerUrls = options.readServerUrls ?? (() => configuredUrls)
     const serverId = config.serverId as ServerId
     this.#arrivals = new Arrivals({
       cluster,
@@ -228,6 +235,7 @@ class Server<O extends Office> {
     this.#tend()
     this.#revocations.start()
     this.#watchers.start()
+    this.#cutOff.start()
     for (const job of this.#jobs) job.start?.()
     this.#endTokenKeys = this.#followTokenKeys()
     logger.info('server_listening', {
@@ -249,12 +257,14 @@ class Server<O extends Office> {
   load(): ServerLoad {
     return {
       sockets: this.#gateway.sessionCount,
+      ...(this.#cutOff.isCutOff && { isCutOff: true }),
       epochs: this.#groups.flatMap(({ groupId, epoch }) => (epoch === undefined ? [] : [{ groupId, epoch }])),
     }
   }
 
   isReady(): boolean {
     const { cluster, drill } = this.#options
+    if (this.#cutOff.isCutOff) return false
     return !this.#isDraining && drill?.reason !== 'replaced' && cluster.status().ready
   }
 
@@ -336,6 +346,10 @@ class Server<O extends Office> {
       ...shared,
       config,
       tokens: this.#tokens,
+      readStatus: () => ({
+        ...(this.#cutOff.isCutOff && { cutOff: true }),
+        otherUrls: listOtherUrls(this.#readServerUrls(), config.serverId),
+      }),
       handlers: frameHandlers({
         ...shared,
         cluster,
@@ -433,6 +447,7 @@ class Server<O extends Office> {
       get buildPayUrl() {
         return office.buildPayUrl
       },
+      readOwnOrigins: () => listOrigins(this.#readServerUrls()),
       page,
       routes,
     })
@@ -470,9 +485,17 @@ class Server<O extends Office> {
     for (const groupId of groups) this.#books.missed(groupId)
   }
 
+  #onCutOff(isCutOff: boolean): void {
+    const { logger } = this.#options
+    if (isCutOff) logger.warn('server_cut_off', { sockets: this.#gateway.sessionCount })
+    else logger.info('server_reconnected', {})
+    this.#gateway.announceStatus()
+  }
+
   #tend(): void {
     const { clock, config } = this.#options
     this.#gateway.tend()
+    this.#gateway.announceStatus()
     this.#books.tend()
     this.#cancelTending = clock.setTimer(Math.max(tendMsMin, config.heartbeatMs / 4), () => this.#tend())
   }
@@ -521,6 +544,7 @@ class Server<O extends Office> {
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
     this.#watchers.stop()
+    this.#cutOff.stop()
     this.#endTokenKeys()
     this.#revocations.close()
     await Promise.all(this.#jobs.map((job) => job.stop?.()))

@@ -37,7 +37,9 @@ export interface HttpContext {
   readonly clusterFor: (holder: Holder) => Call['cluster']
   readonly buildPayUrl?: Call['buildPayUrl']
   /** A page of the web client, or `undefined` when there is none at this path. */
-  readonly page: (request: HttpRequest) => HttpAnswer | undefined
+  readonly page: (request: HttpRequest, ownOrigins: readonly string[]) => HttpAnswer | undefined
+  /** The origins of the deployment's servers, between which an open page may move. */
+  readonly readOwnOrigins: () => readonly string[]
 }
 
 type Token = TokenCheck | Promise<TokenCheck> | undefined
@@ -116,7 +118,7 @@ export class Http {
         const allowed = allowedMethods(matches)
         return { ...problemAnswer('method_not_allowed', {}, { Allow: allowed }), isLast: hasBody(request) }
       }
-      const page = this.#context.page(request)
+      const page = this.#context.page(request, this.#context.readOwnOrigins())
       if (page !== undefined && method === 'GET') return page
       const problem =
         page === undefined
@@ -348,12 +350,20 @@ export class Http {
     if (!isForAll) headers['Vary'] = [answer.headers['Vary'], 'Origin'].filter(Boolean).join(', ')
     // Without `Vary`, a response that a cache may keep needs the header whoever requested it first.
     const isCacheable = headers['Cache-Control'] !== 'no-store'
-    if (isForAll ? origin !== '' || isCacheable : config.corsOrigins.includes(origin)) {
+    if (isForAll ? origin !== '' || isCacheable : this.#isAllowedOrigin(origin)) {
       headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
       headers['Access-Control-Expose-Headers'] =
         'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs, Possibly-Stale'
     }
     return { ...answer, headers, isLast }
+  }
+
+  /** The deployment's own pages are always allowed, because they call this server when theirs has failed. */
+  #isAllowedOrigin(origin: string): boolean {
+    const { config, readOwnOrigins } = this.#context
+    if (origin === '') return false
+    if (config.corsOrigins.includes(origin) || readOwnOrigins().includes(origin)) return true
+    return config.publicUrl !== undefined && new URL(config.publicUrl).origin === origin
   }
 }
 

@@ -36,21 +36,25 @@ const filesMax = 1000
 /** Total size of the built web pages. With more, the server does not start. */
 const bytesMax = 64 * 1024 * 1024
 
-const contentSecurityPolicy = [
-  "default-src 'none'",
-  "script-src 'self'",
-  "style-src 'self'",
-  // Sellers may host the images of their lots anywhere.
-  "img-src 'self' data: https:",
-  "font-src 'self'",
-  "connect-src 'self'",
-  // The video player.
-  "frame-src 'self'",
-  "manifest-src 'self'",
-  "base-uri 'none'",
-  "form-action 'self'",
-  "frame-ancestors 'none'",
-].join('; ')
+/** `ownOrigins` are the deployment's servers. A page reads, listens and loads pictures there when its own has failed. */
+function createPagePolicy(ownOrigins: readonly string[]): string {
+  const socketOrigins = ownOrigins.map((origin) => origin.replace(/^http/, 'ws'))
+  return [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self'",
+    // Sellers may host the images of their lots anywhere.
+    ["img-src 'self' data: https:", ...ownOrigins].join(' '),
+    "font-src 'self'",
+    ["connect-src 'self'", ...ownOrigins, ...socketOrigins].join(' '),
+    // The video player.
+    "frame-src 'self'",
+    "manifest-src 'self'",
+    "base-uri 'none'",
+    "form-action 'self'",
+    "frame-ancestors 'none'",
+  ].join('; ')
+}
 
 interface Page {
   readonly bytes: Uint8Array
@@ -65,7 +69,7 @@ export class PagesError extends Error {
 }
 
 /** Returns the response to a page request, or `undefined` if there is no page at its path. */
-export type Pages = (request: HttpRequest) => HttpAnswer | undefined
+export type Pages = (request: HttpRequest, ownOrigins?: readonly string[]) => HttpAnswer | undefined
 
 /**
  * Loads all files of a folder (at most 1,000 files and 64 MiB) and returns their GET handler. A directory
@@ -91,10 +95,13 @@ export async function loadPages(folder: string): Promise<Pages> {
     pages.set(path, page)
     if (path.endsWith('/index.html')) pages.set(path.slice(0, -'index.html'.length), page)
   }
-  return (request) => {
+  return (request, ownOrigins = []) => {
     const page = pages.get(request.path)
     if (page !== undefined)
-      return answer(page === pages.get('/video/') ? withVideoPolicy(page, request) : page, request)
+      return answer(
+        page === pages.get('/video/') ? withVideoPolicy(page, request) : withOrigins(page, ownOrigins),
+        request,
+      )
     if (views.has(request.path) && pages.has('/'))
       return {
         status: 308,
@@ -137,16 +144,28 @@ function pageOf(path: string, bytes: Uint8Array, zipped: Uint8Array | undefined)
   return {
     bytes,
     zipped,
-    etag: createHash('sha256').update(bytes).digest('base64url').slice(0, 22),
+    etag: computeEtag(bytes),
     headers: {
       'Content-Type': contentTypes[extension] ?? 'application/octet-stream',
       'Cache-Control': isHashed ? 'public, max-age=31536000, immutable' : 'no-cache',
       'X-Content-Type-Options': 'nosniff',
       'Referrer-Policy': 'no-referrer',
       'Cross-Origin-Opener-Policy': 'same-origin',
-      ...(extension === '.html' ? { 'Content-Security-Policy': contentSecurityPolicy } : {}),
+      ...(extension === '.html' ? { 'Content-Security-Policy': createPagePolicy([]) } : {}),
     },
   }
+}
+
+function withOrigins(page: Page, ownOrigins: readonly string[]): Page {
+  if (ownOrigins.length === 0 || page.headers['Content-Security-Policy'] === undefined) return page
+  const policy = createPagePolicy(ownOrigins)
+  // The policy is part of the tag, so that no cache keeps a page whose policy lacks a new server.
+  const etag = computeEtag(page.etag + policy)
+  return { ...page, etag, headers: { ...page.headers, 'Content-Security-Policy': policy } }
+}
+
+function computeEtag(content: Uint8Array | string): string {
+  return createHash('sha256').update(content).digest('base64url').slice(0, 22)
 }
 
 function withVideoPolicy(page: Page, request: HttpRequest): Page {

@@ -66,7 +66,7 @@ const spreadMsMax = 10_000
 /**
  * The time over which clients should spread reconnects. A server cannot pace them, as it reads all at once.
  */
-function spreadOf(sessionCount: number): { readonly spreadMs?: number } {
+export function spreadOf(sessionCount: number): { readonly spreadMs?: number } {
   const spreadMs = Math.min(spreadMsMax, Math.round((1_000 * sessionCount) / returnsPerSecond))
   return spreadMs > spreadMsMin ? { spreadMs } : {}
 }

@@ -8,6 +8,7 @@
  * Source: docs/reference/websocket.md; RFC 6455; docs/reference/spec.md RATE, FLOW, AUTH.
  */
 import { randomBytes } from 'node:crypto'
+import { isEqual } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { type Rate, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type {
@@ -23,7 +24,7 @@ import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { readJson } from '../../../protocol/json.ts'
 import { frameBytesMax } from '../../../protocol/limits.ts'
 import { readMsgpack } from '../../../protocol/msgpack.ts'
-import { protocolVersion } from '../../../protocol/server-frames.ts'
+import { protocolVersion, type ServerFrameOf } from '../../../protocol/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../../protocol/subprotocols.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../auth/auth.ts'
@@ -36,6 +37,7 @@ import { Tally } from '../limits/tally.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { Books } from './books.ts'
 import type { FanOut } from './fan-out.ts'
+import { spreadOf } from './frame-handlers.ts'
 import { LoadShedder } from './load-shedder.ts'
 import type { Orders } from './orders.ts'
 import { PacedFrames } from './paced-frames.ts'
@@ -44,6 +46,8 @@ import type { Published } from './sections.ts'
 import { type SessionContext, SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
 import { TaskScheduler } from './task-scheduler.ts'
+
+type ServerStatus = Omit<ServerFrameOf<'server_status'>, 'type'>
 
 export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultContext {
   readonly config: ServerConfig
@@ -58,6 +62,7 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly orders: Orders
   /** New bids are refused as `draining`. */
   readonly isEnding: () => boolean
+  readonly readStatus: () => ServerStatus
   readonly handlers: ClientFrameHandlers<SocketSession, void | Promise<void>>
 }
 
@@ -67,6 +72,8 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
 const strikeRate = { perSecond: 10, burst: 200 }
 /** How long a client may take to read enough to make room for the close frame. */
 const closeGraceMs = 5000
+/** The time that a few clients get to leave a server that is cut off. A crowd gets longer. */
+const cutOffGraceMs = 1000
 
 /**
  * Bytes of frames buffered while a socket's token is verified, so that clients need not wait for `hello`. With more,
@@ -90,11 +97,14 @@ export class Gateway {
   readonly #paced: PacedFrames
   readonly #frameRate: Rate
   #isDraining = false
+  /** The status that all sessions have been told. */
+  #status: ServerStatus
   /** When sessions were checked last (monotonic ms). */
   #tendedMs: number
 
   constructor(context: GatewayContext) {
     this.#context = context
+    this.#status = context.readStatus()
     this.#paced = new PacedFrames(
       new TaskScheduler(setImmediate, undefined, context.clock),
       (session, frame) => this.#handle(session, frame),
@@ -342,6 +352,23 @@ export class Gateway {
     for (const session of this.#sessions) session.send(frame)
   }
 
+  /** Tells every client if the server has been cut off, is back, or knows of other addresses than before. */
+  announceStatus(): void {
+    const before = this.#status
+    const status = this.#context.readStatus()
+    if (isEqual(status, before)) return
+    this.#status = status
+
+    const frames = [encodeServerFrame({ type: 'server_status', ...status })]
+    // Clients of release 0.6.0 and earlier ignore the status, but leave after `drain`. They get it only once, so that
+    // they do not go round in circles when all servers are cut off.
+    if (status.cutOff && !before.cutOff) {
+      const { spreadMs = 0 } = spreadOf(this.sessionCount)
+      frames.push(encodeServerFrame({ type: 'drain', graceMs: cutOffGraceMs + 2 * spreadMs }))
+    }
+    for (const session of this.#sessions) for (const frame of frames) session.send(frame)
+  }
+
   /** Resolves when no session is left, or after `ms`. */
   untilEmpty(ms: number): Promise<void> {
     return this.#open.untilZero(ms)
@@ -370,6 +397,7 @@ export class Gateway {
     this.#open.add()
     fanOut.enter(session)
     const { identity } = session
+    const { cutOff, otherUrls } = this.#status
     session.send(
       encodeServerFrame({
         type: 'hello',
@@ -379,6 +407,8 @@ export class Gateway {
         heartbeatMs: config.heartbeatMs,
         canResume: true,
         ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
+        ...(cutOff && { cutOff }),
+        ...(otherUrls.length > 0 && { otherUrls }),
       }),
     )
     session.flush()
