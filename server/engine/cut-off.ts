@@ -17,6 +17,7 @@ export interface CutOffWatchOptions {
 const checkMs = 500
 /** The interval after a failure, which also lets clients know soon that the server is back. */
 const recheckMs = 200
+/** Failed read barriers in a row after which a server is cut off, and sends its clients elsewhere. */
 const failuresMax = 2
 
 export class CutOffWatch {
