@@ -35,16 +35,20 @@ function open({ url, ...options }: Omit<Extract<Order, { do: 'connect' }>, 'do'>
 }
 
 function watch(auctionId: string): void {
-  const stop = connected?.session.watch(auctionId as AuctionId, (heard) => {
-    if (heard.type === 'refused') {
-      say('refused', { auctionId, code: heard.code })
-      return
-    }
-    const { auction } = heard
-    const { seq } = auction
-    if (heard.type === 'snapshot') say('snapshot', { auctionId, seq, missed: heard.missed, auction })
-    else say('event', { auctionId, seq, type: heard.event.type, auction })
-  })
+  const stop = connected?.session.watch(
+    auctionId as AuctionId,
+    (heard) => {
+      if (heard.type === 'refused') {
+        say('refused', { auctionId, code: heard.code })
+        return
+      }
+      const { auction } = heard
+      const { seq } = auction
+      if (heard.type === 'snapshot') say('snapshot', { auctionId, seq, missed: heard.missed, auction })
+      else say('event', { auctionId, seq, type: heard.event.type, auction })
+    },
+    (isCurrent) => say('current', { isCurrent }),
+  )
   if (stop !== undefined) stops.set(auctionId, stop)
 }
 

@@ -31,6 +31,7 @@ export interface Report {
   readonly retryInMs?: number
   readonly seq?: number
   readonly missed?: boolean
+  readonly isCurrent?: boolean
   readonly type?: string
   readonly auction?: unknown
   readonly requestId?: string

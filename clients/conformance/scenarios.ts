@@ -2,7 +2,7 @@
  * The conformance scenarios. Each scripts a server's behaviour, and checks how the client reacts.
  *
  * Scenarios wait for the expected event rather than for a fixed time. They sleep only to check that something
- * does not happen, or to let a connection age. Source: docs/reference/spec.md CLIENT1 to CLIENT23.
+ * does not happen, or to let a connection age. Source: docs/reference/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT50.
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auction-view.ts'
@@ -457,4 +457,108 @@ const bidding: readonly Scenario[] = [
   },
 ]
 
-export const scenarios: readonly Scenario[] = [...connecting, ...watchingScenarios, ...bidding]
+const failingServers: readonly Scenario[] = [
+  {
+    title: 'CLIENT47 a bid that a silent server does not answer goes to a new connection, under the same id',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })
+      const line = await house.greeted(300_000)
+      line.isHeard = false
+      driver.tell(bid)
+      const next = await house.greeted()
+      const again = await next.next('place_bid')
+      equal(again.requestId, 'r-1')
+      ok(Number(again.ageMs) >= 2_000)
+      next.send(accepted(again.id))
+      await driver.hear('answer', { requestId: 'r-1', outcome: 'accepted' })
+      await line.closed
+    },
+  },
+  {
+    title: 'CLIENT47 the response of a server that was only slow still counts',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })
+      const line = await house.greeted()
+      driver.tell(bid)
+      const { id } = await line.next('place_bid')
+      await (await house.greeted()).next('place_bid')
+      line.send(accepted(id))
+      await driver.hear('answer', { requestId: 'r-1', outcome: 'accepted' })
+    },
+  },
+  {
+    title: 'CLIENT48 a server that is cut off is left for an announced one that is not, with the HTTP client',
+    async play(house, driver) {
+      const other = await ScriptedHouse.open()
+      try {
+        const line = await watching(house, driver, 1)
+        line.send({ type: 'server_status', cutOff: true, otherUrls: [other.url] })
+        await driver.hear('current', { isCurrent: false })
+
+        const alsoCutOff = await other.line()
+        alsoCutOff.hello(15_000, { cutOff: true })
+        await alsoCutOff.closed
+        ;(await house.line()).drop()
+        await show(await other.greeted(), 2)
+        await driver.hear('current', { isCurrent: true })
+        await line.closed
+
+        driver.tell({ do: 'bid_over_http', auctionId, amount: 500 })
+        ;(await other.requests.next(() => true, 'request')).answer(201, { type: 'bid_accepted' })
+        await driver.hear('answer', { outcome: 'accepted' })
+        deepEqual(house.requests.taken(), [])
+      } finally {
+        other.close()
+      }
+    },
+  },
+  {
+    title: 'CLIENT48 a snapshot that no leader confirmed is not current, and is requested again',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url })
+      const line = await house.greeted()
+      driver.tell({ do: 'watch', auctionId })
+      const { id: replyTo } = await line.next('subscribe')
+      line.send({ type: 'subscribed', replyTo, auction: auctionAt(1), epoch: 1, seq: 1, possiblyStale: true })
+      await driver.hear('current', { isCurrent: false })
+      await show(line, 1)
+      await driver.hear('current', { isCurrent: true })
+    },
+  },
+  {
+    title:
+      'CLIENT49 a watcher of a lot that is about to close leaves a silent server before the first heartbeat',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url })
+      const line = await house.greeted(300_000)
+      driver.tell({ do: 'watch', auctionId })
+      const { id: replyTo } = await line.next('subscribe')
+      const auction = { ...auctionAt(1), closesAt: Date.now() + 10_000 }
+      line.isHeard = false
+      line.send({ type: 'subscribed', replyTo, auction, epoch: 1, seq: 1 })
+      await driver.hear('current', { isCurrent: false })
+      await show(await house.greeted(), 2)
+      await driver.hear('current', { isCurrent: true })
+    },
+  },
+  {
+    title: 'CLIENT50 over HTTP a bid without a response is sent once more beside the first attempt',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url, token: 'a.b.c' })
+      driver.tell({ do: 'bid_over_http', auctionId, amount: 500 })
+      const first = await house.requests.next(() => true, 'request')
+      const { answer, body, headers } = await house.requests.next(() => true, 'request')
+      deepEqual([body, headers['idempotency-key']], [first.body, first.headers['idempotency-key']])
+      ok(Number(headers['idempotency-age']) < 30_000, 'it waited for the timeout')
+      answer(201, { type: 'bid_accepted' })
+      await driver.hear('answer', { outcome: 'accepted' })
+    },
+  },
+]
+
+export const scenarios: readonly Scenario[] = [
+  ...connecting,
+  ...watchingScenarios,
+  ...bidding,
+  ...failingServers,
+]

@@ -100,9 +100,9 @@ export class Line {
     this.#socket.send(JSON.stringify(frame))
   }
 
-  hello(heartbeatMs = 15_000): void {
+  hello(heartbeatMs = 15_000, status: { cutOff?: true; otherUrls?: string[] } = {}): void {
     const serverTime = Date.now() + this.aheadMs
-    this.send({ type: 'hello', version: 1, sessionId: 's', serverTime, heartbeatMs })
+    this.send({ type: 'hello', version: 1, sessionId: 's', serverTime, heartbeatMs, ...status })
   }
 
   next(type: ClientFrameType): Promise<Sent> {

@@ -30,6 +30,10 @@ def say(said: str, **fields: Any) -> None:
     print(json.dumps({"said": said, **fields}), flush=True)
 
 
+def say_current(is_current: bool) -> None:
+    say("current", isCurrent=is_current)
+
+
 class Driver:
     def __init__(self) -> None:
         self.session: Session | None = None
@@ -41,7 +45,6 @@ class Driver:
         task.add_done_callback(self.tasks.discard)
 
     async def connect(self, order: dict[str, Any]) -> None:
-        self.house = House(order["url"], order.get("token"))
         self.session = Session(
             order["url"],
             token=order.get("token"),
@@ -54,6 +57,7 @@ class Driver:
                 "private", auctionId=frame["auctionId"], seq=frame["seq"], type=frame["type"]
             ),
         )
+        self.house = House(order["url"], order.get("token"), session=self.session)
         await self.session.__aenter__()
 
     async def follow(self, watch: Watch) -> None:
@@ -106,7 +110,7 @@ class Driver:
             say("ready")
         elif self.session is not None:
             if what == "watch":
-                self.start(self.follow(self.session.watch(order["auctionId"])))
+                self.start(self.follow(self.session.watch(order["auctionId"], on_current=say_current)))
             elif what == "unwatch":
                 self.session.unwatch(order["auctionId"])
             elif what == "bid":

@@ -19,6 +19,10 @@ from .watches import Frame
 PENDING_MAX = 10_000
 RETRY_BASE_S = 0.2
 RETRY_TOP_S = 5.0
+# A bid without a decision after this long is sent once more, over a new connection.
+OVERDUE_S = 2.0
+# The most bids that go to the spare connection together, so that a program cannot double a flood of its own.
+COPIES_MAX = 16
 
 
 class ClientError(Exception):
@@ -42,7 +46,16 @@ class _Bid:
         self.outcome: asyncio.Future[Frame] = asyncio.get_running_loop().create_future()
         self.sent_ms: float | None = None
         self.retries = 0
+        self.is_copied = False
+        # The server has refused the bid for load, to which a copy would add.
+        self.is_held_back = False
         self.retry: asyncio.TimerHandle | None = None
+
+    def with_age(self) -> Frame:
+        if self.sent_ms is None:
+            return self.frame
+        # A retry's age is at least 1 ms, because 0 means a first attempt.
+        return {**self.frame, "ageMs": max(1, math.ceil(monotonic_ms() - self.sent_ms))}
 
 
 class PendingBids:
@@ -73,16 +86,32 @@ class PendingBids:
     def resend(self) -> None:
         """Sends all pending bids on a new socket, in their original order."""
         for bid in self._pending.values():
+            bid.is_copied = bid.sent_ms is not None
             self._transmit(bid)
 
+    @property
+    def has_overdue(self) -> bool:
+        """Whether a bid is due to be sent over a second connection. None is while an earlier copy is unanswered."""
+        return not self.has_copied and len(self._list_overdue()) > 0
+
+    @property
+    def has_copied(self) -> bool:
+        """Whether a bid that went over two connections still has no response."""
+        return any(bid.is_copied for bid in self._pending.values())
+
+    def copy_overdue(self, send: Callable[[Frame], None]) -> None:
+        for bid in self._list_overdue()[:COPIES_MAX]:
+            bid.is_copied = True
+            send(bid.with_age())
+
+    def _list_overdue(self) -> list[_Bid]:
+        due_ms = monotonic_ms() - OVERDUE_S * 1000
+        waiting = (bid for bid in self._pending.values() if not bid.is_copied and not bid.is_held_back)
+        return [bid for bid in waiting if bid.sent_ms is not None and bid.sent_ms <= due_ms]
+
     def _transmit(self, bid: _Bid) -> None:
-        now_ms = monotonic_ms()
-        frame = bid.frame
-        if bid.sent_ms is not None:
-            # A retry's age is at least 1 ms, because 0 means a first attempt.
-            frame = {**frame, "ageMs": max(1, math.ceil(now_ms - bid.sent_ms))}
-        if self._send(frame) and bid.sent_ms is None:
-            bid.sent_ms = now_ms
+        if self._send(bid.with_age()) and bid.sent_ms is None:
+            bid.sent_ms = monotonic_ms()
 
     def _take(self, frame_id: Any) -> _Bid | None:
         bid = self._pending.pop(frame_id, None)
@@ -100,10 +129,12 @@ class PendingBids:
         was_sent = bid is not None and bid.sent_ms is not None
         self._fail(frame_id, "outcome_unknown" if was_sent else code_if_unsent, why)
 
-    def answered(self, frame: Frame) -> None:
+    def answered(self, frame: Frame) -> bool:
+        """Returns False if the bid has been answered before."""
         bid = self._take(frame["replyTo"])
         if bid is not None and not bid.outcome.done():
             bid.outcome.set_result(frame)
+        return bid is not None
 
     def failed(self, error: Frame) -> bool:
         """Handles an error response to a pending bid. Returns False if the error belongs to another request."""
@@ -111,6 +142,7 @@ class PendingBids:
         bid = self._pending.get(frame_id)
         if bid is None:
             return False
+        bid.is_held_back |= code in ("overloaded", "rate_limited")
         if code in RETRIED_ERRORS and not (code == "outcome_unknown" and error.get("final")):
             step_s = min(RETRY_TOP_S, RETRY_BASE_S * 2 ** min(bid.retries, 20))
             if "retryAfterMs" in error:

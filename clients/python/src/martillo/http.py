@@ -2,7 +2,8 @@
 
 A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
 whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
-Source: docs/reference/spec.md CLIENT14.
+A bid without a response after two seconds is sent once more, beside the first attempt.
+Source: docs/reference/spec.md CLIENT14, CLIENT50.
 """
 
 from __future__ import annotations
@@ -11,16 +12,19 @@ import asyncio
 import json
 import random
 import re
+import threading
 import uuid
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from concurrent.futures import Future
 from http.client import HTTPException
-from typing import Any, Literal, ParamSpec, TypeVar
+from typing import Any, Literal, NamedTuple, ParamSpec, TypeVar
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
 from urllib.request import Request, urlopen
 
-from .bids import ClientError
+from .bids import OVERDUE_S, ClientError
 from .codes import UNKEYED_WRITES
+from .session import Session
 from .timing import monotonic_ms
 
 REPEATS_MAX = 5
@@ -28,6 +32,7 @@ RESENDS_MAX = 3
 RESEND_BASE_S = 0.25
 PAUSE_S_MAX = 10.0
 TIMEOUT_S = 30.0
+BID_PATHS = r"/(bids|auctions/[^/]+/(buy-now|(withdraw|commit|reveal)-bid))"
 
 Arguments = ParamSpec("Arguments")
 Page = TypeVar("Page", bound=Mapping[str, Any])
@@ -46,11 +51,33 @@ class ProblemError(Exception):
         self.key: str | None = None
 
 
+class _Response(NamedTuple):
+    status: int
+    text: bytes
+    pause_s: float
+    is_possibly_stale: bool
+
+
 class House:
     """An HTTP client. Example: `await House(url, token).post("/bids", {"auctionId": ..., "amount": 12_500})`."""
 
-    def __init__(self, url: str, token: str | None = None, *, timeout_s: float = TIMEOUT_S) -> None:
-        """An attempt fails when the server has sent nothing for `timeout_s` seconds."""
+    def __init__(
+        self,
+        url: str,
+        token: str | None = None,
+        *,
+        timeout_s: float = TIMEOUT_S,
+        session: Session | None = None,
+        on_possibly_stale: Callable[[], None] | None = None,
+    ) -> None:
+        """An attempt fails when the server has sent nothing for `timeout_s` seconds.
+
+        With `session`, each attempt goes to the server that the session is connected to. `on_possibly_stale` is called
+        when no leader has confirmed a response, which may therefore be out of date.
+        """
+        self._session = session
+        self._on_possibly_stale = on_possibly_stale
+        self._is_copying = False
         self._timeout_s = timeout_s
         self._url = url.rstrip("/")
         self._token = token
@@ -91,7 +118,7 @@ class House:
             headers.update({"Content-Type": media_type, "Idempotency-Key": key})
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         try:
-            status, text = await self._repeat(Request(self._url + path, data, headers, method=method))
+            status, text = await self._repeat(path, Request(self._url + path, data, headers, method=method))
             if 200 <= status < 300 and result in ("bytes", "text"):
                 return text if result == "bytes" else text.decode()
             return _answer(status, text)
@@ -99,7 +126,7 @@ class House:
             error.key = key
             raise
 
-    async def _repeat(self, request: Request) -> tuple[int, bytes]:
+    async def _repeat(self, path: str, request: Request) -> tuple[int, bytes]:
         """Sends a request until it is decided or has no retries left."""
         is_write = request.method != "GET"
         is_keyed = is_write and not re.search(UNKEYED_WRITES, request.selector)
@@ -107,8 +134,12 @@ class House:
         repeats = resends = 0
         while True:
             may_resend = is_keyed and resends < RESENDS_MAX
+            if self._session is not None:
+                request.full_url = _to_http(self._session.url) + path
             try:
-                status, text, pause_s = await asyncio.to_thread(_ask, request, self._timeout_s)
+                status, text, pause_s, is_possibly_stale = await self._attempt(path, request, began_ms)
+                if is_possibly_stale and self._on_possibly_stale is not None:
+                    self._on_possibly_stale()
                 # A proxy responds with 502 or 504 when the server dies. The server's own errors are problems.
                 is_lost = status in (502, 504) and _read_problem(text) is None
             except (OSError, HTTPException) as error:
@@ -124,7 +155,33 @@ class House:
                 return status, text
             await asyncio.sleep(min(PAUSE_S_MAX, pause_s) * (1 + random.random() / 4))
             if is_write:
-                request.add_header("Idempotency-Age", str(max(1, round(monotonic_ms() - began_ms))))
+                request.add_header("Idempotency-Age", _format_age(began_ms))
+
+    async def _attempt(self, path: str, request: Request, began_ms: float) -> _Response:
+        """Makes one attempt. A copy of an overdue bid races the original, for one bid at a time."""
+        if request.method != "POST" or not re.fullmatch(BID_PATHS, path):
+            return await asyncio.to_thread(_ask, request, self._timeout_s)
+
+        original = _ask_detached(request, self._timeout_s)
+        await asyncio.wait([original], timeout=OVERDUE_S)
+        if original.done() or self._is_copying:
+            return await original
+
+        others = [] if self._session is None else self._session.other_urls
+        url = _to_http(others[0]) + path if others else request.full_url
+        headers = {**request.headers, "Idempotency-age": _format_age(began_ms)}
+        copy = _ask_detached(Request(url, request.data, headers, method="POST"), self._timeout_s)
+        self._is_copying = True
+        try:
+            await asyncio.wait([original, copy], return_when=asyncio.FIRST_COMPLETED)
+            # A copy that fails, or that finds its server busy, leaves the outcome to the original.
+            response = copy.result() if copy.done() and copy.exception() is None else None
+            is_decided = response is not None and response.status < 500 and response.status != 429
+            return await (copy if is_decided else original)
+        finally:
+            self._is_copying = False
+            original.cancel()
+            copy.cancel()
 
 
 async def pages(
@@ -148,14 +205,37 @@ def _format_parameter(value: object) -> object:
     return json.dumps(value) if isinstance(value, bool) else value
 
 
-def _ask(request: Request, timeout_s: float) -> tuple[int, bytes, float]:
+def _to_http(url: str) -> str:
+    return re.sub("^ws", "http", url)
+
+
+def _format_age(began_ms: float) -> str:
+    return str(max(1, round(monotonic_ms() - began_ms)))
+
+
+def _ask(request: Request, timeout_s: float) -> _Response:
     try:
         with urlopen(request, timeout=timeout_s) as response:
-            return response.status, response.read(), 0.0
+            return _Response(response.status, response.read(), 0.0, "Possibly-Stale" in response.headers)
     except HTTPError as refusal:
         with refusal:
             after = refusal.headers.get("Retry-After", "")
-            return refusal.code, refusal.read(), float(after) if after.isdigit() else 0.5
+            return _Response(refusal.code, refusal.read(), float(after) if after.isdigit() else 0.5, False)
+
+
+def _ask_detached(request: Request, timeout_s: float) -> asyncio.Future[_Response]:
+    """Uses a daemon thread, so that an attempt that hangs on a frozen server does not keep the program from exiting."""
+    result: Future[_Response] = Future()
+    result.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            result.set_result(_ask(request, timeout_s))
+        except Exception as error:  # noqa: BLE001 (raised again by whoever awaits the result)
+            result.set_exception(error)
+
+    threading.Thread(target=run, daemon=True).start()
+    return asyncio.wrap_future(result)
 
 
 def _read_problem(text: bytes) -> dict[str, Any] | None:

@@ -3,40 +3,45 @@
     connecting --hello--> open --lost, drain, heartbeat--> reconnecting --hello--> open
          close(), a token that is not valid --> closed, permanently
 
-At most one socket is in use, and late frames from an abandoned socket are dropped.
-Source: docs/reference/spec.md CLIENT1 to CLIENT23.
+One socket is in use, and late frames from an abandoned socket are dropped. While the server is in doubt, `spare.py`
+tries a second one. Source: docs/reference/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT49.
 """
 
 from __future__ import annotations
 
 import asyncio
-import json
 import random
 import re
 import time
 import uuid
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any
 
-import websockets
-
+from .addresses import Addresses
 from .bids import ClientError, PendingBids
-from .codes import CLOSE_CODES, PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
-from .timing import Backoff, HouseClock, monotonic_ms
+from .codes import PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
+from .line import Line
+from .spare import Spare
+from .timing import TOP_S, Backoff, HouseClock, monotonic_ms
 from .watches import Frame, Watch
 
-SUBPROTOCOL = "martillo.v1.json"
-MESSAGE_BYTES_MAX = 16 * 1024 * 1024
 HELLO_S = 10.0
-OPEN_WITH_OTHERS_S = 2.0
+# The time for a socket to open, if there are other servers or no time to lose. It grows after every third failure.
+OPEN_S = 2.0
+ATTEMPTS_PER_TIMEOUT = 3
+URGENT_STEP_S_MAX = 4.0
 STEADY_MS = 1_000
 SYNC_BURST = 4
 SUBSCRIBES_MAX = 16
 UNANSWERED_MAX = 48
 TURN_S = 0.04
-QUIET_MS = 500
 REPEAT_S = 0.5
+CONFIRM_S_MAX = 4.0
+# How often the session checks its server. The next three limits count these intervals.
+CHECK_S = 0.5
+QUIET_CHECKS_MAX = 3
+UNANSWERED_CHECKS_MAX = 4
+UNANSWERED_CHECKS_WITH_BID_MAX = 2
 
 Token = str | Callable[[], str | None] | None
 
@@ -48,13 +53,6 @@ class State:
     name: str
     reason: str
     retry_in_ms: float | None = None
-
-
-class _Lost(Exception):
-    def __init__(self, reason: str, retry: str = "soon") -> None:
-        super().__init__(reason)
-        self.reason = reason
-        self.retry = retry
 
 
 class Session:
@@ -71,7 +69,12 @@ class Session:
         on_private: Callable[[Frame], None] | None = None,
     ) -> None:
         """`on_private` gets each of this bidder's private events (outbid, won, lost) once, watched or not."""
-        self._urls = [url, *other_urls]
+        self._addresses = Addresses([url, *other_urls])
+        self._attempt_url = self._addresses.take()
+        # The base URL of the server that the session is connected to, or was connected to last.
+        self.url = self._attempt_url
+        # Whether frames are arriving from a server that is not cut off.
+        self.is_live = False
         self._token = token
         self._on_state = on_state or (lambda _state: None)
         self._on_private = on_private or (lambda _frame: None)
@@ -83,23 +86,26 @@ class Session:
         self._asked: dict[int, Watch] = {}
         self._waiting: dict[str, Watch] = {}
         self._left = SUBSCRIBES_MAX
-        self._outbox: asyncio.Queue[Frame] | None = None
+        self._line: Line | None = None
+        self._spare = Spare(self._bids, self._dial_spare, lambda: self._is_silent or self._is_cut_off, self._move)
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._failures = 0
+        self._is_silent = False
+        self._is_cut_off = False
         self._timers: set[asyncio.TimerHandle] = set()
-        self._lost: asyncio.Future[None] | None = None
         self._probe: tuple[int, float] | None = None
         self._samples_left = 0
         self._received_ms = 0.0
+        self._received_count = 0
         self._frame_id = 0
         self._was_open = False
         self._opened_ms = 0.0
         self._spread_s: float | None = None
-        self._has_bid = asyncio.Event()
+        self._is_spread = False
         self._is_first = asyncio.Event()
-        self._runner: asyncio.Task[None] | None = None
-        self._is_closing = False
 
     async def __aenter__(self) -> Session:
-        self._runner = asyncio.create_task(self._run())
+        self._connect()
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -113,20 +119,26 @@ class Session:
 
     async def close(self) -> None:
         """Ends the session permanently; unanswered bids fail."""
-        self._is_closing = True
-        if self._runner is not None:
-            self._runner.cancel()
-            await asyncio.gather(self._runner, return_exceptions=True)
         if self.state.name != "closed":
             self._end("owner")
+        await asyncio.gather(*self._tasks, return_exceptions=True)
+
+    @property
+    def other_urls(self) -> list[str]:
+        """The base URLs of the other servers that the session could move to."""
+        return [url for url in self._addresses.queue if url != self.url]
 
     def now_ms(self) -> float:
         """Returns the estimated server time in epoch milliseconds."""
         return self._clock.now_ms()
 
-    def watch(self, auction_id: str) -> Watch:
-        """Starts watching an auction. Iterating over the result gives a snapshot, then events."""
-        watch = Watch(auction_id)
+    def watch(self, auction_id: str, *, on_current: Callable[[bool], None] | None = None) -> Watch:
+        """Starts watching an auction. Iterating over the result gives a snapshot, then events.
+
+        `on_current` is called with False when the view may be out of date, and with True when it has caught up.
+        """
+        watch = Watch(auction_id, on_current)
+        watch.set_live(self.is_live)
         before = self._watches.get(auction_id)
         if before is not None:
             before.end()
@@ -159,129 +171,110 @@ class Session:
         if self.state.name == "closed":
             raise self._closed()
         request = request_id or str(uuid.uuid4())
-        self._has_bid.set()
+        if self._is_spread:
+            self._abandon()
+            self._connect()
         return await self._bids.place({"type": kind, "id": self._next_id(), **fields, "requestId": request})
 
     # Connecting and losing connections.
 
-    async def _run(self) -> None:
-        attempt = 0
-        while True:
-            lost = await self._connection(self._urls[attempt % len(self._urls)])
-            if self._is_closing:
-                # `websockets` loses a cancellation that comes while it closes a socket.
-                return
-            was_steady = self.state.name == "open" and monotonic_ms() - self._opened_ms >= STEADY_MS
-            self._abandon()
-            if lost.retry == "never":
-                self._end(lost.reason)
-                return
-            is_late = lost.retry == "later"
-            is_soon = was_steady and not is_late
-            # After a drain, clients have already left at random times.
-            spread_s = self._spread_s if is_soon and lost.reason != "drain" and len(self._bids) == 0 else None
-            pause_s = self._backoff.soon(spread_s) if is_soon else self._backoff.next(is_late)
-            name = "reconnecting" if self._was_open else "connecting"
-            self._enter(State(name, lost.reason, pause_s * 1000))
-            attempt += 1
-            if spread_s is None:
-                await asyncio.sleep(pause_s)
-            else:
-                await self._until_bid(pause_s)
-
-    async def _until_bid(self, pause_s: float) -> None:
-        """Waits for `pause_s`, or until a bid is placed."""
-        self._has_bid.clear()
-        timer = asyncio.get_running_loop().call_later(pause_s, self._has_bid.set)
-        try:
-            await self._has_bid.wait()
-        finally:
-            timer.cancel()
-
-    async def _connection(self, url: str) -> _Lost:
-        """Opens one socket and runs it until it is lost. Returns the reason."""
-        try:
-            await self._socket(url)
-        except _Lost as lost:
-            return lost
-        return _Lost("connection_lost")
-
-    async def _socket(self, url: str) -> None:
-        token = self._token() if callable(self._token) else self._token
+    def _connect(self) -> None:
+        self._is_spread = False
+        token = self._read_token()
         if token is not None and not re.fullmatch(r"[\w.~+-]*", token, re.ASCII):
             # No handshake could carry it.
-            raise _Lost("token", "never")
-        offered = [SUBPROTOCOL, *([] if token is None else [f"bearer.{token}"])]
-        patience_s = HELLO_S if len(self._urls) == 1 else OPEN_WITH_OTHERS_S
+            self._later(0, lambda: self._end("token"))
+            return
         self._received_ms = monotonic_ms()
-        address = f"{re.sub('^http', 'ws', url).rstrip('/')}/ws"
-        began = asyncio.get_running_loop().time()
-        try:
-            socket = await asyncio.wait_for(
-                websockets.connect(
-                    address,
-                    subprotocols=[websockets.Subprotocol(name) for name in offered],
-                    ping_interval=None,
-                    close_timeout=1,
-                    max_size=MESSAGE_BYTES_MAX,
-                ),
-                patience_s,
-            )
-        except (OSError, asyncio.TimeoutError, websockets.WebSocketException) as error:
-            raise _Lost("connection_lost") from error
-        if self._is_closing:
-            # Before Python 3.12 `wait_for` loses a cancellation that comes just when it has its result.
-            await socket.close()
-            raise asyncio.CancelledError
-        if socket.subprotocol != SUBPROTOCOL:
-            await socket.close()
-            raise _Lost("not_a_house", "never")
-        self._lost = asyncio.get_running_loop().create_future()
-        self._outbox = asyncio.Queue()
-        # An open socket shows that the server is alive, so it gets longer to send `hello`.
-        # It may have thousands of tokens to verify first.
-        self._later(HELLO_S - (asyncio.get_running_loop().time() - began), self._check_hello)
-        tasks = [asyncio.create_task(self._read(socket)), asyncio.create_task(self._write(socket, self._outbox))]
-        try:
-            await asyncio.wait([self._lost, *tasks], return_when=asyncio.FIRST_COMPLETED)
-            for done in [self._lost, *tasks]:
-                if done.done():
-                    done.result()
-        finally:
-            for task in tasks:
-                task.cancel()
-            await asyncio.gather(*tasks, return_exceptions=True)
-            if not self._lost.done():
-                self._lost.cancel()
-            await socket.close()
+        self._line = self._dial(self._attempt_url, token, self._failures)
 
-    async def _read(self, socket: Any) -> None:
-        try:
-            while True:
-                message = await socket.recv()
-                self._received_ms = monotonic_ms()
-                self._on_message(message)
-        except websockets.ConnectionClosed as closed:
-            code = closed.rcvd.code if closed.rcvd is not None else 1006
-            reason, retry = CLOSE_CODES.get(code, ("connection_lost", "soon"))
-            raise _Lost(reason, retry) from closed
+    def _read_token(self) -> str | None:
+        return self._token() if callable(self._token) else self._token
 
-    async def _write(self, socket: Any, outbox: asyncio.Queue[Frame]) -> None:
-        while True:
-            frame = await outbox.get()
-            try:
-                await socket.send(json.dumps(frame, separators=(",", ":")))
-            except websockets.ConnectionClosed:
-                # Wait here, so that `_read` reports the close code.
-                await asyncio.Event().wait()
+    def _dial_spare(self, failures: int) -> Line:
+        if failures == 0:
+            self._addresses.postpone(self.url)
+        return self._dial(self._addresses.take(), self._read_token(), failures)
 
-    def _lose(self, reason: str) -> None:
-        if self._lost is not None and not self._lost.done():
-            self._lost.set_exception(_Lost(reason))
+    def _dial(self, url: str, token: str | None, failures: int) -> Line:
+        """Opens a socket, for the session itself or as its spare."""
+        line = Line(url, token, self._on_line_frame, self._on_line_lost)
+        self._tasks.add(line.task)
+        line.task.add_done_callback(self._tasks.discard)
 
-    def _check_hello(self) -> None:
-        if self.state.name != "open":
+        # The kernel of a frozen server still accepts connections, so only a timeout reveals it. A server that has opened
+        # the socket is alive, and gets longer to send `hello`. It may have thousands of tokens to verify first.
+        def check_opened() -> None:
+            if line.is_opened:
+                return
+            if line is not self._line or self.other_urls or self._is_urgent():
+                self._on_line_lost(line, "connection_lost", "soon")
+            else:
+                self._later(CHECK_S, check_opened)
+
+        def check_greeted() -> None:
+            if not line.is_greeted:
+                self._on_line_lost(line, "connection_lost", "soon")
+
+        self._later(OPEN_S * (1 + failures // ATTEMPTS_PER_TIMEOUT), check_opened)
+        self._later(HELLO_S, check_greeted)
+        return line
+
+    def _is_urgent(self) -> bool:
+        """Whether a lost second could cost the bidder a lot."""
+        now_ms = self.now_ms()
+        return len(self._bids) > 0 or any(watch.is_near_close(now_ms) for watch in self._watches.values())
+
+    def _on_line_frame(self, line: Line, frame: Frame | None) -> None:
+        if line is not self._line:
+            self._spare.on_frame(line, frame)
+        elif frame is not None:
+            self._on_frame(frame)
+        # A peer that does not speak the protocol ends the session only at an address that the caller chose.
+        elif self.state.name != "open" and line.url in self._addresses.given:
+            self._end("not_a_house")
+        else:
             self._lose("connection_lost")
+
+    def _on_line_lost(self, line: Line, reason: str, retry: str) -> None:
+        if line is not self._line:
+            self._spare.on_lost(line, retry != "soon")
+        elif retry == "never":
+            self._end(reason)
+        else:
+            self._lose(reason, retry == "later")
+
+    def _lose(self, reason: str, is_late: bool = False) -> None:
+        """Abandons the socket, and schedules the next attempt."""
+        was_open = self.state.name == "open"
+        self._abandon()
+        self._failures += 0 if was_open else 1
+        self._attempt_url = self._addresses.take()
+
+        is_soon = was_open and monotonic_ms() - self._opened_ms >= STEADY_MS and not is_late
+        # After a drain, clients have already left at random times. A pending bid must not wait either.
+        spread_s = self._spread_s if reason != "drain" and len(self._bids) == 0 else None
+        self._is_spread = is_soon and spread_s is not None
+        step_s_max = URGENT_STEP_S_MAX if self._is_urgent() else TOP_S
+        pause_s = self._backoff.soon(spread_s) if is_soon else self._backoff.next(is_late, step_s_max)
+        self._later(pause_s, self._connect)
+        self._enter(State("reconnecting" if self._was_open else "connecting", reason, pause_s * 1000))
+
+    def _move(self, line: Line, hello: Frame) -> None:
+        """Continues on the spare connection, whose server has sent `hello`."""
+        reason = "cut_off" if self._is_cut_off else "heartbeat"
+        former = self._line if len(self._bids) > 0 else None
+        if former is not None:
+            self._line = None
+        self._abandon()
+        if former is not None:
+            self._spare.keep_former(former)
+
+        self._line = line
+        self._attempt_url = line.url
+        self._received_ms = monotonic_ms()
+        self._enter(State("reconnecting", reason, 0))
+        self._on_hello(hello)
 
     def _later(self, delay_s: float, fire: Callable[[], None]) -> None:
         """Starts a timer that is cancelled when the socket closes."""
@@ -297,21 +290,35 @@ class Session:
         for timer in self._timers:
             timer.cancel()
         self._timers.clear()
-        self._outbox = None
+        self._spare.close()
+        if self._line is not None:
+            self._line.close()
+        self._line = None
+        self._is_silent = self._is_cut_off = False
         self._probe = None
         self._asked.clear()
         self._waiting.clear()
         self._left = SUBSCRIBES_MAX
-        for watch in self._watches.values():
-            watch.is_asking = True
+        for watch in list(self._watches.values()):
+            watch.asked()
+        self._set_live(False)
 
     def _end(self, reason: str) -> None:
+        self._is_spread = False
         self._abandon()
         for watch in self._watches.values():
             watch.end()
         self._watches.clear()
         self._enter(State("closed", reason))
         self._bids.close(f"the session is closed ({reason})", "closed" if reason == "token" else "unreachable")
+
+    def _set_live(self, is_live: bool) -> None:
+        if is_live == self.is_live:
+            return
+        self.is_live = is_live
+        for watch in list(self._watches.values()):
+            watch.set_live(is_live)
+            self._confirm(watch)
 
     def _enter(self, state: State) -> None:
         self.state = state
@@ -330,23 +337,25 @@ class Session:
 
     def _send(self, frame: Frame) -> bool:
         """Returns False if no socket is open. Bids and watches are sent again after `hello`."""
-        if self.state.name != "open" or self._outbox is None:
+        if self.state.name != "open" or self._line is None:
             return False
-        self._outbox.put_nowait(frame)
+        self._line.send(frame)
         return True
 
-    def _on_message(self, message: Any) -> None:
-        try:
-            frame = json.loads(message)
-            kind = frame["type"]
-        except (ValueError, TypeError, KeyError) as error:
-            if self.state.name == "open":
-                raise _Lost("connection_lost") from error
-            raise _Lost("not_a_house", "never") from error
+    def _on_frame(self, frame: Frame) -> None:
+        kind = frame["type"]
+        self._received_ms = monotonic_ms()
+        self._received_count += 1
+        self._is_silent = False
         if self.state.name != "open":
             if kind == "hello":
                 self._on_hello(frame)
-        elif kind in PRIVATE_EVENTS:
+            return
+
+        if kind == "server_status":
+            self._take_status(frame)
+        self._set_live(not self._is_cut_off)
+        if kind in PRIVATE_EVENTS:
             self._on_own(frame)
         elif kind in PUBLIC_EVENTS or kind == "resync":
             watch = self._watches.get(frame["auctionId"])
@@ -357,14 +366,22 @@ class Session:
         elif kind in ("subscribed", "resumed"):
             watch = self._answered(frame["replyTo"])
             if watch is not None and self._watches.get(watch.auction_id) is watch:
-                watch.subscribed(frame) if kind == "subscribed" else watch.resumed()
+                self._on_subscribed(watch, frame) if kind == "subscribed" else watch.resumed(frame)
         elif kind == "time":
             self._on_time(frame)
         elif kind == "error":
             self._on_error(frame)
-        elif kind == "drain":
+        elif kind == "server_status":
+            self._spare.review(self._spread_s)
+        # A server that is cut off sends `drain` for older clients. This session leaves when it has found a better one.
+        elif kind == "drain" and not self._is_cut_off:
             # Leave at a random time in the first half of the grace period, so that clients do not all move together.
             self._later(frame["graceMs"] / 2000 * random.random(), lambda: self._lose("drain"))
+
+    def _take_status(self, frame: Frame) -> None:
+        self._is_cut_off = frame.get("cutOff", False)
+        if "otherUrls" in frame:
+            self._addresses.learn(frame["otherUrls"], self.url)
 
     def _on_hello(self, hello: Frame) -> None:
         for timer in self._timers:
@@ -374,7 +391,11 @@ class Session:
         self._was_open = True
         self._opened_ms = monotonic_ms()
         self._clock.greeted(hello["serverTime"])
+        self._failures = 0
+        self.url = self._attempt_url
+        self._take_status(hello)
         self._enter(State("open", "hello"))
+        self._set_live(not self._is_cut_off)
         # Bids go first, because they are more urgent than watches.
         self._bids.resend()
         for watch in self._watches.values():
@@ -383,8 +404,7 @@ class Session:
         self._sync_time()
         every_s = min(15.0, max(1.0, hello["heartbeatMs"] / 3000))
         self._later(every_s, lambda: self._keep_alive(every_s, max(hello["heartbeatMs"], 3000 * every_s)))
-        if len(self._urls) > 1:
-            self._later(QUIET_MS / 1000, self._check_bids)
+        self._check_server_later(0, None)
 
     def _on_own(self, frame: Frame) -> None:
         watch = self._watches.get(frame["auctionId"])
@@ -407,6 +427,18 @@ class Session:
             watch.refused(error["code"], error["message"])
 
     # Watches: at most SUBSCRIBES_MAX `subscribe` frames are sent every TURN_S seconds.
+
+    def _on_subscribed(self, watch: Watch, frame: Frame) -> None:
+        watch.subscribed(frame)
+        if watch.unconfirmed_count > 0:
+            step_s = min(CONFIRM_S_MAX, REPEAT_S * watch.unconfirmed_count)
+            self._later(step_s * (1 + random.random()), lambda: self._confirm(watch))
+
+    def _confirm(self, watch: Watch) -> None:
+        """Requests another snapshot if no leader confirmed the last one. A server that is cut off is not asked."""
+        is_watched = self._watches.get(watch.auction_id) is watch
+        if self.is_live and is_watched and watch.unconfirmed_count > 0 and not watch.is_asking:
+            self._enqueue(watch)
 
     def _enqueue(self, watch: Watch) -> None:
         self._waiting[watch.auction_id] = watch
@@ -436,7 +468,7 @@ class Session:
     def _subscribe(self, watch: Watch) -> None:
         if self._watches.get(watch.auction_id) is not watch:
             return
-        watch.is_asking = True
+        watch.asked()
         frame_id = self._next_id()
         frame: Frame = {"type": "subscribe", "id": frame_id, "auctionId": watch.auction_id}
         if self._send(frame if watch.since is None else {**frame, "since": watch.since}):
@@ -462,15 +494,35 @@ class Session:
         if monotonic_ms() - self._received_ms >= silence_ms_max:
             self._lose("heartbeat")
             return
+        count = self._received_count
         self._sync_time()
+        self._later(every_s / 2, lambda: self._set_live(self.is_live and self._received_count > count))
         self._later(every_s, lambda: self._keep_alive(every_s, silence_ms_max))
 
-    def _check_bids(self) -> None:
-        """Switches servers if this one goes silent while a bid is pending, long before the heartbeat would time out."""
-        silent_ms = monotonic_ms() - self._received_ms
-        if len(self._bids) > 0 and silent_ms >= 2 * QUIET_MS:
-            self._lose("heartbeat")
-            return
-        if len(self._bids) > 0 and silent_ms >= QUIET_MS:
+    def _check_server_later(self, quiet: int, unanswered: int | None) -> None:
+        count = self._received_count
+
+        def check() -> None:
+            if self._received_count > count:
+                self._check_server(0, None)
+            else:
+                self._check_server(quiet + 1, None if unanswered is None else unanswered + 1)
+
+        self._later(CHECK_S, check)
+
+    def _check_server(self, quiet: int, unanswered: int | None) -> None:
+        """Probes the server while a bid is pending or a lot is about to close, and looks for another if it is silent.
+
+        `quiet` counts the intervals since the last frame, and `unanswered` those since the first probe after it.
+        """
+        is_waiting = len(self._bids) > 0
+        if unanswered is None and (is_waiting or (quiet >= QUIET_CHECKS_MAX and self._is_urgent())):
+            unanswered = 0
             self._sync_time()
-        self._later(QUIET_MS / 1000, self._check_bids)
+        self._check_server_later(quiet, unanswered)
+
+        limit = UNANSWERED_CHECKS_WITH_BID_MAX if is_waiting and self.other_urls else UNANSWERED_CHECKS_MAX
+        if unanswered is not None and unanswered >= limit:
+            self._is_silent = True
+            self._set_live(False)
+        self._spare.review(self._spread_s)

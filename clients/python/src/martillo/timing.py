@@ -19,12 +19,13 @@ BEST_MAX = 3
 class Backoff:
     """Exponential backoff with jitter, so that clients that lost the same server do not all reconnect together."""
 
-    def __init__(self) -> None:
+    def __init__(self, base_s: float = BASE_S) -> None:
+        self._base_s = base_s
         self._attempt = 0
 
-    def next(self, is_late: bool = False) -> float:
+    def next(self, is_late: bool = False, step_s_max: float = TOP_S) -> float:
         """Returns the next delay in seconds. `is_late` uses the longest step, for an overloaded server."""
-        step = TOP_S if is_late else min(TOP_S, BASE_S * 2 ** min(self._attempt, 30))
+        step = TOP_S if is_late else min(step_s_max, self._base_s * 2 ** min(self._attempt, 30))
         self._attempt += 1
         return step / 2 + step / 2 * random.random()
 

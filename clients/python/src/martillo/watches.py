@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -18,6 +18,7 @@ Frame = dict[str, Any]
 REPLAY_MAX = 500
 OWN_SEQS_MAX = 256
 UNREAD_MAX = 10_000
+NEAR_CLOSE_MS = 30_000
 EPOCHS_PER_TIMELINE = 2**24
 
 
@@ -124,12 +125,21 @@ def _ended(view: Frame, event: Frame) -> Frame:
 
 
 class Watch:
-    """One auction. Iterate over it, or read `auction`, the latest view."""
+    """One auction. Iterate over it, or read `auction`, the latest view.
 
-    def __init__(self, auction_id: str) -> None:
+    `is_current` is false while that view may be out of date: the server is silent or cut off, or events are missing.
+    """
+
+    def __init__(self, auction_id: str, on_current: Callable[[bool], None] | None = None) -> None:
         self.auction_id = auction_id
         self.auction: Frame | None = None
         self.is_asking = True
+        self.is_current = True
+        # How many snapshots in a row no leader has confirmed.
+        self.unconfirmed_count = 0
+        self._on_current = on_current
+        self._is_live = False
+        self._due_seq = 0
         self._last: Frame | None = None
         self._is_snapshot_due = False
         self._own_seqs: dict[int, str] = {}
@@ -149,7 +159,34 @@ class Watch:
     @property
     def since(self) -> Frame | None:
         """The position from which the next `subscribe` resumes, or None if a snapshot is needed."""
-        return None if self._is_snapshot_due else self._last
+        return None if self._is_snapshot_due or self.unconfirmed_count > 0 else self._last
+
+    def is_near_close(self, server_now_ms: float) -> bool:
+        """Whether the lot is about to close, or is on the block in a live sale, where it can close at any moment."""
+        view = self.auction
+        if view is None or view["status"] != "open":
+            return False
+        return bool(view.get("live") or view["closesAt"] - server_now_ms <= NEAR_CLOSE_MS)
+
+    def asked(self) -> None:
+        """Call when a `subscribe` is sent, or has to be sent on the next socket."""
+        self.is_asking = True
+        self._judge()
+
+    def set_live(self, is_live: bool) -> None:
+        self._is_live = is_live
+        self._judge()
+
+    def _judge(self) -> None:
+        # Before the first view there is nothing that could be out of date.
+        if self._last is None:
+            return
+        is_complete = not self.is_asking and self._last["seq"] >= self._due_seq
+        is_current = self._is_live and is_complete and self.unconfirmed_count == 0
+        if is_current != self.is_current:
+            self.is_current = is_current
+            if self._on_current is not None:
+                self._on_current(is_current)
 
     def end(self) -> None:
         self._has_ended = True
@@ -167,8 +204,10 @@ class Watch:
         self._tell(Refused(code, message))
         self.end()
 
-    def resumed(self) -> None:
+    def resumed(self, frame: Frame) -> None:
         self.is_asking = self._is_snapshot_due = False
+        self._due_seq = frame.get("youSeq", frame["seq"])
+        self._judge()
 
     def subscribed(self, frame: Frame) -> None:
         place = {"epoch": frame["epoch"], "seq": frame["seq"]}
@@ -177,10 +216,15 @@ class Watch:
         self.is_asking = self._is_snapshot_due = False
         if is_other:
             self._own_seqs.clear()
-        if last is None or place["seq"] >= last["seq"] or is_other:
-            missed = last is not None and (place["seq"] > last["seq"] or is_other)
+
+        missed = last is not None and (place["seq"] > last["seq"] or is_other)
+        self.unconfirmed_count = self.unconfirmed_count + 1 if frame.get("possiblyStale") else 0
+        is_repeat = self.unconfirmed_count > 1 and not missed
+        if not is_repeat and (last is None or place["seq"] >= last["seq"] or is_other):
             self.auction, self._last = frame["auction"], place
             self._tell(Snapshot(frame["auction"], missed))
+        self._due_seq = 0
+        self._judge()
 
     def event(self, frame: Frame) -> bool:
         """Applies an event. Returns True if `subscribe` must be sent again."""
@@ -191,6 +235,7 @@ class Watch:
         self._last = {"epoch": frame["epoch"], "seq": frame["seq"]}
         self.auction = apply_event(self.auction, frame)
         self._tell(Event(self.auction, frame))
+        self._judge()
         # No private event announces who leads after a retraction, so a bidder needs a new snapshot.
         is_bidder = self.auction.get("you", {}).get("status", "none") != "none"
         if frame["type"] != "bid_retracted" or not is_bidder:

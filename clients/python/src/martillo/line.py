@@ -1,0 +1,106 @@
+"""One WebSocket connection of a session, from the attempt to open it until it is closed."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import re
+from collections.abc import Callable
+from typing import Any
+
+import websockets
+
+from .codes import CLOSE_CODES
+from .watches import Frame
+
+SUBPROTOCOL = "martillo.v1.json"
+MESSAGE_BYTES_MAX = 16 * 1024 * 1024
+BROKEN = ("connection_lost", "soon")
+
+
+class Line:
+    """Starts to connect immediately. No callback is called after `close`.
+
+    `on_frame` gets None for anything that is not Martillo's protocol. `on_lost` gets the reason, and when to retry.
+    """
+
+    def __init__(
+        self,
+        url: str,
+        token: str | None,
+        on_frame: Callable[[Line, Frame | None], None],
+        on_lost: Callable[[Line, str, str], None],
+    ) -> None:
+        self.url = url
+        self.is_opened = False
+        self.is_greeted = False
+        self._on_frame = on_frame
+        self._on_lost = on_lost
+        self._outbox: asyncio.Queue[Frame] = asyncio.Queue()
+        self._is_closed = False
+        self.task = asyncio.create_task(self._run(token))
+
+    def send(self, frame: Frame) -> None:
+        self._outbox.put_nowait(frame)
+
+    def close(self) -> None:
+        # A task that cancelled itself would interrupt its own closing handshake.
+        if not self._is_closed and asyncio.current_task() is not self.task:
+            self.task.cancel()
+        self._is_closed = True
+
+    async def _run(self, token: str | None) -> None:
+        offered = [SUBPROTOCOL, *([] if token is None else [f"bearer.{token}"])]
+        try:
+            socket = await websockets.connect(
+                f"{re.sub('^http', 'ws', self.url)}/ws",
+                subprotocols=[websockets.Subprotocol(name) for name in offered],
+                open_timeout=None,
+                ping_interval=None,
+                close_timeout=1,
+                max_size=MESSAGE_BYTES_MAX,
+            )
+        except (OSError, asyncio.TimeoutError, websockets.WebSocketException):
+            self._report_loss(*BROKEN)
+            return
+
+        self.is_opened = True
+        writer = asyncio.create_task(self._write(socket))
+        try:
+            await self._read(socket)
+        except websockets.ConnectionClosed as closed:
+            code = closed.rcvd.code if closed.rcvd is not None else 1006
+            self._report_loss(*CLOSE_CODES.get(code, BROKEN))
+        finally:
+            self._is_closed = True
+            writer.cancel()
+            await socket.close()
+
+    async def _read(self, socket: Any) -> None:
+        if socket.subprotocol != SUBPROTOCOL and not self._is_closed:
+            self._on_frame(self, None)
+        while not self._is_closed:
+            frame = _decode(await socket.recv())
+            self.is_greeted |= frame is not None and frame["type"] == "hello"
+            if not self._is_closed:
+                self._on_frame(self, frame)
+
+    async def _write(self, socket: Any) -> None:
+        try:
+            while True:
+                await socket.send(json.dumps(await self._outbox.get(), separators=(",", ":")))
+        except websockets.ConnectionClosed:
+            # `_read` reports the close code.
+            return
+
+    def _report_loss(self, reason: str, retry: str) -> None:
+        if not self._is_closed:
+            self._on_lost(self, reason, retry)
+
+
+def _decode(message: Any) -> Frame | None:
+    try:
+        frame = json.loads(message)
+    except ValueError:
+        return None
+    return frame if isinstance(frame, dict) and "type" in frame else None
