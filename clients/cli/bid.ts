@@ -260,7 +260,7 @@ async function asBidder(
   prepare: (view: AuctionView) => (bidder: Bidder) => Promise<BidOutcome>,
 ): Promise<void> {
   const target = new Target(options, io)
-  const view = await target.http().auction(auctionId)
+  const view = await target.http(undefined, { isUrgent: true }).auction(auctionId)
   const ask = prepare(view)
   const bidder = await openAsBidder(target, options.as)
   try {
@@ -290,9 +290,10 @@ async function openAsBidder(target: Target, name: string | undefined): Promise<B
 }
 
 async function openSession(target: Target, token: string): Promise<Bidder> {
-  const session = target.session(token)
+  // Behind a load balancer, an attempt may land on a frozen server and the next on a healthy one.
+  const session = target.session(token, { isUrgent: true, firstAttemptsMax: 5 })
   await session.opened()
-  return { session, http: target.http(token) }
+  return { session, http: target.http(token, { session }) }
 }
 
 function printOutcome(target: Target, view: AuctionView, outcome: BidOutcome, io: Io): void {

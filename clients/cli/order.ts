@@ -172,7 +172,7 @@ async function watch(
   const session = target.session(target.givenToken)
   try {
     await new Promise<void>((resolve, reject) => {
-      session.on('state', noteStates(target, io))
+      session.on('state', noteStates(session, io))
       session.on('state', (state) => state.name === 'closed' && session.opened().catch(reject))
       session.watchBook(bookId, depth, (event) => {
         if (event.type === 'refused')

@@ -80,7 +80,7 @@ async function follow(target: Target, { after, name, printer, token }: Following
   let printed = Promise.resolve()
   try {
     await new Promise<void>((resolve, reject) => {
-      session.on('state', noteStates(target, io))
+      session.on('state', noteStates(session, io))
       session.on('state', (state) => state.name === 'closed' && session.opened().catch(reject))
       const listener = (event: FollowEvent): void => {
         if (event.type === 'event')

@@ -103,6 +103,7 @@ export class Target {
   readonly #dataDir: string
   readonly #options: TargetOptions
   readonly #io: Io
+  #hasWarnedOfStale = false
 
   constructor(given: TargetOptions, io: Io) {
     if (given.house !== undefined && given.url !== undefined)
@@ -153,8 +154,15 @@ export class Target {
       newId: randomUUID,
       onIgnoredFields: (paths) =>
         note(this.#io, `warning: the server ignored unknown fields: ${paths.join(', ')}`),
+      onPossiblyStale: () => this.#warnOfStale(),
       ...options,
     })
+  }
+
+  #warnOfStale(): void {
+    if (!this.#hasWarnedOfStale)
+      note(this.#io, 'warning: the server cannot reach a leader, so this may be out of date')
+    this.#hasWarnedOfStale = true
   }
 
   session(token: string | undefined, options: Partial<SessionOptions> = {}): Session {

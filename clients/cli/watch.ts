@@ -22,6 +22,8 @@ interface WatchOptions extends TargetOptions {
 }
 
 const redrawMs = 200
+/** Shorter interruptions are not reported in line-by-line output. */
+const staleAfterMs = 400
 
 export function registerWatchVerb(program: Command, io: Io): void {
   withTargetOptions(
@@ -105,11 +107,14 @@ interface Watching {
 
 function lineDisplay({ ids, io, session, target }: Watching): Display {
   const currencies = new Map<AuctionId, string>()
+  const stale = new Set<AuctionId>()
+  const staleTimers = new Map<AuctionId, NodeJS.Timeout>()
+  let hasEnded = false
   const print = (frame: { readonly auctionId: AuctionId }, text: () => string): void => {
     if (target.isJson) printJson(io, frame)
     else printLine(io, ids.length > 1 ? `${frame.auctionId}  ${text()}` : text())
   }
-  session.on('state', noteStates(target, io))
+  session.on('state', noteStates(session, io))
   session.on('private', (frame) => {
     if (ids.includes(frame.auctionId))
       print(frame, () => `you: ${ownEventText(frame, currencies.get(frame.auctionId))}`)
@@ -121,6 +126,21 @@ function lineDisplay({ ids, io, session, target }: Watching): Display {
       if (event.type === 'event') print(event.event, () => eventText(event.event, currency))
       else printSnapshot(target, event, session.serverNowMs(), io)
     },
+    current(id, isCurrent) {
+      clearTimeout(staleTimers.get(id))
+      if (isCurrent && stale.delete(id)) note(io, `${id} is up to date again`)
+      if (isCurrent || hasEnded) return
+
+      const warn = (): void => {
+        stale.add(id)
+        note(io, `warning: ${id} may be out of date`)
+      }
+      staleTimers.set(id, setTimeout(warn, staleAfterMs))
+    },
+    end() {
+      hasEnded = true
+      for (const timer of staleTimers.values()) clearTimeout(timer)
+    },
   }
 }
 
@@ -129,7 +149,7 @@ function tableDisplay(
   screen: typeof import('./watch-screen.ts'),
 ): Display {
   const lots = new Map<AuctionId, WatchedLot>(ids.map((id) => [id, { prices: [], isCurrent: true }]))
-  const http = target.http(token)
+  const http = target.http(token, { session })
   const show = screen.watchScreen(io)
   const draw = (): void => show([...lots.values()], session.serverNowMs())
   const timer = setInterval(draw, redrawMs)
@@ -183,12 +203,12 @@ function printSnapshot(
 }
 
 /** Returns a listener that reports a lost connection and its recovery, but not the attempts in between. */
-export function noteStates(target: Target, io: Io): (state: SessionState) => void {
+export function noteStates(session: Session, io: Io): (state: SessionState) => void {
   let former: SessionState['name'] | undefined
   return ({ name, reason }) => {
     if (name === 'reconnecting' && name !== former)
-      note(io, `disconnected from the server (${reason.replaceAll('_', ' ')}); reconnecting to ${target.url}`)
-    else if (name === 'open') note(io, `connected to ${target.url}`)
+      note(io, `disconnected from the server (${reason.replaceAll('_', ' ')}); reconnecting`)
+    else if (name === 'open') note(io, `connected to ${session.url}`)
     former = name
   }
 }

@@ -36,6 +36,8 @@ export interface HouseHttpOptions {
   readonly unreachableRepeatsMax?: number
   /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a file. */
   readonly timeoutMs?: number
+  /** Treats reads like bids: one without a response after two seconds is sent once more. */
+  readonly isUrgent?: boolean
   /** Called when the server did not know some fields of a write, with their dotted paths. */
   readonly onIgnoredFields?: (paths: readonly string[]) => void
   /** Called when no leader has confirmed a response, which may therefore be out of date. */
@@ -247,8 +249,8 @@ export class HttpRequester {
       ends.push(clock.setTimer(timeoutMs, () => reject(new Error('the request timed out'))))
       const isRepeatable = request.method === 'GET' || (!hasFile && !unkeyedWrites.test(path))
       if (session && isRepeatable) ends.push(session.on('moved', () => sendCopy(this.#base)))
-      if (request.method === 'POST' && bidPaths.test(path))
-        ends.push(clock.setTimer(overdueMs, () => this.#copyBid(sendCopy)))
+      const isUrgent = request.method === 'GET' ? this.#options.isUrgent : bidPaths.test(path)
+      if (isUrgent) ends.push(clock.setTimer(overdueMs, () => this.#copyBid(sendCopy)))
       receive(this.#base, request).then(resolve, reject)
     })
     return attempt.finally(() => {

@@ -11,12 +11,14 @@ import { type App, type Connected, connect, heedBrowser } from './base/app.ts'
 import { identityStore } from './base/identity.ts'
 import { waitForNextTask } from './base/next-task.ts'
 import { loadOrganisation } from './base/organisation.ts'
+import { pictureBase } from './base/picture-address.ts'
 import { houseUrlOf, routeOf } from './base/route.ts'
 import { durableStore, localStore } from './base/storage.ts'
 import { language, t } from './base/text.ts'
 import { askTwice } from './base/ui/confirm.tsx'
 import { askToDiscard, unsavedForms } from './base/unsaved.ts'
 import { revealElsewhere } from './lot/reveal-elsewhere.ts'
+import { preloadBidderPages } from './preload.ts'
 import { applyBrand } from './shell/brand.ts'
 import { leavePage, showFrame, showPage } from './shell/frame.tsx'
 import { toast } from './shell/toasts.tsx'
@@ -55,7 +57,7 @@ let isLinked = takeLink()
 /** A request that will replace the current token. */
 let signingIn: Promise<unknown> | undefined
 
-function connected(): Connected {
+function connected(before?: Connected): Connected {
   const first = identities.read()
   // This tab or another may have stored a newer token for the same account.
   const currentToken = (): string | undefined => {
@@ -72,7 +74,14 @@ function connected(): Connected {
     await signingIn
     return currentToken()
   }
-  return connect({ url: houseUrl, identity, keep: durableStore, currentToken, renewToken })
+  return connect({
+    url: houseUrl,
+    identity,
+    keep: durableStore,
+    currentToken,
+    renewToken,
+    before: before?.session,
+  })
 }
 let house = connected()
 
@@ -114,7 +123,7 @@ function app(): App {
 function reconnect(): void {
   leavePage()
   house.session.close()
-  house = connected()
+  house = connected(house)
   follow()
 }
 
@@ -136,6 +145,10 @@ function follow(): void {
     },
     say: toast,
   })
+  house.session.on('moved', (url) => {
+    pictureBase.value = url === houseUrl ? '.' : url
+  })
+  house.session.on('hello', ({ otherUrls }) => otherUrls && preloadBidderPages())
   house.session.on('state', ({ name, reason }) => {
     if (name !== 'closed' || reason !== 'token') return
     // The server no longer accepts this token, so continue without it.

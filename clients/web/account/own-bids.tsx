@@ -11,7 +11,7 @@ import { lotOfId } from '../../../protocol/lots.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import type { PurchasesBody } from '../../../protocol/sale-answers.ts'
 import { LotTime } from '../auction/lot-card.tsx'
-import { markInWords, markOf, type OwnMark, type OwnResult } from '../auction/own-mark.ts'
+import { markInWords, markOf, type OwnMark, type OwnResult, outdateMark } from '../auction/own-mark.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
@@ -70,10 +70,17 @@ function Line({ id, auction, mark, price, note, time, children }: LineProps): JS
   )
 }
 
-function RunningLine({ own }: { readonly own: AuctionView }): JSX.Element {
-  const watched = useWatchedLot(own.id, own).auction
+function RunningLine({
+  own,
+  mayBeStale,
+}: {
+  readonly own: AuctionView
+  readonly mayBeStale: boolean
+}): JSX.Element {
+  const { auction: watched, isStale } = useWatchedLot(own.id, own)
+  const isOutdated = isStale || mayBeStale
   const auction = watched !== undefined && watched.seq >= own.seq ? watched : own
-  const mark = markOf(own)
+  const mark = isOutdated ? outdateMark(markOf(own)) : markOf(own)
   const { maxBid } = own.you ?? {}
   const note = maxBid !== undefined && t`Your bid: ${money(maxBid, own.currency)}`
   return (
@@ -83,9 +90,9 @@ function RunningLine({ own }: { readonly own: AuctionView }): JSX.Element {
       mark={mark}
       price={auction.price}
       note={note}
-      time={<LotTime lot={auction} />}
+      time={isOutdated ? <span>{t`Out of date`}</span> : <LotTime lot={auction} />}
     >
-      {mark.status === 'outbid' && auction.status === 'open' && !isSecret(auction) && (
+      {mark.status === 'outbid' && !isStale && auction.status === 'open' && !isSecret(auction) && (
         <BidAgain auction={auction} />
       )}
     </Line>
@@ -104,9 +111,9 @@ function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element {
 export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.Element {
   const { data, error } = useOwnBids()
   const count = useSignal(linesStep)
-  const { results = [], running = [] } = data ?? {}
+  const { mayBeStale = false, results = [], running = [] } = data ?? {}
   const lines = [
-    ...running.map((own) => <RunningLine key={own.id} own={own} />),
+    ...running.map((own) => <RunningLine key={own.id} own={own} mayBeStale={mayBeStale} />),
     ...results.map((result) => <ResultLine key={result.auctionId} result={result} />),
   ]
   const won = results.filter(({ auctionId, status }) => status === 'won' && lotOfId(auctionId))

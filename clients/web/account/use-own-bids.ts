@@ -5,7 +5,7 @@ import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { byRelevance } from '../auction/auction-card.ts'
 import type { OwnResult } from '../auction/own-mark.ts'
-import { sentenceFor } from '../base/app.ts'
+import { sentenceFor, watchForStaleReads } from '../base/app.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ownResults } from './own-results.ts'
@@ -13,12 +13,15 @@ import { ownResults } from './own-results.ts'
 const runningMax = 1_000
 /** The shortest time between two reads during a bidding war. */
 const readGapMs = 250
+const staleRetryMs = 3_000
 
 export interface OwnBids {
   /** In order of closing. */
   readonly running: readonly AuctionView[]
   /** Newest first. */
   readonly results: readonly OwnResult[]
+  /** No leader has confirmed the list, which is being read again. */
+  readonly mayBeStale: boolean
 }
 
 export interface OwnBidsLoad {
@@ -46,12 +49,15 @@ export function useOwnBids(): OwnBidsLoad {
       try {
         while (isDue && !hasLeft) {
           isDue = false
+          const wasStale = watchForStaleReads()
           const page = await app.http.ownBids({ limit: runningMax })
+          const mayBeStale = wasStale()
           const auctions = page.auctions.filter(({ id }) => isShownHere(id))
           const ids = new Set(auctions.map(({ id }) => id))
           const results = [...own.results.values()].filter(({ auctionId }) => !ids.has(auctionId)).reverse()
-          state.value = { data: { running: auctions.toSorted(byRelevance), results } }
-          await new Promise((resolve) => setTimeout(resolve, readGapMs))
+          state.value = { data: { running: auctions.toSorted(byRelevance), results, mayBeStale } }
+          isDue ||= mayBeStale
+          await new Promise((resolve) => setTimeout(resolve, mayBeStale ? staleRetryMs : readGapMs))
         }
       } catch (error) {
         fail(sentenceFor(error))

@@ -15,7 +15,7 @@ import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { VirtualList } from '../base/ui/virtual-list.tsx'
 import { bidsInWords } from '../base/words.ts'
 import { headline, statusInWords } from './auction-card.ts'
-import { markInWords, markOn, type OwnMark } from './own-mark.ts'
+import { markInWords, markOn, type OwnMark, outdateMark } from './own-mark.ts'
 import '../browse/browse.css'
 
 /** A card is watched only after it has been near the screen this long, so that scrolling past it causes no server load. */
@@ -50,7 +50,7 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
   const number = lotOfId(lot.id)?.number
   const isOutdated = isStale && !isEnded(lot)
   const { amount, label } = headline(lot, isOutdated)
-  const own = markOn(lot, mark)
+  const own = isOutdated ? outdateMark(markOn(lot, mark)) : markOn(lot, mark)
   const hasTime = !isDraft && !(lot.live && lot.status === 'scheduled')
   return (
     <a

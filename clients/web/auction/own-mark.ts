@@ -9,7 +9,7 @@ import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
 export interface OwnMark {
-  readonly status: 'none' | 'bid' | 'winning' | 'outbid' | 'won' | 'lost' | 'cancelled'
+  readonly status: 'none' | 'bid' | 'winning' | 'was_winning' | 'outbid' | 'won' | 'lost' | 'cancelled'
 }
 
 const noMark: OwnMark = { status: 'none' }
@@ -30,10 +30,16 @@ export function markOn(lot: AuctionView, mark = noMark): OwnMark {
   return isEnded(lot) === ['won', 'lost', 'cancelled'].includes(mark.status) ? mark : noMark
 }
 
+/** A view that may be out of date never claims the lead. */
+export function outdateMark(mark: OwnMark): OwnMark {
+  return mark.status === 'winning' ? { status: 'was_winning' } : mark
+}
+
 const words: Readonly<Record<OwnMark['status'], string>> = {
   none: '',
   bid: t`You have bid`,
   winning: t`You are in the lead`,
+  was_winning: t`You were in the lead`,
   outbid: t`You have been outbid`,
   won: t`You won`,
   lost: t`Another bidder won`,

@@ -72,10 +72,20 @@ export interface HouseOptions {
   readonly renewToken?: () => Promise<string | undefined>
   /** The latest token of the same reader, if it can be renewed before the server refuses it. */
   readonly currentToken?: () => string | undefined
+  /** The session that this one replaces. It may have moved away from `url`, whose server may be gone. */
+  readonly before?: Session | undefined
+}
+
+let unconfirmedCount = 0
+
+/** Returns a function that says whether any response since this call was marked as possibly stale. */
+export function watchForStaleReads(): () => boolean {
+  const count = unconfirmedCount
+  return () => unconfirmedCount > count
 }
 
 /** The parts of an `App` that belong to one identity. */
-export function connect({ currentToken, identity, keep, renewToken, url }: HouseOptions) {
+export function connect({ before, currentToken, identity, keep, renewToken, url }: HouseOptions) {
   let token = identity?.token
   const renew = async (): Promise<boolean> => {
     const next = await renewToken?.()
@@ -83,7 +93,14 @@ export function connect({ currentToken, identity, keep, renewToken, url }: House
     token = next
     return true
   }
-  const { http, session } = connectTo(url, { token: () => currentToken?.() ?? token, renewToken: renew })
+  const { http, session } = connectTo(before?.url ?? url, {
+    otherUrls: [...(before?.otherUrls ?? []), url],
+    token: () => currentToken?.() ?? token,
+    renewToken: renew,
+    onPossiblyStale: () => {
+      unconfirmedCount += 1
+    },
+  })
   const ticker = new Ticker(
     platformClock,
     () => session.serverNowMs(),

@@ -1,13 +1,17 @@
+import { signal } from '@preact/signals'
 import { pictureWidths } from '../../../protocol/picture-widths.ts'
 
-/** Makes the URL of an uploaded picture relative to the page, so that it also works behind a path prefix. */
-export const pictureAddress = (url: string): string => (url.startsWith('/') ? `.${url}` : url)
+/** The server that pictures come from. Until the session moves, it is relative to the page, which may be behind a path prefix. */
+export const pictureBase = signal('.')
+
+export const pictureAddress = (url: string, base = pictureBase.value): string =>
+  url.startsWith('/') ? base + url : url
 
 /** The `srcset` of an uploaded picture. A small one stops at 400 pixels, because a screen shows a dozen of them. */
-export function listScaledCopies(url: string, isLarge = false): string | undefined {
+export function listScaledCopies(url: string, isLarge = false, base = pictureBase.value): string | undefined {
   if (!url.startsWith('/pictures/uploads/')) return undefined
   return pictureWidths
     .filter((width) => isLarge || width <= 400)
-    .map((width) => `.${url}?width=${width} ${width}w`)
+    .map((width) => `${base}${url}?width=${width} ${width}w`)
     .join(', ')
 }

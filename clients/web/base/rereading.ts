@@ -1,7 +1,7 @@
 /** Reads data again when the server says that it has changed. */
 import type { TopicKind } from '../../../protocol/topics.ts'
 import { ProblemError, type Session } from '../../core/index.ts'
-import { sentenceFor } from './app.ts'
+import { sentenceFor, watchForStaleReads } from './app.ts'
 
 /** The shortest time between two reads during a bidding war. */
 const gapMs = 250
@@ -9,7 +9,7 @@ const retryMs = 3_000
 /** Every visitor of the home page learns of a new listing at the same moment. */
 const listingsSpreadMs = 10_000
 
-/** Runs one read at a time, and retries until the server responds. All requests during a read share one further read. */
+/** Runs one read at a time, and retries until a response is current. All requests during a read share one further read. */
 export class Rereading {
   readonly #read: () => Promise<unknown>
   #isDue = false
@@ -35,14 +35,18 @@ export class Rereading {
     await Promise.resolve()
     while (this.#isDue && !this.#hasStopped) {
       this.#isDue = false
-      let pauseMs = gapMs
+      let hasFailed = false
+      const mayBeStale = watchForStaleReads()
       await this.#read().catch((error: unknown) => {
         // The masthead shows a lost connection. `sentenceFor` rethrows programming errors.
         sentenceFor(error)
         if (error instanceof ProblemError && error.problem.status < 429) return
-        this.#isDue = true
-        pauseMs = retryMs * (0.5 + Math.random())
+        hasFailed = true
       })
+
+      const isRetry = hasFailed || mayBeStale()
+      this.#isDue ||= isRetry
+      const pauseMs = isRetry ? retryMs * (0.5 + Math.random()) : gapMs
       await new Promise((resolve) => setTimeout(resolve, pauseMs))
     }
     this.#isRunning = false

@@ -13,9 +13,12 @@ export interface StaleMark {
   leave(): void
 }
 
-export function staleMark(marks: { readonly stale: () => void; readonly current: () => void }): StaleMark {
+export function staleMark(
+  marks: { readonly stale: () => void; readonly current: () => void },
+  startsMarked = false,
+): StaleMark {
   let timer: number | undefined
-  let isMarked = false
+  let isMarked = startsMarked
   const stop = (): void => {
     window.clearTimeout(timer)
     timer = undefined

@@ -35,7 +35,7 @@ export function ProjectorPage({ saleId }: { readonly saleId: SaleId }): JSX.Elem
 
 function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { http, session, identity } = useApp()
-  const isStale = useSignal(false)
+  const isStale = useSignal(session.isCutOff || session.state.name === 'reconnecting')
   useEffect(
     () =>
       session.on('live', (isLive) => {

@@ -55,6 +55,7 @@ class SharedHouse {
     const before = this.#connected
     const connected = connect({
       url: this.#url,
+      before: before?.session,
       identity: token === undefined ? undefined : identityOf(token),
       keep: durableStore,
       renewToken: () => this.#token(true),

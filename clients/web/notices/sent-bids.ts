@@ -9,7 +9,7 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { ClientError, ProblemError } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
-import { type App, sentenceFor } from '../base/app.ts'
+import { type App, sentenceFor, watchForStaleReads } from '../base/app.ts'
 import { sessionStore } from '../base/storage.ts'
 import { sentenceOf } from '../base/words.ts'
 
@@ -117,10 +117,11 @@ export class SentBids {
     if (this.#isLatest(bid)) this.#show(bid)
     while (this.#isLatest(bid)) {
       const isLate = Date.now() - bid.atMs > inTransitMs
+      const mayBeStale = watchForStaleReads()
       try {
         if (isPlaced(bid, await this.#app.http.auction(bid.auctionId)))
           this.#settle(bid, { status: 'accepted' })
-        else if (isLate) this.#settle(bid, { status: 'not_placed' })
+        else if (isLate && !mayBeStale()) this.#settle(bid, { status: 'not_placed' })
       } catch (error) {
         const reason = sentenceFor(error)
         if (error instanceof ProblemError && error.problem.status === 404)

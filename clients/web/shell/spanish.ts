@@ -2,6 +2,10 @@
 export const spanish: Readonly<Record<string, string>> = {
   'My bids': 'Mis pujas',
   Home: 'Inicio',
+  'The site cannot take bids right now': 'El sitio no puede aceptar pujas ahora',
+  'The site is not responding. Retrying': 'El sitio no responde. Reintentando',
+  'You are offline': 'No tienes conexión',
+  'You were in the lead': 'Ibas en cabeza',
   'Enter the buyer’s paddle number.': 'Introduce el número de paleta del comprador.',
   'The reserve has not been met.': 'No se ha alcanzado el precio de reserva.',
   'That is lower than the bid you have already left.': 'Es menos que la puja que ya has dejado.',

@@ -52,14 +52,19 @@ export class BookFeed {
       this.isStale.value = isStale
     }
     const mark = staleMark({ stale: markStale(true), current: markStale(false) })
+    let hasSnapshot = false
     const ends = [
       session.watchBook(this.book.id, depthShown, (event) => {
         if (event.type === 'refused') return
         this.#receive(event)
-        mark.setCurrent(true)
+        hasSnapshot = true
+        mark.setCurrent(session.isLive)
       }),
-      // The next snapshot marks the book as current again.
-      session.on('live', (isLive) => isLive || mark.setCurrent(false)),
+      // On a new socket, the book is current only with its next snapshot.
+      session.on('state', () => {
+        hasSnapshot = false
+      }),
+      session.on('live', (isLive) => mark.setCurrent(isLive && hasSnapshot)),
     ]
     void this.#loadCandles()
     const timer = setInterval(() => void this.#loadCandles(), candlesEveryMs)

@@ -1,8 +1,8 @@
 /** A picture that keeps its place while it loads, and a placeholder if there is none or it fails to load. */
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { detailsOf, type LotImage, thumbnailOf } from '../../../../protocol/lot-details.ts'
-import { listScaledCopies, pictureAddress } from '../picture-address.ts'
+import { listScaledCopies, pictureAddress, pictureBase } from '../picture-address.ts'
 import { Icon } from './icon.tsx'
 
 export { pictureAddress }
@@ -29,7 +29,10 @@ export function Picture({
 }: PictureProps): JSX.Element {
   const [failed, setFailed] = useState('')
   const shown = image ?? detailsOf(item).images?.[0]
-  const src = shown && pictureAddress(large ? shown.url : thumbnailOf(shown))
+  // A picture that has loaded stays when the session moves, or a whole crowd would fetch its pictures again.
+  const loaded = useRef<{ readonly url: string | undefined; readonly base: string }>(undefined)
+  const base = loaded.current && loaded.current.url === shown?.url ? loaded.current.base : pictureBase.value
+  const src = shown && pictureAddress(large ? shown.url : thumbnailOf(shown), base)
   if (src === undefined || src === failed)
     return (
       <span class={`picture picture-missing ${more}`}>
@@ -43,10 +46,16 @@ export function Picture({
       fetchpriority={large ? 'high' : 'auto'}
       decoding="async"
       sizes={large ? '(max-width: 800px) 100vw, 800px' : '(max-width: 600px) 50vw, 300px'}
-      srcset={shown && listScaledCopies(shown.url, large)}
+      srcset={shown && listScaledCopies(shown.url, large, base)}
       src={src}
       alt={alt}
-      onError={() => setFailed(src)}
+      onLoad={() => {
+        loaded.current = { url: shown?.url, base }
+      }}
+      onError={() => {
+        loaded.current = undefined
+        setFailed(src)
+      }}
     />
   )
 }

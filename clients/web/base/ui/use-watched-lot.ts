@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
-import { isEnded, viewAt } from '../../../core/index.ts'
+import { isEnded, type Session, viewAt, type WatchEvent } from '../../../core/index.ts'
 import { staleMark } from '../stale-mark.ts'
 import { throttled } from '../throttle.ts'
 import { useLotApp } from './app-context.ts'
@@ -18,10 +18,13 @@ export interface WatchedLot {
   readonly refusal?: string
 }
 
+/** A page that has only just loaded is not out of date while its first connection is being made. */
+const isInterrupted = (session: Session): boolean => !session.isLive && session.state.name !== 'connecting'
+
 /** Renders at most ten times a second. `first` is shown until the server answers. Without an id, nothing is watched. */
 export function useWatchedLot(id: AuctionId | undefined, first?: AuctionView): WatchedLot {
   const { session } = useLotApp()
-  const initial = { id, auction: first, isStale: false }
+  const initial = { id, auction: first, isStale: first !== undefined && isInterrupted(session) }
   const [state, setState] = useState<WatchedLot & { readonly id: AuctionId | undefined }>(initial)
   useLayoutEffect(() => {
     // An ended auction has no more events, unless it is a lot, which can be reopened.
@@ -33,18 +36,27 @@ export function useWatchedLot(id: AuctionId | undefined, first?: AuctionView): W
       latest = { ...latest, ...part }
       draw()
     }
-    const mark = staleMark({
-      stale: () => change({ isStale: true }),
-      current: () => change({ isStale: false }),
-    })
-    const stop = session.watch(
-      id,
-      (event) => change(event.type === 'refused' ? { refusal: event.code } : { auction: event.auction }),
-      mark.setCurrent,
+    const mark = staleMark(
+      {
+        stale: () => change({ isStale: true }),
+        current: () => change({ isStale: false }),
+      },
+      initial.isStale,
     )
+
+    // The watch judges only the views that it has delivered. Until the first, `first` is as old as the interruption.
+    const stopJudging = session.on('live', (isLive) => isLive || mark.setCurrent(false))
+    let hasView = false
+    const onEvent = (event: WatchEvent): void => {
+      change(event.type === 'refused' ? { refusal: event.code } : { auction: event.auction })
+      if (!hasView && session.isLive) mark.setCurrent(true)
+      hasView = true
+    }
+    const stop = session.watch(id, onEvent, mark.setCurrent)
     return () => {
       hasLeft = true
       mark.leave()
+      stopJudging()
       stop()
     }
   }, [session, id])

@@ -2,7 +2,6 @@
 import type { JSX } from 'preact'
 import type { Problem } from '../../../../protocol/problems.ts'
 import { ClientError, ProblemError } from '../../../core/index.ts'
-import { houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form } from '../../base/ui/form.tsx'
@@ -14,7 +13,7 @@ import { Panel } from '../../staff/parts.tsx'
 export function BackupPanel(): JSX.Element {
   const app = useApp()
   async function save(): Promise<string> {
-    const { file, name } = await fetchBackup(app.identity?.token ?? '')
+    const { file, name } = await fetchBackup(app.session.url, app.identity?.token ?? '')
     download(name, [file])
     return name.endsWith('.age') ? t`Downloaded ${name}, encrypted.` : t`Downloaded ${name}, not encrypted.`
   }
@@ -61,11 +60,14 @@ function ContinuousHealth(): JSX.Element {
 const backupTimeoutMs = 3_600_000
 
 /** The file is offered only after all of it has arrived. */
-async function fetchBackup(token: string): Promise<{ readonly file: Blob; readonly name: string }> {
+async function fetchBackup(
+  url: string,
+  token: string,
+): Promise<{ readonly file: Blob; readonly name: string }> {
   const limit = new AbortController()
   const timer = window.setTimeout(() => limit.abort(), backupTimeoutMs)
   try {
-    const response = await fetch(`${houseUrlOf(location.href)}/backups`, {
+    const response = await fetch(`${url}/backups`, {
       method: 'POST',
       headers: { authorization: `Bearer ${token}` },
       signal: limit.signal,
