@@ -120,6 +120,10 @@ export const auctionView = z.strictObject({
     .exactOptional()
     .describe('The auction accepts no new bids; bidders reveal their commitments until `closesAt`'),
   extensions: count.describe('How many times the close has been extended'),
+  extendedByOutage: z
+    .literal(true)
+    .exactOptional()
+    .describe('Present if an extension gave bidders time back after a failure'),
   live: z
     .literal(true)
     .exactOptional()

@@ -77,6 +77,11 @@ export type TokenIssuedBody = z.infer<typeof tokenIssued>
 const houseSettings = z.strictObject({
   outageExtensionMinMs: count.describe('Minimum extension for an auction affected by an outage'),
   outageThresholdMs: count.describe('A server that is silent for longer than this counts as an outage'),
+  recoveryMs: count
+    .exactOptional()
+    .describe(
+      'No lot closes for this long after a server with clients has failed. 0 keeps deadlines hard. Default: 30000',
+    ),
   archiveAfterMs: count.describe('How long after its end an auction is archived'),
   historyForMs: z
     .union([count, z.literal(forEver)])

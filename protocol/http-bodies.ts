@@ -241,6 +241,7 @@ export const httpBodies = {
     .object({
       outageExtensionMinMs: houseMs,
       outageThresholdMs: houseMs,
+      recoveryMs: houseMs,
       archiveAfterMs: houseMs,
       historyForMs: z
         .union([z.literal(forEver), z.number()], {

@@ -23,6 +23,9 @@ import { bidSources } from './sale-modes.ts'
 const paddle = integer(1, Number.MAX_SAFE_INTEGER, '')
 const yesOrNo = z.boolean({ error: 'must be true or false' }).exactOptional()
 const belowReserve = yesOrNo.describe('Allows a price below the reserve. The sale is recorded as such')
+const unlessReconnecting = yesOrNo.describe(
+  'Refuses with `bidders_reconnecting` while online bidders are reconnecting after a server has failed',
+)
 const reason = line(reasonLengthMax).exactOptional()
 const expect = expectedState.exactOptional()
 const writtenKind = z.enum(['written', 'telephone'], { error: 'must be written or telephone' })
@@ -65,9 +68,12 @@ export const liveBodies = {
       .exactOptional()
       .describe("Required if the leading bid has no paddle. Otherwise it must be the leader's"),
     belowReserve,
+    unlessReconnecting,
     expect,
     reason,
   }),
+  /** POST /auctions/:id/pass */
+  passLot: z.object({ unlessReconnecting, expect, reason }),
   /** POST /auctions/:id/written-bid */
   enterWrittenBid: z.object({
     paddle,

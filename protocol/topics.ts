@@ -33,6 +33,8 @@ export interface TopicValues {
   readonly unfinished: UnfinishedWorkBody
   readonly limits: ReachedLimitsBody
   readonly problems: string
+  /** Null unless the clients of a failed server are being given time to reconnect. */
+  readonly recovery: { readonly until: number }
 }
 
 export type TopicKind = keyof TopicValues

@@ -15,6 +15,7 @@ import {
   siteFields,
   stationeryFields,
 } from '../../protocol/organisation.ts'
+import { recoveryMsDefault } from '../../protocol/recovery.ts'
 import { amountText } from '../core/index.ts'
 import { registerBackupStatus } from './backup-status.ts'
 import { collect } from './buyer.ts'
@@ -27,6 +28,7 @@ import { readDuration, readIncrements, readMoment } from './values.ts'
 interface ConfigureOptions extends TargetOptions {
   readonly outageMinimum?: string
   readonly outageThreshold?: string
+  readonly recoveryTime?: string
   readonly archiveAfter?: string
   readonly historyFor?: string
   readonly increments?: readonly string[]
@@ -107,6 +109,10 @@ function registerConfigure(verb: Command, io: Io): void {
         'how long a server must be unresponsive to count as an outage, e.g. 2s',
       )
       .option(
+        '--recovery-time <duration>',
+        'no lot closes for this long after a server with clients fails, e.g. 30s; 0 for hard deadlines',
+      )
+      .option(
         '--archive-after <duration>',
         'move an auction from memory to disk this long after it ends, e.g. 30d',
       )
@@ -176,7 +182,7 @@ async function shiftClock(target: Target, moment: string, io: Io): Promise<void>
 
 async function configure(target: Target, options: ConfigureOptions, io: Io): Promise<void> {
   const { archiveAfter, historyFor, outageMinimum, outageThreshold, increments, upgrade } = options
-  const { organisation, timeZone, requireContact } = options
+  const { organisation, recoveryTime, timeZone, requireContact } = options
   const wanted = {
     ...(organisation === undefined ? {} : { organisationName: organisation }),
     ...(timeZone === undefined ? {} : { timeZone }),
@@ -188,6 +194,9 @@ async function configure(target: Target, options: ConfigureOptions, io: Io): Pro
     ...(requireContact === undefined ? {} : { requiredContact: readContactFields(requireContact) }),
     ...(outageMinimum === undefined ? {} : { outageExtensionMinMs: readDuration(outageMinimum) }),
     ...(outageThreshold === undefined ? {} : { outageThresholdMs: readDuration(outageThreshold) }),
+    ...(recoveryTime === undefined
+      ? {}
+      : { recoveryMs: /^0(ms|s)?$/.test(recoveryTime) ? 0 : readDuration(recoveryTime) }),
     ...(archiveAfter === undefined ? {} : { archiveAfterMs: readDuration(archiveAfter) }),
     ...(historyFor === undefined
       ? {}
@@ -242,6 +251,7 @@ function print(target: Target, body: HouseBody, io: Io): void {
 
 function settingFacts(settings: HouseSettings) {
   const { archiveAfterMs, historyForMs, outageExtensionMinMs, outageThresholdMs, increments = {} } = settings
+  const { recoveryMs = recoveryMsDefault } = settings
   const tables = Object.entries(increments).map(([currency, table]) => {
     return [`increments ${currency}`, tableText(table, currency)] as const
   })
@@ -262,6 +272,7 @@ function settingFacts(settings: HouseSettings) {
     ...(requiredContact === undefined ? [] : [['required contact', names(requiredContact)] as const]),
     ['outage minimum', exact(outageExtensionMinMs)] as const,
     ['outage threshold', exact(outageThresholdMs)] as const,
+    ['recovery time', recoveryMs === 0 ? 'none: deadlines are hard' : exact(recoveryMs)] as const,
     ['archive after', exact(archiveAfterMs)] as const,
     ['history for', historyForMs === forEver ? forEver : exact(historyForMs)] as const,
     ...tables,

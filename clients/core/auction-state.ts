@@ -73,8 +73,10 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
     case 'auction_opened':
     case 'auction_resumed':
       return clocked({ ...moved, status: 'open', closesAt: event.closesAt }, event)
-    case 'auction_extended':
-      return clocked({ ...moved, closesAt: event.closesAt, extensions: view.extensions + 1 }, event)
+    case 'auction_extended': {
+      const extended = { ...moved, closesAt: event.closesAt, extensions: view.extensions + 1 }
+      return clocked(event.reason === 'outage' ? { ...extended, extendedByOutage: true } : extended, event)
+    }
     case 'reveal_started':
       return { ...moved, status: 'open', closesAt: event.closesAt, revealing: true }
     case 'auction_paused':

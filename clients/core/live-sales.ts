@@ -50,7 +50,7 @@ export const hammerLot = (
 export const passLot = (
   http: Http,
   auctionId: string,
-  terms: HttpRequestOf<'directLot'> = {},
+  terms: HttpRequestOf<'passLot'> = {},
 ): Promise<AuctionView> => callRoute(http, 'POST /auctions/:id/pass', { id: auctionId, body: terms })
 
 /** Enters or replaces a paddle's written or telephone bid. `would_lower`: repeat with `mayLower`. */

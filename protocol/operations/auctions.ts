@@ -47,6 +47,16 @@ const manage = <const Path extends string, const Body extends HttpBodyName>(
     refusals: manageRefusals,
   }) as const
 
+const directRefusals = [
+  ...manageRefusals,
+  ...bidRefusals,
+  'not_a_lot',
+  'no_last_bid',
+  'sale_moved_on',
+  'reserve_not_met',
+] as const
+const endingRefusals = [...directRefusals, 'bidders_reconnecting'] as const
+
 /** Like `manage`, for an action on a lot that its auctioneer may also take. */
 const direct = <const Path extends string, const Body extends HttpBodyName>(
   path: Path,
@@ -55,14 +65,7 @@ const direct = <const Path extends string, const Body extends HttpBodyName>(
 ) =>
   ({
     ...manage(path, body, summary),
-    refusals: [
-      ...manageRefusals,
-      ...bidRefusals,
-      'not_a_lot',
-      'no_last_bid',
-      'sale_moved_on',
-      'reserve_not_met',
-    ],
+    refusals: directRefusals,
   }) as const
 
 export const auctionOperations = {
@@ -208,12 +211,14 @@ export const auctionOperations = {
       'hammerLot',
       'Sells a lot to its leading bid, and names the paddle if that bid has none',
     ),
+    refusals: endingRefusals,
     resource: 'auction',
     permission: 'lots.call',
     audit: byCommand({ hammer_lot: 'Sold a lot', sell_below_reserve: 'Sold below the reserve' }, plain),
   },
   passLot: {
-    ...direct('/auctions/:id/pass', 'directLot', 'Ends a lot unsold'),
+    ...direct('/auctions/:id/pass', 'passLot', 'Ends a lot unsold'),
+    refusals: endingRefusals,
     resource: 'auction',
     permission: 'lots.call',
     audit: byCommand({ pass_lot: 'Passed a lot' }, plain),

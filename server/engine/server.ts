@@ -126,6 +126,8 @@ class Server<O extends Office> {
   readonly #followTokenKeys: () => () => void
   #endTokenKeys: () => void = () => undefined
   #isDraining = false
+  /** The last server's clients are still waiting for it after the drain has sent them away. */
+  #hadClientsAtDrain = false
   /** Whether new bids are refused. */
   #isEnding = false
   #hasReleased = false
@@ -345,6 +347,9 @@ class Server<O extends Office> {
         sessionCount: () => this.#gateway.sessionCount,
         limits: config,
       }),
+      opened: () => {
+        for (const group of this.#groups) group.reportClients()
+      },
       bufferedBytesMax: config.bufferedBytesMax,
       queuedBytesMax: config.queuedBytesMax,
       defer: (work) => process.nextTick(this.#faults.deliver, work),
@@ -365,6 +370,7 @@ class Server<O extends Office> {
       ...(groupId === cluster.groups[0] && {
         stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
+      hasClients: () => this.#hadClientsAtDrain || this.#gateway.sessionCount > 0,
       fault: this.#faults.reportBackground,
       // Buyers are stored in the first group, so the others cannot tell who has a webhook.
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
@@ -501,6 +507,7 @@ class Server<O extends Office> {
   async #drain(graceMs: number): Promise<void> {
     const gateway = this.#gateway
     this.#isDraining = true
+    this.#hadClientsAtDrain = gateway.sessionCount > 0
     this.#http.isDraining = true
     this.#options.logger.info('server_draining', { graceMs, sockets: gateway.sessionCount })
     gateway.announceDrain(graceMs)

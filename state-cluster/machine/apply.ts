@@ -71,7 +71,7 @@ function runEntry(context: EntryContext, entry: MachineEntry, silentMs: number):
   const { state } = context
   const { group } = state
   if (entry.parks !== undefined) for (const park of entry.parks) parkJob(context, park)
-  for (const beginEntry of atBeginOfEntry) beginEntry(context, silentMs)
+  for (const beginEntry of atBeginOfEntry) beginEntry(context, silentMs, entry.commands)
   const replies = answerInOrder(context, entry)
   context.position = undefined
   context.beginCommand()

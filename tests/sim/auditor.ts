@@ -23,6 +23,7 @@ import { adoptLog, placeAgain, withoutBidder } from './bid-log.ts'
 import { type Checks, isSame } from './checks.ts'
 import { bind, cutMaximum, editLot, isReleased, summariseEdit } from './edit-rule.ts'
 import { ExchangeRule, isOfExchange } from './exchange-rule.ts'
+import type { FallingPrice } from './falling-price.ts'
 import {
   alias,
   areLawful,
@@ -42,6 +43,7 @@ import {
 } from './model-lot.ts'
 import { isOfProof } from './proof-rule.ts'
 import { isOfBooks, PurchaseRule, withoutPurchase } from './purchase-rule.ts'
+import { RecoveryRule } from './recovery-rule.ts'
 import { namesWhatItMade, RememberedRequests, type RequestOf, simLimits } from './remembered.ts'
 import { isOfRemoval, RemovalRule } from './removal-rule.ts'
 import { type ModelSale, mayLead, SaleBook } from './sale-book.ts'
@@ -183,6 +185,7 @@ export class Auditor {
   readonly archive: ArchiveRule
   readonly removal: RemovalRule
   readonly exchange: ExchangeRule
+  readonly recovery: RecoveryRule
   /** Bids that were set aside. Nobody resumes an incident, but a seller may resume its lot. */
   readonly #incidents: { id: string; subject: string; auctionId: string; pausedAt: number | undefined }[] = []
   #restoresLastMinutes = false
@@ -210,12 +213,21 @@ export class Auditor {
     this.archive = new ArchiveRule(checks)
     this.removal = new RemovalRule(checks)
     this.exchange = new ExchangeRule(checks)
+    this.recovery = new RecoveryRule({
+      servers: this.servers,
+      sales: this.sales,
+      nowMs: () => this.#atMs,
+      settings: () => this.#settings,
+      endSilence: (owner) => this.#endSilence(owner),
+      extend: (lot, closesAt) => this.#extend(lot, closesAt, 'outage'),
+      holdPrice: (lot, holdMs) => this.#holdPrice(lot, this.#atMs - this.#clockOf(lot), holdMs),
+    })
   }
 
   /** Applies one committed entry; returns the replies that it expects. */
   apply(
     index: number,
-    { atMs, commands }: MachineEntry,
+    { atMs, commands, proposed = commands }: MachineEntry & { readonly proposed?: readonly Command[] },
     replies: readonly Reply[],
     { events, firstPosition }: { readonly events: readonly StreamEvent[]; readonly firstPosition: number },
     outbox: { readonly count: number; readonly size: number },
@@ -225,11 +237,13 @@ export class Auditor {
       'late is late',
       () => `entry ${index} is stamped before the last one`,
     )
+    const silentMs = atMs - this.#atMs
     this.#atMs = atMs
     this.#hadBooksBeforeEntry = this.#hasBooks
     this.#events = []
     this.#outboxCount = 0
     this.exchange.see(commands, events)
+    this.recovery.beginEntry(silentMs, proposed)
     const expected = commands.map((command, at) =>
       isOfExchange(command) ? (replies[at] as Reply) : this.#answer(command, replies[at]),
     )
@@ -433,7 +447,7 @@ export class Auditor {
       case 'reveal_bid':
         return this.#hiddenBid(command)
       case 'conduct':
-        return this.#conduct(command.serverId, command.epoch)
+        return this.#conduct(command)
       case 'acknowledge_positions':
         return this.#acknowledge(command, ({ position }) => command.positions.includes(position))
       case 'configure_house':
@@ -461,6 +475,7 @@ export class Auditor {
         const server = this.servers.get(command.serverId)
         if (server?.epoch !== command.epoch) return stale
         if (server.standing === 'live') server.standing = 'left'
+        if (this.#live().length > 0) this.recovery.forget(server)
         return this.#handOver(server, undefined)
       }
       case 'acquire_monitor_lease':
@@ -562,6 +577,7 @@ export class Auditor {
       if (this.#outbox.some(({ owner }) => owner === server)) continue
       this.#epochsGone = Math.max(this.#epochsGone, server.epoch)
       this.servers.delete(server.id)
+      this.recovery.forget(server)
     }
   }
 
@@ -575,6 +591,7 @@ export class Auditor {
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.invoices)
     this.#restoresLastMinutes ||= command.features.includes(featureNumbers.lost_time)
+    this.recovery.isOn ||= command.features.includes(featureNumbers.fair_closes)
     this.#followsStandings ||= command.features.includes(featureNumbers.own_records)
     this.#correctsBids ||= command.features.includes(featureNumbers.corrections)
     this.#hasBooks ||= command.features.includes(featureNumbers.invoices)
@@ -1007,14 +1024,15 @@ export class Auditor {
   #softClose(lot: ModelLot, isNews: boolean): void {
     const { softClose } = lot.terms
     if (!isNews && softClose?.anyBid !== true) return
-    if (softClose === undefined || lot.closesAt - this.#atMs > softClose.windowMs) return
+    const atMs = lot.pausedAt ?? this.#atMs
+    if (softClose === undefined || lot.closesAt - atMs > softClose.windowMs) return
     if (softClose.limit !== undefined && lot.softExtensions >= softClose.limit) return
-    const closesAt = this.#atMs + softClose.extensionMs
+    const closesAt = atMs + softClose.extensionMs
     if (closesAt <= lot.closesAt) return
     lot.softExtensions += 1
     this.#extend(lot, closesAt, 'soft_close')
     const everyMs = this.sales.ofLot(lot)?.terms.closesEveryMs
-    if (everyMs === undefined) return
+    if (everyMs === undefined || lot.status === 'paused') return
     const closeOf = ({ closesAt, pausedAt = this.#atMs }: ModelLot): number =>
       closesAt + this.#atMs - pausedAt
     const later = (this.sales.after(lot) as ModelLot[]).filter(
@@ -1316,6 +1334,7 @@ export class Auditor {
     adoptLog(lot, log.slice(0, -1))
     if (undo !== undefined) lot.floorLeader = undo.floorLeader
     this.#retracted(lot, [by], before)
+    this.#softCloseAfterCorrection(lot, before, asItIs.price)
     return undefined
   }
 
@@ -1324,6 +1343,7 @@ export class Auditor {
     const { log = [], twin } = lot
     if (!log.some(({ by }) => by === bidderId)) return { ok: false, code: 'no_bid' }
     const before = twin.highBid(lot)?.bidder
+    const { price } = lot
     const removed = [bidderId]
     for (const bidder of removed) {
       const kept = withoutBidder(lot.log ?? [], bidder)
@@ -1340,8 +1360,14 @@ export class Auditor {
       before,
       log.filter(({ by }) => removed.includes(by)).map(({ seq }) => seq),
     )
+    this.#softCloseAfterCorrection(lot, before, price)
     this.#notify(lot.owner, lot, removed.length)
     return undefined
+  }
+
+  #softCloseAfterCorrection(lot: ModelLot, leader: string | undefined, price: number | undefined): void {
+    const isNews = lot.twin.highBid(lot)?.bidder !== leader || lot.price !== price
+    if (this.recovery.isOn && isNews) this.#softClose(lot, true)
   }
 
   #retracted(lot: ModelLot, bidders: readonly string[], before: string | undefined, seqs?: number[]): void {
@@ -1473,11 +1499,13 @@ export class Auditor {
 
   // ── Conducting ───────────────────────────────────────────────────────────────────────────────────────
 
-  #conduct(serverId: string, epoch: number): Reply {
+  #conduct({ epoch, hasClients, serverId }: Extract<Command, { type: 'conduct' }>): Reply {
     const server = this.servers.get(serverId)
     if (server?.epoch !== epoch) return stale
     const { outageThresholdMs } = this.#settings
-    const gapMs = this.#endSilence(server)
+    const gapMs = this.#atMs - (this.recovery.awaitedOf(server)?.heardMs ?? server.lastConductedMs)
+    this.recovery.heard(server, hasClients === true, gapMs)
+    this.#endSilence(server)
     const lots = [...server.lots]
     // Order matters: it decides which lot of a sale opened last, and who is notified first.
     const byOpening = [...lots].sort((a, b) => a.opensAt - b.opensAt || a.ordinal - b.ordinal)
@@ -1493,8 +1521,11 @@ export class Auditor {
     }
     // Order matters when several lots are due: it decides which lot of a sale ended last.
     const byDue = [...lots].sort((a, b) => dueOf(a) - dueOf(b) || a.ordinal - b.ordinal)
+    let isUnconfirmed = false
     for (const lot of byDue) {
       if (lot.status !== 'open') continue
+      isUnconfirmed ||= lot.closesAt <= this.#atMs && !this.recovery.isConfirmed(lot.closesAt)
+      if (isUnconfirmed) break
       this.#checks.hold(
         dueOf(lot) <= lot.closesAt,
         'the auditor agrees',
@@ -1505,24 +1536,28 @@ export class Auditor {
     }
     this.#setPulseTimeout(server, gapMs)
     const more = this.#hasBooks && !this.#hadBooksBeforeEntry
-    const reply = { ok: true, type: 'conducted', more, atMs: this.#atMs } as const
-    let nextDueMs = Number.POSITIVE_INFINITY
+    const isAwaited = this.recovery.awaitedOf(server) !== undefined
+    const reply = {
+      ok: true,
+      type: 'conducted',
+      more,
+      atMs: this.#atMs,
+      ...(isAwaited && { isAwaited }),
+    } as const
+    let nextDueMs = this.recovery.nextDueMs()
     for (const lot of lots) {
-      if (lot.status === 'open') nextDueMs = Math.min(nextDueMs, dueOf(lot))
+      if (lot.status === 'open' && !isUnconfirmed) nextDueMs = Math.min(nextDueMs, dueOf(lot))
       else if (lot.status === 'scheduled') nextDueMs = Math.min(nextDueMs, lot.opensAt)
     }
     return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
   }
 
-  /**
-   * Extends the server's auctions if the gap since its last heartbeat was an outage. Returns the gap in ms.
-   */
-  #endSilence(server: ModelServer): number {
+  /** Extends the server's auctions if the gap since its last heartbeat was an outage. */
+  #endSilence(server: ModelServer): void {
     const gapMs = this.#atMs - server.lastConductedMs
     if (gapMs > server.pulseTimeoutMs) server.outageGapMs += gapMs
     server.lastConductedMs = this.#atMs
     this.#extendForOutage(server)
-    return gapMs
   }
 
   /** Sets how long a heartbeat gap may be before it counts as an outage. `gapMs` is the latest gap. */
@@ -1543,19 +1578,33 @@ export class Auditor {
   }
 
   #giveBack(lot: ModelLot, gapMs: number): void {
-    const leastMs = this.#atMs + this.#settings.outageExtensionMinMs
-    const { falling } = lot
-    const fallsAt = falling?.at(this.#atMs - gapMs).fallsAt
-    if (lot.status === 'open' && falling !== undefined && fallsAt !== undefined) {
-      if (fallsAt >= leastMs) return
-      falling.stoodStill(this.#atMs - gapMs, this.#atMs, this.#settings.outageExtensionMinMs)
-      this.#extend(lot, lot.closesAt + falling.fallsAt - fallsAt, 'outage', falling.schedule)
-    } else if (lot.status === 'open' && lot.closesAt < leastMs)
+    const minMs = this.#settings.outageExtensionMinMs
+    const leastMs = this.#atMs + minMs
+    if (lot.status !== 'open') return
+    if (lot.falling !== undefined) {
+      if (dueOf(lot) < leastMs) this.#holdPrice(lot, gapMs, minMs)
+    } else if (lot.closesAt < leastMs) {
+      if (this.recovery.leftMs(lot) === 0) return
+      this.recovery.add(lot, leastMs - Math.max(lot.closesAt + gapMs, this.#atMs))
       this.#extend(lot, Math.max(lot.closesAt + gapMs, leastMs), 'outage')
-    else if (this.#restoresLastMinutes && gapMs >= 5_000 && lot.status === 'open' && falling === undefined) {
+    } else if (this.#restoresLastMinutes && gapMs >= 5_000) {
       const lostMs = Math.min(gapMs, this.#atMs - (lot.closesAt - 300_000))
       if (lostMs > 0 && lot.id.includes(':')) this.#extend(lot, lot.closesAt + lostMs, 'outage')
     }
+  }
+
+  /** Takes a falling price back to what it was `gapMs` ago, and holds it for at least `holdMs`. */
+  #holdPrice(lot: ModelLot, gapMs: number, holdMs: number): void {
+    const falling = lot.falling as FallingPrice
+    const { fallsAt } = falling.at(this.#atMs - gapMs)
+    if (fallsAt !== undefined && fallsAt < this.#atMs + holdMs) {
+      falling.stoodStill(this.#atMs - gapMs, this.#atMs, holdMs)
+      this.#extend(lot, lot.closesAt + falling.fallsAt - fallsAt, 'outage', falling.schedule)
+      return
+    }
+    falling.noteDue(this.#atMs)
+    if (fallsAt === undefined && lot.closesAt < this.#atMs + holdMs)
+      this.#extend(lot, Math.max(lot.closesAt + gapMs, this.#atMs + holdMs), 'outage')
   }
 
   // ── Owners and the monitor ───────────────────────────────────────────────────────────────────────────
@@ -1594,6 +1643,9 @@ export class Auditor {
     server.epoch += 1
     server.standing = 'live'
     this.#extendForOutage(server)
+    for (const other of [...this.servers.values()].sort((a, b) => (a.id < b.id ? -1 : 1)))
+      if (other === server || other.standing !== 'live') this.recovery.lose(other)
+    this.recovery.extendLots()
     this.#setPulseTimeout(server, 0)
     this.#checks.hold(
       server.epoch > (this.#epochs.get(id) ?? 0),
@@ -1625,8 +1677,11 @@ export class Auditor {
     if (server.standing === 'live') {
       server.epoch += 1
       server.standing = 'dead'
+      if (this.#live().length > 0) this.recovery.lose(server)
     }
-    return this.#handOver(server, this.#atMs - server.lastConductedMs)
+    const reply = this.#handOver(server, this.#atMs - server.lastConductedMs)
+    this.recovery.extendLots()
+    return reply
   }
 
   /**

@@ -41,6 +41,12 @@ export interface Answered {
   readonly replies: readonly Reply[]
 }
 
+interface Observed {
+  readonly outboxSize: number
+  /** All commands of the entry, also those that did not run because it was cut short. */
+  readonly proposed?: MachineEntry['commands']
+}
+
 export class Ledger {
   readonly entries: LedgerEntry[] = []
   readonly answered = new Map<string, Answered>()
@@ -78,7 +84,7 @@ export class Ledger {
     who: string,
     index: number,
     entry: MachineEntry,
-    { replies, events, firstPosition, outboxCount, outboxSize }: Applied & { readonly outboxSize: number },
+    { replies, events, firstPosition, outboxCount, outboxSize, proposed }: Applied & Observed,
     hash: string,
   ): void {
     const known = this.#byIndex.get(index)
@@ -126,7 +132,7 @@ export class Ledger {
     }
     this.#auditor.apply(
       index,
-      entry,
+      { ...entry, proposed: proposed ?? entry.commands },
       replies,
       { events, firstPosition },
       { count: outboxCount, size: outboxSize },

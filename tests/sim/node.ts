@@ -305,7 +305,7 @@ export class SimNode {
       if (applied.replies.length < entry.commands.length)
         counts.add(applied.replies.length === 0 ? 'entries.passed' : 'entries.cut')
       const ran = { ...entry, commands: entry.commands.slice(0, applied.replies.length) }
-      const result = { ...applied, outboxSize: state.outbox.size }
+      const result = { ...applied, outboxSize: state.outbox.size, proposed: entry.commands }
       const hash = stateHash(state)
       const report = (): void => groups[groupId]?.ledger.applied(process.name, index, ran, result, hash)
       const replica = this.replicas[groupId]

@@ -437,6 +437,7 @@ class Simulation {
       history.log(groupId, ledger.entries)
       counts.add('exchange.trades', auditor.exchange.tradeCount)
       counts.add('auctions.archived', auditor.archive.archivedCount)
+      counts.add('recoveries', auditor.recovery.count)
       counts.add('archive.busy', auditor.archive.busyCount)
       counts.add('auctions.removed', auditor.removal.removed.size)
     }

@@ -213,6 +213,8 @@ export class SimServer extends LinkedProcess {
       // from it. Only the first group knows the buyers.
       webhooksOnly: this.id.endsWith('1') && groupId === cluster.groups[0],
       windowMax: 64,
+      // One server never has clients, so that its loss gives the shorter extension.
+      hasClients: () => !this.id.endsWith('3'),
       fault: (error) => context.fail(error),
     })
     const unsubscribe = cluster.subscribe(

@@ -549,12 +549,13 @@ export class Workload {
   #configure(): void {
     const random = this.#random
     const server = this.#server()
-    const { groupId } = random.pick(this.#context.groups)
+    const { auditor, groupId } = random.pick(this.#context.groups)
     server.receive(
       groupId,
       {
         type: 'configure_house',
         settings: {
+          ...(auditor.recovery.isOn && { recoveryMs: random.pick([0, 2_000, 6_000, 12_000]) }),
           outageExtensionMinMs: random.pick([0, 1_000, 5_000, 9_000]),
           ...random.pick([
             { outageThresholdMs: 700, increments: { EUR: [{ from: 0, step: 70 }] }, archiveAfterMs: 20_000 },

@@ -252,6 +252,10 @@ export const spanish: Readonly<Record<string, string>> = {
   Extended: 'Prolongada',
   'Extended {0} times': 'Prolongada {0} veces',
   'Extended by five minutes.': 'Se añadieron cinco minutos.',
+  'Extended after an interruption on our side, so that everybody has time to bid':
+    'Prolongada tras una interrupción del servicio, para que todos tengan tiempo de pujar',
+  'A server has failed, and online bidders are reconnecting.':
+    'Ha fallado un servidor y quienes pujan en línea se están reconectando.',
   'Extended once': 'Prolongada una vez',
   'Extension after an outage (seconds)': 'Prolongación por interrupción (segundos)',
   Failed: 'Fallido',

@@ -77,6 +77,8 @@ export class Clerk {
   #arrival: { readonly lot: AuctionView; readonly atMs: number } | undefined
   /** The latest state that the clerk caused or was warned of. */
   #foreseen: AuctionView | undefined
+  /** The lot that the clerk may end although online bidders are reconnecting, because the desk has warned of that. */
+  #warnedFor: AuctionView['id'] | undefined
 
   constructor(http: App['http'], rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots'>) {
     this.#http = http
@@ -226,7 +228,7 @@ export class Clerk {
         if (isTyped) return this.#hammer(lot, this.#readPaddle())
         return needsPaddle(lot) ? this.#hold({ kind: 'buyer', lot }) : this.#hammer(lot, undefined)
       case 'pass':
-        return this.#send(passLot(http, id, { expect })).catch((error: unknown) => {
+        return this.#end(lot, (terms) => passLot(http, id, terms)).catch((error: unknown) => {
           if (!(error instanceof ProblemError) || error.problem.code !== 'bid_binding') throw error
           throw new InputError(t`The leading bid is binding. Press H to sell, or U to retract it.`)
         })
@@ -318,13 +320,29 @@ export class Clerk {
   }
 
   async #sell(lot: AuctionView, paddle: number | undefined, belowReserve: boolean): Promise<Outcome> {
-    const terms = { expect: { seq: lot.seq }, belowReserve, ...(paddle !== undefined && { paddle }) }
+    const sale = { belowReserve, ...(paddle !== undefined && { paddle }) }
     try {
-      return await this.#send(hammerLot(this.#http, lot.id, terms))
+      return await this.#end(lot, (terms) => hammerLot(this.#http, lot.id, { ...terms, ...sale }))
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.code !== 'not_admitted') throw error
       await this.#hold({ kind: 'buyer', lot })
       throw new InputError(t`Paddle ${paddle ?? ''} is not an approved paddle. The lot is not sold yet.`)
+    }
+  }
+
+  /** Sells or passes a lot. While online bidders are reconnecting, the first attempt only warns. */
+  async #end(
+    { id, seq }: AuctionView,
+    request: (terms: NonNullable<Parameters<typeof passLot>[2]>) => Promise<AuctionView>,
+  ): Promise<Outcome> {
+    try {
+      return await this.#send(request({ expect: { seq }, unlessReconnecting: this.#warnedFor !== id }))
+    } catch (error) {
+      if (!(error instanceof ProblemError) || error.problem.code !== 'bidders_reconnecting') throw error
+      this.#warnedFor = id
+      throw new InputError(
+        t`The lot has not ended. Wait for the online bidders, or repeat this to end it without them.`,
+      )
     }
   }
 

@@ -14,6 +14,8 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button, type WhyDisabled } from '../base/ui/button.tsx'
 import { useLoad } from '../base/ui/load.tsx'
+import { usePushed } from '../base/ui/use-pushed.ts'
+import { sentences } from '../base/words.ts'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from '../staff/desk-model.ts'
 import { describeHammer, explainRefusal, explainUnavailable, warnIfFinal } from '../staff/desk-words.ts'
 import type { Rostrum } from '../staff/rostrum.ts'
@@ -135,6 +137,7 @@ function Entry({ saleId, clerk, lot, reserve }: ControlsProps): JSX.Element {
   const paddle =
     prompt?.kind === 'reserve' ? String(prompt.paddle ?? '') : prompt?.kind === 'ask' ? '' : entry
   const holder = useHolder(saleId, paddle, lot.currency, prompt !== undefined || !lot.live)
+  const isReconnecting = usePushed('recovery', saleId) !== undefined
   const short = (amount: number | null): string => shortMoney(amount ?? 0, lot.currency)
   return (
     <form
@@ -162,6 +165,7 @@ function Entry({ saleId, clerk, lot, reserve }: ControlsProps): JSX.Element {
       />
       <div id="desk-note" class="desk-note">
         <p class="desk-problem" role="alert">
+          {isReconnecting && `${sentences.bidders_reconnecting} `}
           {clerk.problem.value}
           {dropped.length > 0 && ` ${t`Not applied: ${spellKeys(dropped.slice(0, 24))}`}`}
           {prompt?.kind === 'reserve' &&

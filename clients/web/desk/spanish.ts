@@ -1,6 +1,8 @@
 /** The Spanish texts of the desk and the saleroom display. */
 export const spanish: Readonly<Record<string, string>> = {
   'A new bid has just arrived.': 'Acaba de llegar otra puja.',
+  'The lot has not ended. Wait for the online bidders, or repeat this to end it without them.':
+    'El lote no ha terminado. Espere a quienes pujan en línea, o repita la acción para terminarlo sin esperar.',
   Absentee: 'Anticipada',
   'Amount or paddle': 'Importe o paleta',
   'Amount to ask for': 'Importe que pedir',

@@ -58,7 +58,9 @@ export function Clock({
 }: FigureProps & { readonly timeZone?: string | undefined }): JSX.Element {
   const { session } = useLotApp()
   const { closesAt, extensions, status } = auction
-  const extended = plural(extensions, { one: t`Extended once`, other: t`Extended ${extensions} times` })
+  const extended = auction.extendedByOutage
+    ? t`Extended after an interruption on our side, so that everybody has time to bid`
+    : plural(extensions, { one: t`Extended once`, other: t`Extended ${extensions} times` })
   const ended = (): string =>
     closesAt > session.serverNowMs() ? t`Ended early` : momentInWords(closesAt, timeZone)
   return (

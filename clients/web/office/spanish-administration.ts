@@ -4,6 +4,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Time to respond (minutes)': 'Tiempo para responder (minutos)',
   'Ask an operator to switch them on.': 'Pide a un operador que las active.',
   'Enter a number.': 'Escribe un número.',
+  'After a server fails, no lot closes for the recovery time. Enter 0 for hard deadlines.':
+    'Tras el fallo de un servidor, ningún lote cierra durante el tiempo de recuperación. Escriba 0 para plazos estrictos.',
+  'Recovery time (seconds)': 'Tiempo de recuperación (segundos)',
   'If Martillo is down for longer than the threshold, open lots are extended when it is back.':
     'Si Martillo deja de funcionar durante más tiempo que el umbral, los lotes abiertos se prolongan cuando vuelve.',
   'More will appear here when you have dealt with these.': 'Aparecerán más aquí cuando hayas resuelto estas.',

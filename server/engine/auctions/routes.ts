@@ -76,7 +76,8 @@ export function lotHandlers(context: AuctionContext) {
         ...(source === 'telephone' && { byTelephone: true }),
         ...conditionsOf(body),
       })),
-    hammerLot: (call, { belowReserve, paddle, ...body }) =>
+    hammerLot: async (call, { belowReserve, paddle, ...body }) =>
+      (await refuseWhileReconnecting(call, body)) ??
       change(context, call, (base) => ({
         type: 'hammer_lot',
         ...base,
@@ -84,7 +85,8 @@ export function lotHandlers(context: AuctionContext) {
         ...(belowReserve && { belowReserve }),
         ...conditionsOf(body),
       })),
-    passLot: (call, body) =>
+    passLot: async (call, body) =>
+      (await refuseWhileReconnecting(call, body)) ??
       change(context, call, (base) => ({ type: 'pass_lot', ...base, ...conditionsOf(body) })),
     enterPaperResult: (call, { belowReserve, overrides, ...body }) =>
       change(context, call, (base) => ({
@@ -259,6 +261,22 @@ async function change(
   )
   if (!reply.ok) return rejectionAnswer(reply)
   return jsonAnswer(200, wireView(await viewOf(call.cluster, auctionId)))
+}
+
+/** Lets a desk warn its clerk before a lot ends without the online bidders, even if the desk's own server has failed. */
+async function refuseWhileReconnecting(
+  { cluster, params }: Call,
+  { unlessReconnecting }: Pick<HttpBodyOf<'passLot'>, 'unlessReconnecting'>,
+): Promise<HttpAnswer | undefined> {
+  if (!unlessReconnecting) return undefined
+  const auctionId = params['id'] as AuctionId
+  const { reconnectingUntilMs } = await cluster.read(reads.owners, { groupId: cluster.groupOf(auctionId) })
+  if (reconnectingUntilMs === undefined) return undefined
+
+  // The retry of a request that has ended the lot must get its first response.
+  const auction = await cluster.read(reads.auction, { auctionId })
+  if (auction?.status !== 'open' && auction?.status !== 'paused') return undefined
+  return problemAnswer('bidders_reconnecting')
 }
 
 async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionView> {

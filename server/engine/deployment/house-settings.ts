@@ -49,7 +49,7 @@ const namesMax = 20
 const textFields = [...issuerFields, ...siteFields, 'receiptWording'] as const
 
 const organisationNotEnabled =
-  'the organisation settings need a feature that is not enabled yet: first run `martillo house configure --upgrade` on its own'
+  'these settings need a feature that is not enabled yet: first run `martillo house configure --upgrade` on its own'
 
 export async function showHouse(cluster: Groups): Promise<HttpAnswer> {
   const { body, version } = await houseOf(cluster)
@@ -299,6 +299,7 @@ async function houseOf(cluster: Groups): Promise<{ readonly body: HouseBody; rea
       group.features.length === features.length &&
       group.settings.outageExtensionMinMs === first.settings.outageExtensionMinMs &&
       group.settings.outageThresholdMs === first.settings.outageThresholdMs &&
+      group.settings.recoveryMs === first.settings.recoveryMs &&
       group.settings.archiveAfterMs === first.settings.archiveAfterMs &&
       group.settings.historyForMs === first.settings.historyForMs &&
       group.settings.organisationName === first.settings.organisationName &&

@@ -352,6 +352,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(view.section !== undefined && { section: view.section }),
     ...(view.live && { live: true }),
     ...(view.onPaper && { onPaper: true }),
+    ...(view.extendedByOutage && { extendedByOutage: true }),
     version: view.version ?? 1,
     corrections: view.corrections?.map(wireCorrection) ?? [],
     ...(view.relistedSeq === undefined ? {} : { relistedSeq: view.relistedSeq }),

@@ -5,6 +5,8 @@
  * sends one regularly, so that the state machine can tell an outage from a quiet period. The state machine
  * decides what opens, closes or is extended, using the leader's timestamp, so an early, late or duplicate
  * heartbeat changes no outcome. At most one proposal is in flight.
+ *
+ * Other servers' lots close only after a heartbeat from this one, so their deadlines are due here too.
  * Source: docs/internals/design.md, "Owners, the monitor, and fencing"; docs/reference/spec.md OWNER and
  * OUTAGE.
  */
@@ -32,6 +34,8 @@ export interface ConductorContext {
    * Called with the timestamp of each heartbeat's reply. `heardMs` and `sentMs` are on the monotonic clock.
    */
   readonly stamped?: (stampMs: number, heardMs: number, sentMs: number) => void
+  /** Whether clients would have to reconnect if this server failed now. Default: they would not. */
+  readonly hasClients?: () => boolean
   /** Reports an unexpected error to the process. */
   readonly fault: (error: unknown, where: string) => void
 }
@@ -54,6 +58,9 @@ export class Conductor {
   #cancel: CancelTimer | undefined
   #working: Promise<void> | undefined
   #isStopped = false
+  /** Whether every owner's lots wait for this server's heartbeats. Only then may a heartbeat mention clients. */
+  #isAwaited = false
+  #hasReportedClients = false
   /** The timestamp of the last heartbeat, and the monotonic time of its reply. */
   #stamp: { readonly atMs: number; readonly heardMs: number } | undefined
 
@@ -115,12 +122,17 @@ export class Conductor {
     this.dueAt(this.#leaderNowMs())
   }
 
+  /** Call when a client has connected, so that a failure in the next second already counts it. */
+  reportClients(): void {
+    if (this.#isAwaited && !this.#hasReportedClients) this.pulseNow()
+  }
+
   /** Picks up earlier deadlines from the feed. */
   observe(batch: FeedBatch): void {
     // Auctions moved here from another server. The next heartbeat's reply has their deadlines.
     if (batch.gained?.includes(this.#context.serverId) === true) this.pulseNow()
     for (const { serverId, atMs } of batch.deadlines ?? []) {
-      if (serverId === this.#context.serverId) this.dueAt(atMs)
+      if (this.#isAwaited || serverId === this.#context.serverId) this.dueAt(atMs)
     }
   }
 
@@ -198,15 +210,24 @@ export class Conductor {
     const lateMs = this.#leaderNowMs() - this.#nextDueMs
     const dueMs = this.#nextDueMs
     this.#nextDueMs = Number.POSITIVE_INFINITY
+    const hasClients = this.#isAwaited && this.#context.hasClients?.() === true
+    this.#hasReportedClients = hasClients
     try {
-      const reply = await cluster.propose(groupId, { type: 'conduct', serverId, epoch })
+      const reply = await cluster.propose(groupId, {
+        type: 'conduct',
+        serverId,
+        epoch,
+        ...(hasClients && { hasClients }),
+      })
       if (!reply.ok) {
+        this.#isAwaited = false
         logger.warn('conductor_fenced', { serverId, groupId, epoch, code: reply.code })
         this.#epoch = undefined
         this.#stamp = undefined
         return (await this.#wasFoundDead()) ? 0 : fencedMs
       }
       assert(reply.type === 'conducted', 'the reply to a pulse carries the next deadline')
+      this.#isAwaited = reply.isAwaited === true
       metrics.conducted.add(1)
       if (lateMs >= 0) metrics.conductLateSeconds.observe(lateMs / 1000)
       this.#nextDueMs = Math.min(this.#nextDueMs, reply.nextDueMs ?? Number.POSITIVE_INFINITY)

@@ -62,6 +62,11 @@ export class GroupDuties {
     this.#conductor.dueAt(atMs)
   }
 
+  /** Call when a client has connected. */
+  reportClients(): void {
+    this.#conductor.reportClients()
+  }
+
   /** Stops publishing, then gives up ownership. */
   async release(): Promise<void> {
     await this.#publisher?.stop()

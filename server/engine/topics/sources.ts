@@ -113,6 +113,16 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
   bids: { keys: (_, subject) => [bidsKey(subject)], read: countOwnChanges },
   paddles: { keys: (_, subject) => [paddlesKey(subject)], read: countOwnChanges },
   listings: { sharedKeys: [anyListing], gapMs: 15_000, read: async ({ changes }) => changes },
+  recovery: {
+    everyMs: 500,
+    async read({ cluster, id }) {
+      if (!isId(id)) return null
+      // A sale and its lots are in one group.
+      const groupId = cluster.groupOf(id as AuctionId)
+      const { reconnectingUntilMs } = await cluster.read(reads.owners, { groupId })
+      return reconnectingUntilMs === undefined ? null : { until: reconnectingUntilMs }
+    },
+  },
   incidents: { ...staffNotice, read: (reading) => run('listIncidents', reading) },
   unfinished: { ...staffNotice, read: (reading) => run('listUnfinishedWork', reading) },
   limits: { ...staffNotice, read: (reading) => run('listReachedLimits', reading) },

@@ -56,6 +56,8 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly backlog: Backlog
   readonly books: Books
   readonly orders: Orders
+  /** Called when a client has connected. */
+  readonly opened?: () => void
   /** New bids are refused as `draining`. */
   readonly isEnding: () => boolean
   readonly handlers: ClientFrameHandlers<SocketSession, void | Promise<void>>
@@ -367,6 +369,7 @@ export class Gateway {
       return
     }
     this.#sessions.add(session)
+    this.#context.opened?.()
     this.#open.add()
     fanOut.enter(session)
     const { identity } = session

@@ -237,7 +237,7 @@ export interface Domain {
   readonly rowKinds?: readonly number[]
   loader?(state: DomainState): RowLoader
   /** Runs before each entry's commands. Here and in `endEntry`, background work uses `runJob`. `silentMs` is the time since the previous entry. */
-  beginEntry?(context: ApplyContext, silentMs: number): void
+  beginEntry?(context: ApplyContext, silentMs: number, commands: readonly Command[]): void
   /** At the end of each entry. */
   endEntry?(context: ApplyContext): void
   /** Runs when cluster time jumps from `fromMs` to `context.atMs`. */

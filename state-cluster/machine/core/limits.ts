@@ -186,8 +186,10 @@ export interface Limits {
   readonly softCloseMsMax: number
   /** The longest single extension by staff (`terms_invalid`). */
   readonly extendMsMax: number
-  /** The largest value of the settings `outageThresholdMs` and `outageExtensionMinMs` (`terms_invalid`). */
+  /** The largest value of the settings `outageThresholdMs`, `outageExtensionMinMs` and `recoveryMs` (`terms_invalid`). */
   readonly outageMsMax: number
+  /** Recovery times that failures may add to one lot. After that, the lot closes in spite of further failures. */
+  readonly recoveriesMax: number
   /** The largest value of the setting `archiveAfterMs` (`terms_invalid`). */
   readonly archiveAfterMsMax: number
   /** The smallest value of the setting `historyForMs` (`terms_invalid`). */
@@ -364,6 +366,7 @@ export const limits: Limits = {
   softCloseMsMax: dayMs,
   extendMsMax: 366 * dayMs,
   outageMsMax: dayMs,
+  recoveriesMax: 5,
   archiveAfterMsMax: 3_660 * dayMs,
   historyForMsMin: dayMs,
   historyForMsMax: 3_660 * dayMs,

@@ -82,7 +82,7 @@ class Api:
         """Sells a lot to its leading bid, and names the paddle if that bid has none."""
         return cast(models.AuctionView, await self._house.request("POST", path_of("auctions", id, "hammer"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def pass_lot(self, id: str, body: models.DirectLotRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
+    async def pass_lot(self, id: str, body: models.PassLotRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
         """Ends a lot unsold."""
         return cast(models.AuctionView, await self._house.request("POST", path_of("auctions", id, "pass"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 

@@ -96,6 +96,7 @@ AuctionView = TypedDict("AuctionView", {
     "closesAt": "int",
     "revealing": "NotRequired[Literal[True]]",
     "extensions": "int",
+    "extendedByOutage": "NotRequired[Literal[True]]",
     "live": "NotRequired[Literal[True]]",
     "onPaper": "NotRequired[Literal[True]]",
     "section": "NotRequired[str]",
@@ -233,6 +234,13 @@ PlaceFloorBidRequest = TypedDict("PlaceFloorBidRequest", {
 HammerLotRequest = TypedDict("HammerLotRequest", {
     "paddle": "NotRequired[int]",
     "belowReserve": "NotRequired[bool]",
+    "unlessReconnecting": "NotRequired[bool]",
+    "expect": "NotRequired[_ManageAuctionRequest_expect]",
+    "reason": "NotRequired[str]",
+})
+
+PassLotRequest = TypedDict("PassLotRequest", {
+    "unlessReconnecting": "NotRequired[bool]",
     "expect": "NotRequired[_ManageAuctionRequest_expect]",
     "reason": "NotRequired[str]",
 })
@@ -2861,6 +2869,7 @@ _ListLotPricesResponse_lots = TypedDict("_ListLotPricesResponse_lots", {
     "closesAt": "int",
     "revealing": "NotRequired[Literal[True]]",
     "extensions": "int",
+    "extendedByOutage": "NotRequired[Literal[True]]",
     "live": "NotRequired[Literal[True]]",
     "onPaper": "NotRequired[Literal[True]]",
     "section": "NotRequired[str]",
@@ -4165,6 +4174,7 @@ TokensRevoked = TypedDict("TokensRevoked", {
 _HouseBody_settings = TypedDict("_HouseBody_settings", {
     "outageExtensionMinMs": "int",
     "outageThresholdMs": "int",
+    "recoveryMs": "NotRequired[int]",
     "archiveAfterMs": "int",
     "historyForMs": "int | Literal['forever']",
     "increments": "NotRequired[dict[str, list[_AuctionView_increments]]]",
@@ -4201,6 +4211,7 @@ HouseBody = TypedDict("HouseBody", {
 ConfigureHouseRequest = TypedDict("ConfigureHouseRequest", {
     "outageExtensionMinMs": "NotRequired[float]",
     "outageThresholdMs": "NotRequired[float]",
+    "recoveryMs": "NotRequired[float]",
     "archiveAfterMs": "NotRequired[float]",
     "historyForMs": "NotRequired[Literal['forever'] | float]",
     "increments": "NotRequired[dict[str, list[_AuctionView_increments] | None]]",
@@ -4391,6 +4402,7 @@ _StreamEvent12_auction = TypedDict("_StreamEvent12_auction", {
     "closesAt": "int",
     "revealing": "NotRequired[Literal[True]]",
     "extensions": "int",
+    "extendedByOutage": "NotRequired[Literal[True]]",
     "live": "NotRequired[Literal[True]]",
     "onPaper": "NotRequired[Literal[True]]",
     "section": "NotRequired[str]",

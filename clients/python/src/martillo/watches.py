@@ -89,6 +89,8 @@ def apply_event(view: Frame, event: Frame) -> Frame:
         after["status"] = "paused"
     elif kind == "auction_extended":
         after["extensions"] = view["extensions"] + 1
+        if event["reason"] == "outage":
+            after["extendedByOutage"] = True
     for name in ("closesAt", "askingBid", "bidCount", "reserve"):
         if name in event:
             after[name] = event[name]

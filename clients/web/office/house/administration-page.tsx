@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http-answers.ts'
+import { recoveryMsDefault } from '../../../../protocol/recovery.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -15,6 +16,7 @@ import { DeadLettersPanel, WebhooksPanel } from './notifications.tsx'
 const timeSettings = [
   ['outageThresholdMs', t`Outage threshold (seconds)`, 1_000],
   ['outageExtensionMinMs', t`Extension after an outage (seconds)`, 1_000],
+  ['recoveryMs', t`Recovery time (seconds)`, 1_000],
   ['archiveAfterMs', t`Archive ended lots after (days)`, 86_400_000],
 ] as const
 
@@ -41,8 +43,9 @@ export function AdministrationPage(): JSX.Element {
 function SettingsForm({ first }: { readonly first: HouseSettings }): JSX.Element {
   const { http } = useApp()
   const stored = useSignal(first)
+  const shown = { recoveryMs: recoveryMsDefault, ...stored.value }
   const edits = useEdits(
-    Object.fromEntries(timeSettings.map(([name, , unitMs]) => [name, String(stored.value[name] / unitMs)])),
+    Object.fromEntries(timeSettings.map(([name, , unitMs]) => [name, String(shown[name] / unitMs)])),
   )
   async function save(): Promise<string> {
     const changes: Record<string, number> = {}
@@ -59,6 +62,7 @@ function SettingsForm({ first }: { readonly first: HouseSettings }): JSX.Element
   return (
     <Form submit={t`Save`} onSubmit={save}>
       <p class="hint">{t`If Martillo is down for longer than the threshold, open lots are extended when it is back.`}</p>
+      <p class="hint">{t`After a server fails, no lot closes for the recovery time. Enter 0 for hard deadlines.`}</p>
       <div class="field-pair">
         {timeSettings.map(([name, label]) => (
           <TextField key={name} label={label} name={name} value={edits.bind(name)} inputMode="decimal" />

@@ -170,6 +170,11 @@ export class Auction extends Stored implements DueItem {
   endedPosition = 0
   extensions = 0
   softExtensions = 0
+  /**
+   * The time that failures have added, beyond what they took. Absent until an outage extends the auction. Needs the feature
+   * `fair_closes`.
+   */
+  recoveredMs: number | undefined = undefined
   bidCount = 0
   /** The high bid; absent before the first. */
   price: Amount | undefined = undefined
@@ -250,7 +255,7 @@ export class Auction extends Stored implements DueItem {
   }
 
   rowValue(): readonly Plain[] {
-    const { allocations, clock, isRevealing, lot } = this
+    const { allocations, clock, isRevealing, lot, recoveredMs } = this
     const value: Plain[] = [
       this.owner.id,
       this.epoch,
@@ -272,6 +277,11 @@ export class Auction extends Stored implements DueItem {
       this.endedAtMs,
       this.endedPosition,
     ]
+    if (recoveredMs !== undefined) {
+      value.push(clock === undefined ? null : schedule.encode(clock.schedule), clock?.nextMs ?? null)
+      value.push(allocations?.map((one) => allocation.encode(one)) ?? null)
+      return [...value, lot === undefined ? null : lotState.encode(lot), isRevealing || null, recoveredMs]
+    }
     // Only sealed auctions that are not lots have a reveal phase, so the four fields before it are null.
     if (isRevealing) return [...value, null, null, null, null, true]
     if (clock === undefined && allocations === undefined && lot === undefined) return value

@@ -63,6 +63,7 @@ export function extend(
 ): void {
   if (closesAtMs <= auction.closesAtMs) fail('an extension moves the deadline forward', { id: auction.id })
   auction.extensions++
+  if (reason === 'outage' && context.state.group.has('fair_closes')) auction.recoveredMs ??= 0
   context.state.auctions.moveClose(auction, closesAtMs)
   const closesAt = closesAtMs
   context.publish({ type: 'auction_extended', ...stamp(context, auction), closesAt, reason, ...clocked })
@@ -201,19 +202,37 @@ export function cancel(context: ApplyContext, auction: Auction): void {
  */
 export function softClose(context: ApplyContext, auction: Auction, isNews: boolean): void {
   const terms = auction.terms.softClose
-  if (terms === undefined || auction.closesAtMs - context.atMs > terms.windowMs) return
+  // Staff can remove bids from a paused auction, whose time stands still.
+  const atMs = auction.pausedAtMs ?? context.atMs
+  if (terms === undefined || auction.closesAtMs - atMs > terms.windowMs) return
   if (!isNews && terms.anyBid !== true) return
   if (terms.limit !== undefined && auction.softExtensions >= terms.limit) return
-  const closesAtMs = addCapped(context.atMs, terms.extensionMs)
+  const closesAtMs = addCapped(atMs, terms.extensionMs)
   if (closesAtMs <= auction.closesAtMs || closesAtMs > context.state.limits.closesAtMsMax) return
   auction.softExtensions++
   extend(context, auction, closesAtMs, 'soft_close')
   if (auction.lot === undefined) return
+  if (auction.status === 'paused') {
+    makeRoom(context, auction)
+    return
+  }
   const later = listExtendedTogether(context, auction) ?? laterLots(context, auction)
   for (const [lot, laterMs] of later) extend(context, lot, laterMs, 'soft_close')
   const last = later.findLast(([lot]) => followsSchedule(lot))
   if (last !== undefined) makeRoom(context, last[0])
   if (followsSchedule(auction) && !isNextInSchedule(context, auction)) makeRoom(context, auction)
+}
+
+/** Gives bidders time to respond when a correction has changed the price or the high bidder near the close (SOFT4). */
+export function softCloseAfterCorrection(
+  context: ApplyContext,
+  auction: Auction,
+  before: Pick<Auction, 'highBidder' | 'price'>,
+): void {
+  if (!context.state.group.has('fair_closes') || isPastClose(auction, context.atMs)) return
+  const isRunning = auction.status === 'open' || auction.status === 'paused'
+  const isNews = auction.highBidder !== before.highBidder || auction.price !== before.price
+  if (isRunning && isNews) softClose(context, auction, true)
 }
 
 /**

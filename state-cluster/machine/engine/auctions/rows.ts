@@ -56,6 +56,7 @@ export const auctionRow = record('auction', {
   allocations: added(list(allocation)),
   lot: added(lotState),
   isRevealing: added(mark),
+  recoveredMs: added(count),
 })
 
 /** key: auction id/alias */
@@ -95,6 +96,7 @@ export function auctionOf(terms: Terms, owner: Owner, row: ValueOf<typeof auctio
   auction.pausedAtMs = row.pausedAtMs
   auction.extensions = row.extensions
   auction.softExtensions = row.softExtensions
+  auction.recoveredMs = row.recoveredMs
   auction.bidCount = row.bidCount
   auction.price = row.price
   auction.hammerPrice = row.hammerPrice

@@ -8,7 +8,16 @@
  * Source: docs/reference/spec.md OWNER1–OWNER6, OWNER10, DUE1.
  */
 
-import { type Codec, count, flag, type Plain, record, word } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  type Codec,
+  count,
+  flag,
+  type Plain,
+  record,
+  type ValueOf,
+  word,
+} from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { DueHeap } from '../../core/due.ts'
@@ -29,6 +38,20 @@ export type ServerStanding = 'live' | 'dead' | 'left'
 
 export const serverStanding: Codec<ServerStanding> = word<ServerStanding>({ live: 1, dead: 2, left: 3 })
 
+/** What the group knows of a server that lots wait for before they close (owners/silence.ts). */
+const contact = record('contact', {
+  /** The timestamp of its last heartbeat. */
+  heardMs: count,
+  hasClients: flag,
+  /** A longer silence just before a deadline makes it late. */
+  timeoutMs: count,
+  /** The longest silence of the whole log since `heardMs` that was short enough for an election. */
+  excusedMs: count,
+  /** Lots have been extended for its present silence. */
+  isLate: flag,
+})
+export type Contact = ValueOf<typeof contact>
+
 /** key: server id */
 const row = record('server', {
   epoch: count,
@@ -38,6 +61,7 @@ const row = record('server', {
   standing: serverStanding,
   pulseTimeoutMs: count,
   webhooksOnly: flag,
+  contact: added(contact),
 })
 
 export class Server extends Stored implements Owner {
@@ -54,6 +78,8 @@ export class Server extends Stored implements Owner {
   outageGapMs = 0
   /** Open auctions that close before this are extended by the outage. */
   outageHorizonMs = 0
+  /** Absent if lots do not wait for this server. Needs the feature `fair_closes`. */
+  contact: Contact | undefined = undefined
   readonly openings = new DueHeap<Auction>()
   readonly running = new DueHeap<Auction>()
   /** Paused auctions never fall due, but they count as load and move with the others. */
@@ -110,6 +136,7 @@ export class Server extends Stored implements Owner {
     this.pulseTimeoutMs = 0
     this.outageGapMs = 0
     this.outageHorizonMs = 0
+    this.contact = undefined
   }
 
   rowKind(): number {
@@ -121,7 +148,8 @@ export class Server extends Stored implements Owner {
   }
 
   rowValue(): readonly Plain[] {
-    return row.encode(this) as readonly Plain[]
+    // The codec writes an undefined `contact` as absent.
+    return row.encode(this as ValueOf<typeof row>) as readonly Plain[]
   }
 }
 
@@ -235,6 +263,11 @@ export class Servers {
     this.changes.load(server)
     if (server.isLive) this.listLive()
     else this.resting.add(server)
+  }
+
+  /** In an order that differs between replicas. Use `sorted` where the order has an effect. */
+  all(): Iterable<Server> {
+    return this.byId.values()
   }
 
   sorted(): Server[] {

@@ -82,6 +82,7 @@ export const viewShape = {
   chargeClass: added(text()),
   /** The prices of all its purchases, if it has several or sold several units. Only for the sale's total. */
   hammerTotal: added(count),
+  extendedByOutage: added(mark),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

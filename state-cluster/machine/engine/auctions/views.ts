@@ -50,6 +50,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     opensAt: auction.opensAtMs,
     closesAt: auction.closesAtMs,
     extensions: auction.extensions,
+    ...(auction.recoveredMs !== undefined && { extendedByOutage: true }),
     seq: auction.seq,
     epoch: epochOf(state, auction),
     owner: auction.owner.id,

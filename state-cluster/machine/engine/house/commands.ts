@@ -77,6 +77,8 @@ export const houseSettings = record('settings', {
   receiptWording: added(text(1_000)),
   /** The days from an invoice's issue to its due date. */
   paymentDays: added(count),
+  /** No lot closes for this long after a server with clients has failed. 0 keeps deadlines hard. Default: 30000. */
+  recoveryMs: added(number),
 })
 export type HouseSettings = ValueOf<typeof houseSettings>
 

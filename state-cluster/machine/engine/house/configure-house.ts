@@ -27,7 +27,9 @@ export function settingsFault(settings: HouseSettings, within: Limits = limits):
   for (const name of ['outageExtensionMinMs', 'outageThresholdMs'] as const)
     if (!isWithin(settings[name], 1, within.outageMsMax))
       return `${name} must be whole milliseconds from 1 to ${within.outageMsMax}`
-  const { archiveAfterMs } = settings
+  const { archiveAfterMs, recoveryMs } = settings
+  if (recoveryMs !== undefined && !isWithin(recoveryMs, 0, within.outageMsMax))
+    return `recoveryMs must be whole milliseconds from 0 to ${within.outageMsMax}`
   if (archiveAfterMs !== undefined && !isWithin(archiveAfterMs, 1, within.archiveAfterMsMax))
     return `archiveAfterMs must be whole milliseconds from 1 to ${within.archiveAfterMsMax}`
   const historyFault = historyForFault(settings, within)
@@ -61,6 +63,7 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
   by: optional(sender),
 }).as({
   feature: ({ settings }) => {
+    if (settings.recoveryMs !== undefined) return 'fair_closes'
     if (settings.paymentDays !== undefined) return 'customer_accounts'
     if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)
       return 'whole_gala'

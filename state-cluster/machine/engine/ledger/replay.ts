@@ -144,6 +144,9 @@ class Replay implements AuctionFacts {
       case 'bid_placed':
         return this.bid(event, next)
       case 'bid_retracted':
+        // The extension after a correction counts against the limit of the soft close (SOFT4).
+        if (next?.type === 'auction_extended' && next.reason === 'soft_close' && next.atMs === event.atMs)
+          this.softExtensions += 1
         return this.retract(event)
       case 'auction_edited':
         return this.edit(event)
@@ -307,7 +310,8 @@ class Replay implements AuctionFacts {
     if (terms === undefined || this.closesAt - atMs > terms.windowMs || !(isNews || terms.anyBid))
       return undefined
     const closesAt = atMs + terms.extensionMs
-    if (closesAt <= this.closesAt || this.softExtensions === terms.limit) return undefined
+    if (closesAt <= this.closesAt || this.softExtensions >= (terms.limit ?? Number.POSITIVE_INFINITY))
+      return undefined
     this.softExtensions += 1
     const isExtended = next === undefined || (next.type === 'auction_extended' && next.closesAt === closesAt)
     return isExtended ? undefined : 'a bid near the close did not extend it as the terms say (SOFT1)'

@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
 
-import { count, flag, id, optional, type VariantOf } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, mark, optional, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../core/domain.ts'
 
@@ -15,12 +15,14 @@ export const enlisted = { serverId: id<ServerId>(), epoch: count }
 export const serverEnlisted = accepted('server', 48, { epoch: count })
 
 export const conducted = accepted('conducted', 49, {
-  /** When the next auction of this server falls due; absent: none is scheduled or open. */
+  /** When the next auction of this server falls due, or one that waits for this server; absent: there is none. */
   nextDueMs: optional(count),
   /** More auctions are due, so the server should propose again immediately. */
   more: flag,
   /** The heartbeat's timestamp, so that the server needs no wall clock. */
   atMs: count,
+  /** Every owner's lots wait for this server before they close, and its heartbeats may say whether it has clients. */
+  isAwaited: added(mark),
 })
 
 /** The lease's holder until `untilMs` (cluster time), which may not be the monitor that asked. */

@@ -69,7 +69,13 @@ describe('closes', () => {
     expect(one.view().status).toBe('open')
     one.runTo(startMs + 60_000)
     expect(one.view()).toMatchObject({ status: 'sold', hammerPrice: 100, winner: 'bidder-1' })
-    expect(conducted(one)).toEqual({ ok: true, type: 'conducted', more: false, atMs: startMs + 60_000 })
+    expect(conducted(one)).toEqual({
+      ok: true,
+      type: 'conducted',
+      more: false,
+      atMs: startMs + 60_000,
+      isAwaited: true,
+    })
 
     const passed = sale()
     passed.runTo(startMs + 60_500)
@@ -104,7 +110,13 @@ describe('closes', () => {
     expect(conducted(one)).toMatchObject({ nextDueMs: startMs + 1_000, more: true })
     expect(one.state.auctions.countOf('open')).toBe(3)
     expect(conducted(one).more).toBe(true)
-    expect(conducted(one)).toEqual({ ok: true, type: 'conducted', more: false, atMs: startMs + 1_000 })
+    expect(conducted(one)).toEqual({
+      ok: true,
+      type: 'conducted',
+      more: false,
+      atMs: startMs + 1_000,
+      isAwaited: true,
+    })
     expect(one.state.auctions.countOf('passed')).toBe(5)
   })
 

@@ -1,16 +1,17 @@
 /**
  * conduct: an owner's heartbeat, which opens and closes its auctions that are due.
  *
- * Input: server and its epoch. Replies: conducted · stale_epoch. Events: auction_extended (outage),
+ * Input: server, its epoch, and whether it has clients. Replies: conducted · stale_epoch. Events: auction_extended (outage),
  * auction_opened, auction_sold or auction_passed, private won and lost. Outbox entries: those of the closes.
  * One heartbeat handles one batch of auctions, and the reply says whether more are due. A Dutch auction is
  * due at every price step. A heartbeat also takes one step of a sale that is being published, and one of a sale's task.
  *
  * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
  * even if that takes several heartbeats.
- * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3.
+ * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3, FAIR2.
  */
 
+import { added, mark } from '../../../../lib/wire/codec.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, CommandOf, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
@@ -24,6 +25,7 @@ import type { Server } from '../auctions/servers.ts'
 import { pauseForSale } from '../incidents/holds.ts'
 import { enlisted } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
+import { findConfirmedTime, findNextConfirmation, noteHeartbeat } from './silence.ts'
 
 type Conduct = CommandOf<'conduct'>
 
@@ -32,18 +34,25 @@ type Conduct = CommandOf<'conduct'>
  * `atMs`.
  * At most `conductBatchMax` auctions per command; the reply says whether more are due.
  */
-export const conductCommand = declareCommand('conduct', 49, enlisted).as({
+export const conductCommand = declareCommand('conduct', 49, {
+  ...enlisted,
+  /** Clients would have to reconnect if this server failed. */
+  hasClients: added(mark),
+}).as({
+  feature: ({ hasClients }) => hasClients && 'fair_closes',
   mayRepeat: true,
   run: conduct,
 })
 
 export function conduct(context: ApplyContext, command: Conduct): Reply {
-  const { changes, office, servers } = context.state
+  const { changes, office, recovery, servers } = context.state
   const server = servers.get(command.serverId)
   if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
-  const gapMs = context.atMs - server.lastConductedMs
+
+  const gapMs = context.atMs - (server.contact?.heardMs ?? server.lastConductedMs)
   measureOutage(context, server)
   server.lastConductedMs = context.atMs
+  noteHeartbeat(context, server, command.hasClients === true, gapMs)
   changes.touch(server)
 
   const tasks = continueTasks(context)
@@ -51,20 +60,32 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const isMovingLots = tasks.some(({ action }) => action !== 'close' && action !== 'reprice')
   const batch = new Batch(context)
   extendForOutage(context, server, batch)
-  if (server.outageGapMs === 0 && !isMovingLots) {
+  let isUnconfirmed = false
+  if (server.outageGapMs === 0 && !recovery.isExtending && !isMovingLots) {
     openScheduled(context, server, batch)
-    closeDue(context, server, batch)
+    isUnconfirmed = closeDue(context, server, batch) === 'unconfirmed'
   }
   const hasPublished = continuePublishing(context, server.id)
-  const nextDueMs = server.nextDueMs()
+
+  // A close that waits for another server is tried again shortly, not immediately.
+  const ownDueMs = isUnconfirmed ? server.openings.peekDueMs() : server.nextDueMs()
+  const nextDueMs = Math.min(ownDueMs, findNextConfirmation(context))
   const more =
     hasPublished ||
     tasks.length > 0 ||
     office.isCatchingUp(context.state) ||
     server.outageGapMs > 0 ||
+    recovery.isExtending ||
     nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
-  const reply = { ok: true, type: 'conducted', more, atMs: context.atMs } as const
+  const isAwaited = server.contact !== undefined
+  const reply = {
+    ok: true,
+    type: 'conducted',
+    more,
+    atMs: context.atMs,
+    ...(isAwaited && { isAwaited }),
+  } as const
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
 }
 
@@ -88,12 +109,18 @@ function openScheduled(context: ApplyContext, server: Server, batch: Batch): voi
   }
 }
 
-function closeDue(context: ApplyContext, server: Server, batch: Batch): void {
+/** Stops as `unconfirmed` at a lot whose deadline another server has not confirmed: that server may have failed. */
+function closeDue(context: ApplyContext, server: Server, batch: Batch): 'done' | 'unconfirmed' {
+  const confirmedMs = findConfirmedTime(context)
   for (;;) {
     const auction = server.running.peek()
-    if (auction === undefined || server.running.peekDueMs() > context.atMs || !batch.take(auction)) return
+    if (auction === undefined || server.running.peekDueMs() > context.atMs) return 'done'
+    const isOver = auction.closesAtMs <= context.atMs
+    if (isOver && auction.closesAtMs > confirmedMs) return 'unconfirmed'
+
+    if (!batch.take(auction)) return 'done'
     if (pauseForSale(context, auction)) continue
-    if (auction.closesAtMs <= context.atMs) close(context, auction)
+    if (isOver) close(context, auction)
     else moveClockOn(context, auction)
   }
 }

@@ -4,8 +4,9 @@
  * Input: server, and whether it delivers only to webhooks. Replies: server (its epoch) · limit_exceeded.
  * Events: auction_extended (outage).
  * If the server still owns auctions, the time since its last heartbeat counts as an outage, however short.
+ * The server's previous run counts as lost, and so does the last server if it stopped without a successor.
  *
- * Source: docs/reference/spec.md OWNER1, OWNER4, OUTAGE7.
+ * Source: docs/reference/spec.md OWNER1, OWNER4, OUTAGE7, FAIR1.
  */
 
 import { added, id, mark } from '../../../../lib/wire/codec.ts'
@@ -13,6 +14,8 @@ import type { ServerId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import { Batch, beginOutage, extendForOutage, setPulseTimeout } from './outage.ts'
+import { continueRecovery } from './recovery.ts'
+import { loseServer } from './silence.ts'
 
 /**
  * Registers a server at each start. It gets a new epoch, and commands with an older one are rejected.
@@ -36,6 +39,9 @@ export const enlistServerCommand = declareCommand('enlist_server', 48, {
     server.epoch++
     servers.setStanding(server, 'live')
     extendForOutage(context, server, new Batch(context))
+
+    for (const other of servers.sorted()) if (other === server || !other.isLive) loseServer(context, other)
+    continueRecovery(context)
     setPulseTimeout(context, server, 0)
     return { ok: true, type: 'server', epoch: server.epoch }
   },

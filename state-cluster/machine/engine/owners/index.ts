@@ -2,7 +2,7 @@
  * The owners domain: the servers that open and close auctions on time, and the monitor that watches them.
  *
  * Invariant: each epoch and lease token is issued once, so a command from a former holder can be rejected.
- * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9.
+ * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9, FAIR1 to FAIR9.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { ByType } from '../../core/command.ts'
@@ -16,7 +16,9 @@ import { conductCommand } from './conduct.ts'
 import { enlistServerCommand } from './enlist-server.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
 import { reassignCommand } from './reassign.ts'
+import { Recovery, recoveryKind } from './recovery-row.ts'
 import { releaseServerCommand } from './release-server.ts'
+import { noticeSilence } from './silence.ts'
 
 declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}
@@ -24,6 +26,7 @@ declare module '../../core/domain.ts' {
     readonly servers: Servers
     readonly lease: MonitorLease
     readonly epochs: Epochs
+    readonly recovery: Recovery
   }
 }
 
@@ -43,28 +46,33 @@ export const owners: Domain = {
   replies: [serverEnlisted, conducted, lease, reassigned],
   parts({ changes, limits }) {
     const epochs = new Epochs()
-    return { epochs, servers: new Servers(changes, epochs, limits), lease: new MonitorLease() }
+    return {
+      epochs,
+      servers: new Servers(changes, epochs, limits),
+      lease: new MonitorLease(),
+      recovery: new Recovery(),
+    }
   },
-  rowKinds: [serverKind, leaseKind, epochsKind],
-  *rows({ epochs, lease, servers }) {
+  rowKinds: [serverKind, leaseKind, epochsKind, recoveryKind],
+  *rows({ epochs, lease, recovery, servers }) {
     if (epochs.flags !== 0) yield epochs
     if (lease.token > 0) yield lease
+    if (recovery.flags !== 0) yield recovery
     yield* servers.sorted()
   },
-  loader: ({ changes, epochs, lease, servers }) => ({
+  loader: ({ changes, epochs, lease, recovery, servers }) => ({
     load({ key, kind, value }) {
       if (kind === serverKind) servers.load(serverOf(key as ServerId, value))
-      else if (kind === leaseKind) {
-        lease.load(value)
-        changes.load(lease)
-      } else {
-        epochs.load(value)
-        changes.load(epochs)
+      else {
+        const row = kind === leaseKind ? lease : kind === recoveryKind ? recovery : epochs
+        row.load(value)
+        changes.load(row)
       }
       return true
     },
     finish: () => [],
   }),
+  beginEntry: noticeSilence,
   endEntry: ({ state: { outbox, servers } }) => servers.dropIdle((id) => outbox.lengthOf(id)),
   shiftClock,
   highestEpoch: ({ epochs, lease, servers }) =>
@@ -77,15 +85,23 @@ export const owners: Domain = {
       .map(({ id }) => `${id} is not live, has no work, and has a row`),
 }
 
-/** A clock shift does not count as an outage, and the lease keeps its remaining time. */
+/** A clock shift does not count as an outage. The lease and a recovery keep their remaining time. */
 function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
-  const { changes, lease, limits, servers } = state
+  const { changes, lease, limits, recovery, servers } = state
   for (const server of servers.sorted()) {
     server.lastConductedMs = toMs
     server.outageGapMs = 0
     server.outageHorizonMs = 0
+    server.contact &&= { ...server.contact, heardMs: toMs, excusedMs: 0 }
     changes.touch(server)
   }
+
+  if (recovery.flags !== 0) {
+    for (const name of ['untilMs', 'reconnectingUntilMs'] as const)
+      recovery[name] = recovery[name] > fromMs ? toMs + recovery[name] - fromMs : 0
+    changes.touch(recovery)
+  }
+
   if (lease.token === 0) return
   lease.untilMs = toMs + Math.min(limits.leaseMsMax, Math.max(0, lease.untilMs - fromMs))
   changes.touch(lease)

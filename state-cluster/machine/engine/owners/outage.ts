@@ -7,13 +7,15 @@
  * opened or closed. It never reopens a closed auction.
  * Source: docs/reference/spec.md OUTAGE1–OUTAGE10.
  */
-import { nextFallAfter, type PriceSchedule } from '../../../../protocol/price-schedule.ts'
+import { nextFallAfter } from '../../../../protocol/price-schedule.ts'
+import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { extend } from '../auctions/lifecycle.ts'
 import { continueClock, moveClockOn } from '../auctions/price-clock.ts'
 import { makeRoom } from '../auctions/sales/schedule.ts'
 import type { Server } from '../auctions/servers.ts'
+import { addRecoveredTime, findRecoveryLeftMs, findRecoveryMs } from './recovery-time.ts'
 
 /*
  * lastConducted            now            now + least
@@ -24,7 +26,7 @@ import type { Server } from '../auctions/servers.ts'
 /** Most bids on a sale's lots come this near their close. */
 const lastMinutesMs = 300_000
 /** A shorter outage, such as an election, is not worth changing an announced time for. */
-const noticedOutageMs = 5_000
+export const noticedOutageMs = 5_000
 
 /** The work limit of one command, in auctions and in events. */
 export class Batch {
@@ -91,9 +93,7 @@ export function setPulseTimeout(context: ApplyContext, server: Server, gapMs: nu
 /** Extends the auctions affected by the current outage, until the batch is full. */
 export function extendForOutage(context: ApplyContext, server: Server, batch: Batch): void {
   if (server.outageGapMs === 0) return
-  for (;;) {
-    const auction = server.running.peek()
-    if (auction === undefined || auction.dueMs >= server.outageHorizonMs) break
+  for (const auction of findAffected(context, server)) {
     if (!batch.take(auction)) return
     extendBy(context, auction, server.outageGapMs)
   }
@@ -101,27 +101,42 @@ export function extendForOutage(context: ApplyContext, server: Server, batch: Ba
   server.outageHorizonMs = 0
 }
 
-/** Extends an open auction by an outage, to at least `outageExtensionMinMs` from now. */
-export function extendBy(context: ApplyContext, auction: Auction, gapMs: number): void {
-  if (auction.clock !== undefined) {
-    extendClocked(context, auction, auction.clock.schedule, gapMs)
+/** Yields the auctions that the server's outage has still to extend. The caller extends each before it takes the next. */
+function* findAffected(context: ApplyContext, { outageHorizonMs, running }: Server): Generator<Auction> {
+  if (findRecoveryMs(context.state) > 0) {
+    // An auction that has reached its limit stays at the top of the heap.
+    yield* running.listBefore(outageHorizonMs).filter((auction) => mayBeExtended(context, auction))
     return
   }
-  const leastMs = context.atMs + context.state.house.settings.outageExtensionMinMs
-  extend(context, auction, Math.max(auction.closesAtMs + gapMs, leastMs), 'outage')
+  while (running.peekDueMs() < outageHorizonMs) yield running.peek() as Auction
+}
+
+/** A Dutch auction is always rewound, because its price would otherwise fall while nobody can bid. */
+const mayBeExtended = ({ state }: ApplyContext, auction: Auction): boolean =>
+  auction.clock !== undefined || findRecoveryLeftMs(state, auction) > 0
+
+/** Extends an open auction by an outage, to at least `outageExtensionMinMs` from now. */
+export function extendBy(context: ApplyContext, auction: Auction, gapMs: number): void {
+  const { atMs, state } = context
+  const minMs = state.house.settings.outageExtensionMinMs
+  if (!mayBeExtended(context, auction)) return
+  if (auction.clock !== undefined) {
+    extendClocked(context, auction, gapMs, minMs)
+    return
+  }
+
+  const restoredMs = auction.closesAtMs + gapMs
+  const closesAtMs = Math.max(restoredMs, atMs + minMs)
+  addRecoveredTime(state, auction, closesAtMs - Math.max(restoredMs, atMs))
+  extend(context, auction, closesAtMs, 'outage')
   makeRoom(context, auction)
 }
 
-/** Rewinds a Dutch auction to its price at the start of the outage, with the time that price had left. */
-function extendClocked(
-  context: ApplyContext,
-  auction: Auction,
-  schedule: PriceSchedule,
-  gapMs: number,
-): void {
-  const { atMs, state } = context
-  const minMs = state.house.settings.outageExtensionMinMs
-  const { closesAtMs } = auction
+/** Rewinds a Dutch auction to its price of `gapMs` ago, with the time that price had left, and at least `minMs`. */
+export function extendClocked(context: ApplyContext, auction: Auction, gapMs: number, minMs: number): void {
+  const { atMs } = context
+  const { clock, closesAtMs, id } = auction
+  const { schedule } = clock ?? fail('the auction has a price clock', { id })
   const fromMs = atMs - gapMs
   const fallMs = nextFallAfter(schedule, fromMs)
   if ((fallMs ?? closesAtMs) >= atMs + minMs) {

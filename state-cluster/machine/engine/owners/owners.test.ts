@@ -444,6 +444,12 @@ describe('outages of owners', () => {
 
   it('OUTAGE9: a silence that was no outage yet counts from the hand-over', () => {
     const one = house(2)
+    // A recovery would extend both auctions.
+    one.ask({
+      type: 'configure_house',
+      settings: { ...one.state.house.settings, recoveryMs: 0 },
+      features: [],
+    })
     one.auction('theirs', { durationMs: 3_000 }, 's1')
     one.auction('own', { durationMs: 3_000 }, 's2')
     one.conduct('s1')
@@ -465,6 +471,7 @@ describe('outages of owners', () => {
       nextDueMs: startMs + 3_000,
       more: false,
       atMs: startMs + 100,
+      isAwaited: true,
     }
     expect(reply).toEqual(expected)
   })

@@ -8,7 +8,7 @@
  * One command both declares the server dead and fences it. A server that has registered again is not
  * affected.
  *
- * Source: docs/reference/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6.
+ * Source: docs/reference/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6, FAIR1.
  */
 
 import { count, id } from '../../../../lib/wire/codec.ts'
@@ -16,6 +16,8 @@ import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import { enlisted } from './commands.ts'
 import { handOver } from './hand-over.ts'
+import { continueRecovery } from './recovery.ts'
+import { loseServer } from './silence.ts'
 
 /**
  * Sent by the active monitor for a dead server. Fences the server and moves a batch of its auctions and
@@ -40,7 +42,11 @@ export const reassignCommand = declareCommand('reassign', 53, {
     if (server.standing === 'live') {
       server.epoch++
       servers.setStanding(server, 'dead')
+      // Without a live server nobody can bid, and the recovery begins when one registers.
+      if (servers.liveCount > 0) loseServer(context, server)
     }
-    return handOver(context, server, context.atMs - server.lastConductedMs)
+    const reply = handOver(context, server, context.atMs - server.lastConductedMs)
+    continueRecovery(context)
+    return reply
   },
 })

@@ -5,7 +5,7 @@
  * auctions (see hand-over.ts). One command moves a batch. Without another live server the auctions stay and wait.
  *
  * Invariant: a planned stop extends no auction that moves, unless its owner had an outage that was not settled yet.
- * Source: docs/reference/spec.md OWNER6, OWNER7.
+ * Source: docs/reference/spec.md OWNER6, OWNER7, FAIR4.
  */
 
 import { declareCommand } from '../../core/command.ts'
@@ -17,10 +17,15 @@ import { handOver } from './hand-over.ts'
 export const releaseServerCommand = declareCommand('release_server', 50, enlisted).as({
   mayRepeat: true,
   run(context, command) {
-    const { servers } = context.state
+    const { changes, servers } = context.state
     const server = servers.get(command.serverId)
     if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
     if (server.standing === 'live') servers.setStanding(server, 'left')
+    // Clients move to a live server in good order. Without one, they are cut off until a server starts.
+    if (servers.liveCount > 0 && server.contact !== undefined) {
+      server.contact = undefined
+      changes.touch(server)
+    }
     return handOver(context, server, undefined)
   },
 })

@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md OWNER1, MONITOR1.
  */
 
-import { count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { serverStanding } from '../auctions/servers.ts'
@@ -31,12 +31,15 @@ export const ownersViewCodec = message('owners', {
   servers: list(ownerView),
   /** Absent: no monitor has asked yet. */
   lease: optional(message('lease', { monitorId: id(), token: count, untilMs: count })),
+  /** Present while the clients of a failed server are given time to reconnect (epoch ms). */
+  reconnectingUntilMs: added(count),
 })
 export type OwnersView = ValueOf<typeof ownersViewCodec>
 
 /** All servers of the group and its monitor's lease. O(servers). */
-export function ownersView({ group, lease, outbox, servers }: DomainState): OwnersView {
+export function ownersView({ group, lease, outbox, recovery, servers }: DomainState): OwnersView {
   const { monitorId, token, untilMs } = lease
+  const { reconnectingUntilMs } = recovery
   return {
     atMs: group.lastAtMs,
     servers: servers.sorted().map((server) => ({
@@ -48,5 +51,6 @@ export function ownersView({ group, lease, outbox, servers }: DomainState): Owne
       outboxEntries: outbox.lengthOf(server.id),
     })),
     ...(token === 0 ? {} : { lease: { monitorId, token, untilMs } }),
+    ...(group.lastAtMs < reconnectingUntilMs && { reconnectingUntilMs }),
   }
 }

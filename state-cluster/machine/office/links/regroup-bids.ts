@@ -20,6 +20,7 @@ import {
   strikeBids,
 } from '../../engine/auctions/corrections/strike-bids.ts'
 import { hasBid } from '../../engine/auctions/last-bid.ts'
+import { softCloseAfterCorrection } from '../../engine/auctions/lifecycle.ts'
 import { publishPrivate } from '../../engine/auctions/publish.ts'
 import { withdrawAbsenteeBid } from '../../engine/auctions/sales/absentee-bids.ts'
 import { findBiddingId, findOwnRow, listPartyIds } from '../../engine/auctions/sales/party.ts'
@@ -64,10 +65,11 @@ function handOver(
   const move = { movedSeqs: moved.map(({ seq }) => seq), movedTo: to.seq }
   const after = moveBids(bids, move)
   const changed = [...moved, { ...to, bidderId: findPlacer(to) }]
-  const { highBidder: before } = auction
+  const { highBidder: before, price } = auction
   const rows = strikeBids(context, auction, changed, resolveBids(auction, after))
   auction.bidCount = after.length
   publishRetraction(context, rows[0] as Bidder, before, [], move)
+  softCloseAfterCorrection(context, auction, { highBidder: before, price })
   return after
 }
 

@@ -14,7 +14,7 @@ import type { ApplyContext, Rejected } from '../../../core/domain.ts'
 import { refuse, refuseByTime } from '../../../core/refuse.ts'
 import { type Auction, type Bidder, isUnnamed } from '../auction.ts'
 import { hasBid } from '../last-bid.ts'
-import { isPastClose } from '../lifecycle.ts'
+import { isPastClose, softCloseAfterCorrection } from '../lifecycle.ts'
 import { manage } from '../managed.ts'
 import { notify } from '../publish.ts'
 import { withdrawAbsenteeBid } from '../sales/absentee-bids.ts'
@@ -90,7 +90,7 @@ function removeWhere(
   isRemoved: (bid: StandingBid) => boolean,
 ): Rejected | undefined {
   const { state } = context
-  const { highBidder: before } = auction
+  const { highBidder: before, price } = auction
   const bids = readBids(context, auction)
   if ('ok' in bids) return bids
   let struck = bids.filter(isRemoved)
@@ -109,6 +109,7 @@ function removeWhere(
   const bidders = strikeBids(context, auction, struck, resolved)
   const seqs = struck.map(({ seq }) => seq).sort((one, other) => one - other)
   publishRetraction(context, bidders[0] as Bidder, before, seqs)
+  softCloseAfterCorrection(context, auction, { highBidder: before, price })
   for (const bidder of bidders) if (!isUnnamed(bidder)) notify(context, 'BIDS_REMOVED', auction, bidder.id)
   return undefined
 }

@@ -9,6 +9,7 @@ import { correctedEventsMax } from '../../../../../protocol/retractions.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
+import { softCloseAfterCorrection } from '../lifecycle.ts'
 import { notify, publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/admission.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
@@ -63,9 +64,10 @@ export function retractEarlierBid(context: ApplyContext, auction: Auction): Reje
   if ('ok' in bids) return bids
   const resolved = resolveBids(auction, bids.slice(0, -1))
   if (isLeadOverLimit(context.state, auction, resolved)) return refuse('over_limit')
-  const before = auction.highBidder
+  const { highBidder: before, price } = auction
   const [bidder] = strikeBids(context, auction, bids.slice(-1), resolved)
   publishRetraction(context, bidder as Bidder, before)
+  softCloseAfterCorrection(context, auction, { highBidder: before, price })
   return undefined
 }
 

@@ -30,6 +30,7 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   auction.closesAtMs = closesAtMs
   auction.extensions = 0
   auction.softExtensions = 0
+  auction.recoveredMs = undefined
   auction.clock = undefined
   auctions.reopen(auction)
   auctions.setStatus(auction, 'scheduled')

@@ -21,7 +21,7 @@ import { refuse, refuseByTime } from '../../../core/refuse.ts'
 import { resent } from '../../../core/requested.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import { forgetLastRequest, publishRetraction, retractEarlierBid } from '../corrections/strike-bids.ts'
-import { open } from '../lifecycle.ts'
+import { open, softCloseAfterCorrection } from '../lifecycle.ts'
 import type { LotState } from '../lot-state.ts'
 import { type Managed, manage } from '../managed.ts'
 import { placeBid } from '../place-bid.ts'
@@ -212,7 +212,7 @@ const retractBidCommand = declareCommand('retract_bid', 119, { ...managed, ...co
       const lead = { maxBid: leaderMax, price: last.price ?? 0 }
       if (paddle !== undefined && exceedsLimitOnRestore(context.state, paddle, auction, lead))
         return refuse('over_limit')
-      const before = auction.highBidder
+      const { highBidder: before, price } = auction
       bidder.maxBid = last.maxBid
       bidder.maxSeq = last.maxSeq
       bidder.binding = last.binding
@@ -229,6 +229,7 @@ const retractBidCommand = declareCommand('retract_bid', 119, { ...managed, ...co
         ...(last.source && { source: last.source }),
       }
       publishRetraction(context, bidder, before)
+      softCloseAfterCorrection(context, auction, { highBidder: before, price })
       return undefined
     })
   },

@@ -1,0 +1,39 @@
+/**
+ * The row of the group's latest recovery: the time for which lots stay open after a server has failed. It exists from the
+ * first such failure on.
+ *
+ * Source: docs/reference/spec.md FAIR1, FAIR9.
+ */
+import { count, flag, type Plain, record } from '../../../../lib/wire/codec.ts'
+import { Stored } from '../../core/changes.ts'
+
+export const recoveryKind = 51
+
+/** key: recovery */
+const row = record('recovery', { untilMs: count, reconnectingUntilMs: count, isExtending: flag })
+
+export class Recovery extends Stored {
+  /** Lots that were open at the failure close no earlier than this (epoch ms). */
+  untilMs = 0
+  /** The same, for the latest failure that disconnected clients. */
+  reconnectingUntilMs = 0
+  /** Some lots may still need their extension, so nothing closes. */
+  isExtending = false
+
+  rowKind(): number {
+    return recoveryKind
+  }
+
+  rowKey(): string {
+    return 'recovery'
+  }
+
+  rowValue(): readonly Plain[] {
+    return row.encode(this) as readonly Plain[]
+  }
+
+  /** Throws `CodecError`. */
+  load(value: readonly unknown[]): void {
+    Object.assign(this, row.decode(value))
+  }
+}

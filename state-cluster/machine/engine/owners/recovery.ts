@@ -1,0 +1,140 @@
+/**
+ * Keeps every lot open for a while after a server has failed, whoever owns the lot, so that bidders can reconnect.
+ *
+ * silence.ts decides when a server has failed. Call `beginRecovery` then, and `continueRecovery` until it has finished.
+ * Events: auction_extended (outage).
+ *
+ * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.
+ * Source: docs/reference/spec.md FAIR1, FAIR5 to FAIR7.
+ */
+import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
+import type { Auction } from '../auctions/auction.ts'
+import { extend, isPastClose } from '../auctions/lifecycle.ts'
+import { clockTimeOf } from '../auctions/price-clock.ts'
+import { makeRoom } from '../auctions/sales/schedule.ts'
+import { listUnfinishedLots, termsOfLot } from '../auctions/sales/sections/terms.ts'
+import { Batch, extendClocked, extendForOutage } from './outage.ts'
+import { addRecoveredTime, findRecoveryLeftMs, findRecoveryMs } from './recovery-time.ts'
+
+/** Starts or lengthens a recovery. Without clients to wait for, lots get only the minimum of an outage. */
+export function beginRecovery({ atMs, state }: ApplyContext, hasClients: boolean): void {
+  const { changes, house, recovery } = state
+  const recoveryMs = findRecoveryMs(state)
+  const lengthMs = hasClients ? recoveryMs : Math.min(recoveryMs, house.settings.outageExtensionMinMs)
+
+  recovery.untilMs = Math.max(recovery.untilMs, atMs + lengthMs)
+  if (hasClients) recovery.reconnectingUntilMs = recovery.untilMs
+  recovery.isExtending = true
+  changes.touch(recovery)
+}
+
+/** Extends one batch of lots. `commands` are about to run, and must not find their lots still waiting for a later batch. */
+export function continueRecovery(context: ApplyContext, commands: readonly Command[] = []): void {
+  const { changes, recovery } = context.state
+  if (!recovery.isExtending) return
+
+  const hasFinished = context.runJob({ name: 'recover_lots' }, () => {
+    if (extendBatch(context)) return true
+    extendNamedLots(context, commands)
+    return false
+  })
+  context.conducting = undefined
+
+  // A parked job ends the recovery too, because it would otherwise keep every lot from closing.
+  if (hasFinished === false) return
+  recovery.isExtending = false
+  changes.touch(recovery)
+}
+
+/** Returns whether no lot is left. */
+function extendBatch(context: ApplyContext): boolean {
+  const { recovery, servers } = context.state
+  const owners = servers.sorted()
+  const batch = new Batch(context)
+
+  // Lots first get back the time that their own owners lost. The recovery adds only what is missing after that.
+  for (const owner of owners) extendForOutage(context, owner, batch)
+  if (owners.some(({ outageGapMs }) => outageGapMs > 0)) return false
+
+  const affected = owners.flatMap(({ running }) => running.listBefore(recovery.untilMs))
+  for (const auction of affected.sort((x, y) => x.dueMs - y.dueMs || x.ordinal - y.ordinal)) {
+    const earliestMs = findEarliestDue(context, auction)
+    if (earliestMs === undefined) continue
+    if (!batch.take(auction)) return false
+    if (auction.clock === undefined) extendWithLaterLots(context, auction, earliestMs, batch)
+    else holdPrice(context, auction, earliestMs)
+  }
+  return true
+}
+
+function extendNamedLots(context: ApplyContext, commands: readonly Command[]): void {
+  for (const command of commands) {
+    const id = 'auctionId' in command ? command.auctionId : undefined
+    const auction = id === undefined ? undefined : context.state.auctions.inMemory(id)
+    if (auction === undefined || !isPastClose(auction, context.atMs)) continue
+
+    const earliestMs = findEarliestDue(context, auction)
+    if (earliestMs === undefined) continue
+    if (auction.clock !== undefined) holdPrice(context, auction, earliestMs)
+    else {
+      moveClose(context, auction, earliestMs)
+      makeRoom(context, auction)
+    }
+  }
+}
+
+/** When the recovery lets an open auction close, or lower its price. `undefined` if the auction stays as it is. */
+function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction): number | undefined {
+  const fromMs = Math.max(auction.dueMs, atMs)
+  const earliestMs = Math.min(state.recovery.untilMs, fromMs + findRecoveryLeftMs(state, auction))
+  return earliestMs > fromMs ? earliestMs : undefined
+}
+
+/** A Dutch auction keeps the price that its clock shows, and its schedule continues afterwards. */
+function holdPrice(context: ApplyContext, auction: Auction, untilMs: number): void {
+  const { atMs } = context
+  addRecoveredTime(context.state, auction, untilMs - Math.max(auction.dueMs, atMs))
+  extendClocked(context, auction, atMs - clockTimeOf(auction, atMs), untilMs - atMs)
+}
+
+/** Extends a lot. The lots that close after it keep their distance from each other, up to the sale's stagger. */
+function extendWithLaterLots(context: ApplyContext, first: Auction, closesAtMs: number, batch: Batch): void {
+  const { state } = context
+  const staggerMs = termsOfLot(state, first)?.closesEveryMs ?? findRecoveryMs(state)
+  const laterLots = listLaterLots(state, first)
+  let previous = { fromMs: first.closesAtMs, toMs: closesAtMs }
+  moveClose(context, first, closesAtMs)
+
+  for (const lot of laterLots) {
+    const fromMs = lot.closesAtMs
+    const toMs = previous.toMs + Math.min(fromMs - previous.fromMs, staggerMs)
+    if (toMs <= fromMs || toMs > state.limits.closesAtMsMax) break
+    // These lots count against the batch, but a full batch does not part them from the first.
+    batch.take(lot)
+    moveClose(context, lot, toMs)
+    previous = { fromMs, toMs }
+  }
+
+  // The schedule also places the lots that are paused, not open yet, or too many for one step.
+  makeRoom(context, first)
+}
+
+/** The next open lots of the same section of a sale, in order of their closes. */
+function listLaterLots(state: DomainState, first: Auction): Auction[] {
+  const sale = state.sales.ofLot(first)
+  if (sale === undefined) return []
+  return listUnfinishedLots(state, sale)
+    .filter(({ clock, status, terms }) => status === 'open' && clock === undefined && !terms.isLive)
+    .filter((lot) => lot !== first && lot.terms.section === first.terms.section)
+    .filter((lot) => lot.closesAtMs >= first.closesAtMs)
+    .sort((x, y) => x.closesAtMs - y.closesAtMs || x.ordinal - y.ordinal)
+    .slice(0, state.limits.movedLotsMax)
+}
+
+/** Only the time within the recovery counts against the lot's limit, so that a lot far down a sale keeps its own. */
+function moveClose(context: ApplyContext, auction: Auction, closesAtMs: number): void {
+  const { atMs, state } = context
+  const addedMs = Math.min(closesAtMs, state.recovery.untilMs) - Math.max(auction.closesAtMs, atMs)
+  addRecoveredTime(state, auction, addedMs)
+  extend(context, auction, closesAtMs, 'outage')
+}

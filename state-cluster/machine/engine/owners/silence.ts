@@ -1,0 +1,152 @@
+/**
+ * Decides from the log whether a server may be holding bids that were sent in time. This file enforces the promise that a
+ * failure costs no bidder the lot; recovery.ts moves the closes.
+ *
+ *     not awaited ──heartbeat──► heard ──silent as a deadline comes──► late ──heartbeat──► heard
+ *          ▲                       │                                    │
+ *          └───────────────────────┴── silent for longer, declared dead or restarted ──┘
+ *
+ * A server that is late gives lots the minimum of an outage. One that is lost gives them the recovery time, if it had clients.
+ * Silence is judged before an entry's commands run, so a bid that a failure delayed finds its lot extended.
+ *
+ * Invariant: a lot closes only once every awaited server has been heard from since its deadline, or is late.
+ * Source: docs/reference/spec.md FAIR1 to FAIR4.
+ */
+import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
+import type { Contact, Server } from '../auctions/servers.ts'
+import { measureOutage, noticedOutageMs } from './outage.ts'
+import { beginRecovery, continueRecovery } from './recovery.ts'
+import { findRecoveryMs } from './recovery-time.ts'
+
+/** A bid that is sent this long before a deadline is judged on an open lot. */
+const promisedMs = 1_000
+/** The shortest silence that makes a server late. A bid can miss the promise only after a longer one. */
+const lateMs = 900
+/** The shortest silence that makes a server lost. Far from a deadline, heartbeats are a second apart. */
+const lostMs = 2_000
+/** How soon a server sends its next heartbeat while a deadline has passed and the lot is not closed yet. */
+const waitMs = 25
+
+/** Records a live server's heartbeat. `gapMs` is the silence before it, which makes the next timeout longer under load. */
+export function noteHeartbeat(
+  context: ApplyContext,
+  server: Server,
+  hasClients: boolean,
+  gapMs: number,
+): void {
+  const { atMs, state } = context
+  server.contact = undefined
+  if (findRecoveryMs(state) === 0 || !server.isLive) return
+
+  const heard = { heardMs: atMs, hasClients, timeoutMs: lostMs, excusedMs: 0, isLate: false }
+  server.contact = heard
+  if (findNextDeadline(state) <= atMs + state.limits.outageNearMs)
+    server.contact = { ...heard, timeoutMs: Math.min(lostMs, Math.max(lateMs, 2 * gapMs)) }
+}
+
+/** Runs before each entry. `silentMs` is the time since the previous one. */
+export function noticeSilence(context: ApplyContext, silentMs: number, commands: readonly Command[]): void {
+  const { atMs, state } = context
+  if (findRecoveryMs(state) > 0) {
+    const isOverdue = excuseSilence(context, silentMs)
+    // While no server speaks, nobody can bid. The recovery begins when one is back.
+    if (isOverdue && commands.some(isFromServer)) {
+      const isClosing = state.servers.sorted().some(({ running }) => running.peekDueMs() <= atMs + promisedMs)
+      for (const server of state.servers.sorted()) judgeSilence(context, server, isClosing)
+    }
+  }
+  continueRecovery(context, commands)
+}
+
+const isFromServer = (command: Command): boolean =>
+  command.type === 'conduct' || command.type === 'enlist_server' || 'auctionId' in command
+
+/** No server is to blame for a short silence of the whole log, such as an election. Returns whether any server is overdue. */
+function excuseSilence({ atMs, state }: ApplyContext, silentMs: number): boolean {
+  let isOverdue = false
+  for (const server of state.servers.all()) {
+    const { contact } = server
+    if (contact === undefined) continue
+    isOverdue ||= atMs - contact.heardMs > contact.timeoutMs
+    if (silentMs > contact.excusedMs && silentMs < noticedOutageMs)
+      changeContact(state, server, { ...contact, excusedMs: silentMs })
+  }
+  return isOverdue
+}
+
+function judgeSilence(context: ApplyContext, server: Server, isClosing: boolean): void {
+  const { atMs, state } = context
+  const { contact } = server
+  if (contact === undefined) return
+  const silentMs = atMs - contact.heardMs
+  const ownSilenceMs = silentMs - contact.excusedMs
+
+  if (ownSilenceMs > Math.max(lostMs, state.house.settings.outageThresholdMs)) {
+    countOwnersOutages(context)
+    loseServer(context, server)
+    return
+  }
+  if (!isClosing || contact.isLate || silentMs <= contact.timeoutMs) return
+
+  // After an election this is all: the owners' next heartbeats would extend the same lots, but after the delayed bids.
+  countOwnersOutages(context)
+  if (ownSilenceMs <= contact.timeoutMs && contact.excusedMs > state.limits.outageNearThresholdMs) return
+  changeContact(state, server, { ...contact, isLate: true })
+  beginRecovery(context, false)
+}
+
+/** Counts the outages that overdue owners would report with their next heartbeat. `continueRecovery` extends their lots. */
+function countOwnersOutages(context: ApplyContext): void {
+  const { atMs, state } = context
+  context.runJob({ name: 'recover_lots' }, () => {
+    for (const owner of state.servers.sorted()) {
+      if (owner.load === 0 || atMs - owner.lastConductedMs <= owner.pulseTimeoutMs) continue
+      measureOutage(context, owner)
+      owner.lastConductedMs = atMs
+      state.changes.touch(owner)
+      state.recovery.isExtending = true
+      state.changes.touch(state.recovery)
+    }
+  })
+}
+
+/** Stops waiting for a server that has failed, and begins a recovery. Does nothing if the server was not awaited. */
+export function loseServer(context: ApplyContext, server: Server): void {
+  const { state } = context
+  const { contact } = server
+  if (contact === undefined) return
+  changeContact(state, server, undefined)
+  if (findRecoveryMs(state) === 0) return
+
+  // A server that fails again while clients are reconnecting may not have counted them yet.
+  beginRecovery(context, contact.hasClients || contact.heardMs < state.recovery.reconnectingUntilMs)
+}
+
+function changeContact({ changes }: DomainState, server: Server, contact: Contact | undefined): void {
+  server.contact = contact
+  changes.touch(server)
+}
+
+/** The latest deadline that every awaited server has confirmed with a heartbeat. Lots may close up to that time. */
+export function findConfirmedTime({ atMs, state }: ApplyContext): number {
+  let confirmedMs = atMs
+  if (findRecoveryMs(state) === 0) return confirmedMs
+  for (const { contact } of state.servers.all())
+    if (contact !== undefined && !contact.isLate) confirmedMs = Math.min(confirmedMs, contact.heardMs)
+  return confirmedMs
+}
+
+/** When a server must next be heard from, so that any owner's lots can close. `Infinity` if no lot waits for it. */
+export function findNextConfirmation({ atMs, state }: ApplyContext): number {
+  if (findRecoveryMs(state) === 0) return Number.POSITIVE_INFINITY
+  const deadlineMs = findNextDeadline(state)
+  return deadlineMs > atMs ? deadlineMs : atMs + waitMs
+}
+
+/** The lots of a server that is not awaited do not count: they wait for a new owner, perhaps for long. */
+function findNextDeadline({ servers }: DomainState): number {
+  let deadlineMs = Number.POSITIVE_INFINITY
+  for (const { contact, running } of servers.all())
+    if (contact !== undefined) deadlineMs = Math.min(deadlineMs, running.peekDueMs())
+  return deadlineMs
+}
