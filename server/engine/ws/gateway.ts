@@ -60,6 +60,8 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly backlog: Backlog
   readonly books: Books
   readonly orders: Orders
+  /** Called when a client has connected. */
+  readonly opened?: () => void
   /** New bids are refused as `draining`. */
   readonly isEnding: () => boolean
   readonly readStatus: () => ServerStatus
@@ -394,6 +396,7 @@ export class Gateway {
       return
     }
     this.#sessions.add(session)
+    this.#context.opened?.()
     this.#open.add()
     fanOut.enter(session)
     const { identity } = session
