@@ -59,6 +59,10 @@ export interface ClusterOptions {
   readonly network?: Network
   /** The port through which the other nodes reach a founding node, such as that of a proxy. Called in the nodes' order. */
   readonly advertise?: (port: number) => Promise<number>
+  /** Whether the servers tell their clients of each other. */
+  readonly announcesUrls?: boolean
+  /** Replaces the `--state` of a server, for example with the address of a proxy. */
+  readonly routeToNodes?: (name: string, stateNodes: string) => Promise<string>
   /** Overrides a process's data folder, which by default is inside the cluster's folder. */
   readonly dataDirOf?: (name: string) => string | undefined
   /** Path of the `main.js` that a process runs. Default: the current build. */
@@ -133,10 +137,7 @@ export class TestCluster {
       monitors === 0
         ? []
         : ['--monitors', this.monitors.map(({ address, port }) => `${address}:${port}`).join(',')]
-    for (let at = 0; at < servers; at++) {
-      const argv = ['server', '--id', `server-${at + 1}`, '--state', this.stateNodes, ...watchedBy]
-      this.servers.push(await this.#station(`server-${at + 1}`, argv, { env: queueEnv }))
-    }
+    await this.#addServers(servers, watchedBy, queueEnv)
     await Promise.all(this.servers.map((server) => server.start()))
     if (hasNotifier) {
       // A variable rather than --state, which the notifiers of older releases do not have.
@@ -148,6 +149,20 @@ export class TestCluster {
       const answers = await Promise.all(this.servers.map((server) => this.isReady(server)))
       return answers.every(Boolean)
     })
+  }
+
+  async #addServers(count: number, args: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+    const { announcesUrls, routeToNodes } = this.#options
+    const ports = new Map<string, number>()
+    for (let at = 1; at <= count; at++) ports.set(`server-${at}`, await freePort())
+    const urls = [...ports].map(([name, port]) => `${name}=http://${this.#network.addressOf(name)}:${port}`)
+    const ownEnv = { ...env, ...(announcesUrls && { MARTILLO_SERVER_URLS: urls.join(',') }) }
+
+    for (const [name, port] of ports) {
+      const state = (await routeToNodes?.(name, this.stateNodes)) ?? this.stateNodes
+      const argv = ['server', '--id', name, '--state', state, ...args]
+      this.servers.push(await this.#station(name, argv, { port, env: ownEnv }))
+    }
   }
 
   async #addNode(nodeId: number, argv: readonly string[], port: number): Promise<Station> {
