@@ -25,6 +25,7 @@ Options:
   --bus NAME    for after-sale: amqp, pulsar or direct; default: amqp if RabbitMQ is installed
   --events N    how long their history is; lag at full size: --auctions 100000 --events 10000000
   --past DIR    where what they need of that is kept, for the next run: 10 million events take minutes to make
+  --release V   for last-second: runs a kept release, such as 0.6.0, instead of the build
   --seed S      of all chance; default: drawn and printed
   --json        one line of JSON a drill: counts, what clients saw in ms, limits that were missed, findings
   --help        this text
@@ -54,7 +55,7 @@ async function main(): Promise<number> {
   let minutes: number | undefined
   let past: Pick<
     DrillOptions,
-    'auctions' | 'bids' | 'bus' | 'clients' | 'events' | 'orders' | 'processes' | 'pastFolder'
+    'auctions' | 'bids' | 'bus' | 'clients' | 'events' | 'orders' | 'processes' | 'pastFolder' | 'release'
   >
   let seed: number
   try {
@@ -72,6 +73,7 @@ async function main(): Promise<number> {
         processes: { type: 'string' },
         bus: { type: 'string' },
         past: { type: 'string' },
+        release: { type: 'string' },
         json: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
       },
@@ -102,6 +104,7 @@ async function main(): Promise<number> {
       orders: number(values.orders, '--orders'),
       processes: number(values.processes, '--processes'),
       pastFolder: values.past,
+      release: values.release,
     }
     if (!Number.isInteger(past.processes ?? 1)) throw new Error('--processes takes a whole number')
     seed = Math.floor(number(values.seed, '--seed') ?? 1 + Math.random() * 1e6)

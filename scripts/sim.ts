@@ -10,6 +10,7 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { hunt, huntSeedsMax, isCaught } from '../tests/sim/hunt.ts'
+import { planLastSecond, seedsPerMoment } from '../tests/sim/last-second.ts'
 import { type FaultName, faultNames } from '../tests/sim/options.ts'
 import { type Plant, plantNamed, plants } from '../tests/sim/planted.ts'
 import { type RunRequest, type RunResult, run } from '../tests/sim/run.ts'
@@ -17,7 +18,7 @@ import { settlePromises } from '../tests/sim/settle-promises.ts'
 import { type BatchRecord, isBatchWorker, runBatches, serveBatches } from './batches.ts'
 
 const help = `Usage: npm run --silent sim -- [--seed N] [--seeds K | --planted] [--plant NAME | --world NAME] [--minutes M]
-       [--fault NAME]… [--history FILE] [--workers N] [--json]
+       [--fault NAME]… [--last-second] [--history FILE] [--workers N] [--json]
 
 Runs state nodes, servers and clients in one thread and virtual time under one seed, with everything that can go wrong
 with clocks, network, disks and processes, and checks the list "What must never happen" of the design.
@@ -27,6 +28,8 @@ Options:
   --seeds K         K runs, from --seed on; progress on standard error
   --minutes M       virtual minutes with faults; default 2
   --fault NAME      only this kind of fault (repeatable); "list" names them, "none" runs without faults
+  --last-second     one failure in the last seconds of a lot, judged by bidders with the real client; ${seedsPerMoment} seeds in a
+                    row try every role and kind of failure at one moment
   --planted         plants every known fault (or the one of --plant), one by one, and tries up to ${huntSeedsMax} seeds, from
                     --seed on, until one finds it; then plays that world without the fault, which must break
                     no rule
@@ -46,6 +49,7 @@ interface Options {
   readonly plant: Plant | undefined
   readonly world: Plant | undefined
   readonly isPlanted: boolean
+  readonly isLastSecond: boolean
   readonly history: string | undefined
   readonly workers: number
   readonly json: boolean
@@ -77,6 +81,7 @@ function parse(args: string[]): Options | undefined {
       minutes: { type: 'string' },
       fault: { type: 'string', multiple: true },
       planted: { type: 'boolean', default: false },
+      'last-second': { type: 'boolean', default: false },
       plant: { type: 'string' },
       world: { type: 'string' },
       history: { type: 'string' },
@@ -121,6 +126,7 @@ function parse(args: string[]): Options | undefined {
     plant: named(values.plant),
     world: named(values.world),
     isPlanted: values.planted,
+    isLastSecond: values['last-second'],
     history: values.history,
     workers: Math.max(
       1,
@@ -147,7 +153,8 @@ function print(isJson: boolean, record: Record<string, unknown>, text: () => str
   process.stdout.write(isJson ? `${JSON.stringify(record)}\n` : `${text()}\n`)
 }
 
-function again({ minutes, faults, plant, world }: Options, seed: number): string {
+function again({ minutes, faults, isLastSecond, plant, world }: Options, seed: number): string {
+  if (isLastSecond) return `npm run --silent sim -- --last-second --seed ${seed}`
   const named = faults?.length === 0 ? ['none'] : (faults ?? [])
   const rest = named.map((fault) => ` --fault ${fault}`).join('')
   const kind =
@@ -174,6 +181,7 @@ async function runOne(options: Options): Promise<number> {
     faults,
     plant,
     world,
+    lastSecond: options.isLastSecond ? planLastSecond(seed) : undefined,
     ...(file === undefined ? {} : { writeHistory: (line) => writeSync(file, `${line}\n`) }),
     onOptions: (drawn) =>
       print(
@@ -203,8 +211,9 @@ function describe({ counts, violation, ...rest }: RunResult, command: string): s
 }
 
 /** The options that every batch gets. */
-function shared({ minutes, faults, plant, world }: Options): string[] {
+function shared({ minutes, faults, isLastSecond, plant, world }: Options): string[] {
   const args = ['--minutes', String(minutes)]
+  if (isLastSecond) args.push('--last-second')
   for (const fault of faults?.length === 0 ? ['none'] : (faults ?? [])) args.push('--fault', fault)
   if (plant !== undefined) args.push('--plant', plant.name)
   if (world !== undefined) args.push('--world', world.name)
@@ -226,7 +235,10 @@ async function runMany(options: Options, count: number): Promise<number> {
     }
     if (record['event'] !== 'end') return
     for (const [name, times] of Object.entries(record['counts'] as Record<string, number>))
-      totals.set(name, (totals.get(name) ?? 0) + times)
+      totals.set(
+        name,
+        name.includes('longest') ? Math.max(totals.get(name) ?? 0, times) : (totals.get(name) ?? 0) + times,
+      )
   }
   if (workers === 1) await playSeeds(options, count, onRecord)
   else {
@@ -252,7 +264,15 @@ async function playSeeds(
 ): Promise<void> {
   const { seed: first, minutes, faults, plant, world } = options
   for (let seed = first; seed < first + count; seed++) {
-    const { violation, steps, stateHash, counts } = await play({ seed, minutes, faults, plant, world })
+    const lastSecond = options.isLastSecond ? planLastSecond(seed) : undefined
+    const { violation, steps, stateHash, counts } = await play({
+      seed,
+      minutes,
+      faults,
+      plant,
+      world,
+      lastSecond,
+    })
     process.stderr.write(`seed ${seed}: ${steps} steps, ${stateHash} ${violation?.rule ?? 'ok'}\n`)
     if (violation !== null) onRecord({ event: 'violation', seed, ...violation, again: again(options, seed) })
     onRecord({ event: 'end', counts })

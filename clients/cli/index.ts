@@ -4,6 +4,7 @@
  */
 export { describeDrill } from './backup-status.ts'
 export { type Audit, type Crowd, startCrowd } from './demo/crowd.ts'
+export type { Fairness } from './demo/fairness.ts'
 export { playDemo } from './demo/index.ts'
 export { startNotifiedBuyer } from './demo/notified-buyer.ts'
 export { CliFailure, type ExitCode, exitCodes } from './failure.ts'

@@ -12,8 +12,10 @@ import { CliFailure, exitCodes, note, operatorLink, readInteger, Target } from '
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { print, type Shell } from '../admin/shell.ts'
 import { packageDir } from '../wiring/installation.ts'
+import { runChaos } from './chaos.ts'
 import { Deployment } from './deployment.ts'
 import { openFront } from './front.ts'
+import { Links } from './links.ts'
 import { reservePorts } from './ports.ts'
 import { Supervisor } from './supervisor.ts'
 import { limitTime, Trial } from './trial.ts'
@@ -29,8 +31,6 @@ export interface ClusterOptions {
   readonly json?: true
 }
 
-const victims = ['leader', 'server', 'monitor'] as const
-const calmMs = 2_000
 /** Time for the cluster to be whole, at the start and after the last death. */
 const recoveryMsMax = 60_000
 
@@ -55,14 +55,25 @@ export async function runCluster(options: ClusterOptions, shell: Shell): Promise
     url: front.url,
     command,
     env: { ...io.env, ...queue?.env },
+    isRelayed: options.chaos === true,
   })
+  const links = new Links()
   try {
+    if (options.chaos === true)
+      await links.open(
+        deployment.nodes.map(({ name, port }, at) => ({
+          name,
+          port: ports.nodes[at] as number,
+          ownPort: port,
+        })),
+      )
     if (options.json !== true) note(io, `martillo: starting ${deployment.all.length} processes`)
     await Promise.race([deployment.start(), sleep(systemClock, 2 ** 31 - 1, io.signal)])
     if (!io.signal.aborted)
-      await supervise(deployment, { ...options, data }, { url: front.url, seconds }, shell)
+      await supervise(deployment, { ...options, data }, { url: front.url, seconds, links }, shell)
   } finally {
     await deployment.stop()
+    links.close()
     front.close()
     await queue?.stop()
   }
@@ -83,7 +94,11 @@ async function startEmulator(): Promise<{ readonly env: NodeJS.ProcessEnv; stop(
 async function supervise(
   deployment: Deployment,
   options: ClusterOptions,
-  { url, seconds }: { readonly url: string; readonly seconds: number | undefined },
+  {
+    url,
+    seconds,
+    links,
+  }: { readonly url: string; readonly seconds: number | undefined; readonly links: Links },
   shell: Shell,
 ): Promise<void> {
   const { io } = shell
@@ -101,7 +116,7 @@ async function supervise(
     const hasBidders = options.demo === true || options.chaos === true
     if (hasBidders) await trial.startDemo(target)
     const running = seconds === undefined ? io.signal : limitTime(io.signal, seconds * 1_000)
-    if (options.chaos === true) await keepKilling(supervisor, trial, running)
+    if (options.chaos === true) await runChaos({ supervisor, trial, links }, running)
     while (!running.aborted) await sleep(systemClock, 60_000, running)
     if (io.signal.aborted) note(io, 'martillo: stopping; Ctrl-C again to stop immediately')
     if (!hasBidders && seconds === undefined) return
@@ -109,18 +124,6 @@ async function supervise(
     await trial.conclude({ hasRecovered: isWhole || io.signal.aborted })
   } finally {
     supervisor.stop()
-  }
-}
-
-/** Kills one process at a time, each only after the cluster has recovered from the last. */
-async function keepKilling(supervisor: Supervisor, trial: Trial, running: AbortSignal): Promise<void> {
-  for (let round = 0; !running.aborted; round++) {
-    await sleep(systemClock, calmMs, running)
-    await trial.untilBidsFlow(running)
-    await supervisor.untilWhole(running)
-    if (running.aborted) return
-    await supervisor.find(victims[round % victims.length] ?? 'leader')?.kill()
-    await supervisor.untilWhole(running)
   }
 }
 

@@ -21,6 +21,8 @@ interface DeploymentOptions {
   /** The Node.js arguments that come before a role's subcommand. */
   readonly command: readonly string[]
   readonly env: NodeJS.ProcessEnv
+  /** Whether the nodes' usual ports belong to relays (links.ts). */
+  readonly isRelayed: boolean
 }
 
 export class Deployment {
@@ -36,7 +38,7 @@ export class Deployment {
   #link: RemoteCluster | undefined
 
   constructor(options: DeploymentOptions) {
-    const { data, env, ports, url } = options
+    const { data, env, isRelayed, ports, url } = options
     this.#options = options
     mkdirSync(join(data, 'logs'), { recursive: true })
     this.secretFile = keepSecret(join(data, 'cluster.secret'))
@@ -59,7 +61,7 @@ export class Deployment {
     const listAddresses = (some: readonly number[]) => some.map((port) => `${loopback}:${port}`).join(',')
     this.stateNodes = listAddresses(ports.nodes)
     const state = ['--state', this.stateNodes]
-    this.nodes = ports.nodes.map((port, at) => {
+    this.nodes = (isRelayed ? ports.relayedNodes : ports.nodes).map((port, at) => {
       const args = ['state', '--node-id', `${at + 1}`, '--members', members]
       return this.#define(`node-${at + 1}`, args, port, ports.nodeHealth[at])
     })

@@ -14,6 +14,8 @@ export const loopback = '127.0.0.1'
 
 const listPorts = (shift: number) => ({
   nodes: range(7101 + shift, 7104 + shift),
+  /** With `--chaos`, the nodes listen here, behind relays on their usual ports. */
+  relayedNodes: range(7104 + shift, 7107 + shift),
   nodeHealth: range(7301 + shift, 7304 + shift),
   monitors: range(7201 + shift, 7203 + shift),
   monitorPages: range(8201 + shift, 8203 + shift),

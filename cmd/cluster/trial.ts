@@ -1,5 +1,5 @@
 /**
- * The report of `martillo cluster`: a line for each death, and the verdict.
+ * The report of `martillo cluster`: a line for each failure, and the verdict.
  *
  * Its counts of bids come from the demo's bidders, who compare their own records with the history.
  */
@@ -8,6 +8,7 @@ import {
   CliFailure,
   type Crowd,
   exitCodes,
+  type Fairness,
   type Io,
   startCrowd,
   startNotifiedBuyer,
@@ -28,6 +29,17 @@ export function limitTime(signal: AbortSignal, ms: number): AbortSignal {
   return limited.signal
 }
 
+type Findings = Audit & Fairness
+
+/** A failure that leaves its process alive. `text` completes a sentence that starts with the name. */
+interface Disturbance extends Pick<Death, 'name' | 'role'> {
+  readonly kind: 'freeze' | 'cut'
+  readonly text: string
+}
+
+const nameProcess = ({ name, role }: Pick<Death, 'name' | 'role'>): string =>
+  role === undefined ? name : `${name} (${role})`
+
 export class Trial {
   readonly #print: (text: string, facts: object) => void
   readonly #io: Io
@@ -38,6 +50,7 @@ export class Trial {
   #startMs = systemClock.monotonicMs()
   #demo: { readonly crowd: Crowd; readonly buyer: { stop(): void } } | undefined
   #deaths = 0
+  #disturbances = 0
   #longestWaitMs = 0
 
   constructor(print: (text: string, facts: object) => void, io: Io) {
@@ -58,20 +71,34 @@ export class Trial {
     await this.#demo?.crowd.untilBidsFlow(signal)
   }
 
+  async untilLastSeconds(signal: AbortSignal): Promise<void> {
+    if (!signal.aborted) await this.#demo?.crowd.untilLastSeconds(signal)
+  }
+
+  /** Reports what bidders saw of a freeze or a cut. `cause` resolves when it is over. */
+  async disturb(disturbance: Disturbance, cause: () => Promise<void>): Promise<void> {
+    const { kind, name, role, text } = disturbance
+    this.#disturbances++
+    const startMs = systemClock.monotonicMs()
+    this.#takeLongestWaitMs()
+    await cause()
+
+    const seconds = Math.round((systemClock.monotonicMs() - startMs) / 1_000)
+    const bids = await this.#checkBids()
+    const parts = [`${nameProcess(disturbance)} ${text} for ${seconds} s`, ...describeBids(bids)]
+    this.#say(parts.join('; '), { event: 'disturbed', name, role, kind, ...bids }, startMs)
+  }
+
   async died({ cause, name, role, takeover }: Death): Promise<void> {
     this.#deaths++
     const diedMs = systemClock.monotonicMs()
     this.#takeLongestWaitMs()
     const failover = await takeover
     const heirs = failover?.to.map((id) => (failover.kind === 'leader' ? `node-${id}` : id))
-    const parts = [`${name}${role === undefined ? '' : ` (${role})`} died of ${cause}`]
+    const parts = [`${nameProcess({ name, role })} died of ${cause}`]
     if (takeover !== undefined) parts.push(describeTakeover(failover, heirs))
     const bids = await this.#checkBids()
-    if (bids !== undefined)
-      parts.push(
-        `bids waited at most ${bids.waitedMs} ms`,
-        `${bids.acknowledged} acknowledged so far, ${bids.lost} lost`,
-      )
+    parts.push(...describeBids(bids))
     const facts = { event: 'died', name, role, cause, tookOver: heirs, auctions: failover?.auctions, ...bids }
     this.#say(parts.join('; '), facts, diedMs)
   }
@@ -90,9 +117,13 @@ export class Trial {
     const audit = await this.#endDemo()
     const notifications = [...this.#notifications.values()].reduce((sum, count) => sum + count, 0)
     const faults = [...this.#faults]
-    const lines = [`Processes that died: ${this.#deaths}.`]
+    const lines = [`Processes that died: ${this.#deaths}. Freezes and cut links: ${this.#disturbances}.`]
     if (audit !== undefined) {
-      lines.unshift(`Lost: ${audit.lost} of ${audit.acknowledged} acknowledged bids.`)
+      lines.unshift(
+        `Lost: ${audit.lost} of ${audit.acknowledged} acknowledged bids.`,
+        `Refused as late: ${audit.refusedAsLate} of ${audit.sentInTime} bids that were sent a second or more before the close.`,
+        `Longest time that an old price was shown as live: ${audit.longestStaleMs} ms.`,
+      )
       lines.push(
         `Counted twice or after a refusal: ${audit.wrong}. Without a response: ${audit.unanswered}.`,
         `Longest wait for a response: ${this.#longestWaitMs} ms. Notifications that Ada received: ${notifications}.`,
@@ -104,12 +135,13 @@ export class Trial {
       passed,
       faults,
       deaths: this.#deaths,
+      disturbances: this.#disturbances,
       ...(audit && { ...audit, longestWaitMs: this.#longestWaitMs, notifications }),
     })
     if (!passed) throw new CliFailure(exitCodes.refused, faults.join('; '))
   }
 
-  async #endDemo(): Promise<Audit | undefined> {
+  async #endDemo(): Promise<Findings | undefined> {
     if (this.#demo === undefined) return undefined
     const { buyer, crowd } = this.#demo
     const waiting = limitTime(this.#io.signal, notificationMsMax)
@@ -126,7 +158,7 @@ export class Trial {
     return audit
   }
 
-  async #checkBids(): Promise<(Audit & { readonly waitedMs: number }) | undefined> {
+  async #checkBids(): Promise<(Findings & { readonly waitedMs: number }) | undefined> {
     const crowd = this.#demo?.crowd
     if (crowd === undefined) return undefined
     await crowd.untilBidsFlow(limitTime(this.#io.signal, bidsResumeMsMax))
@@ -135,9 +167,10 @@ export class Trial {
     return audit && { ...audit, waitedMs }
   }
 
-  async #audit(crowd: Crowd): Promise<Audit | undefined> {
+  async #audit(crowd: Crowd): Promise<Findings | undefined> {
     try {
-      const audit = await crowd.audit()
+      const audit = { ...(await crowd.audit()), ...crowd.readFairness() }
+      if (audit.refusedAsLate > 0) this.#faults.add('bids that were sent in time were refused as late')
       if (audit.lost > 0) this.#faults.add('acknowledged bids were missing from the history')
       if (audit.wrong > 0) this.#faults.add('bids were counted twice or after a refusal')
       return audit
@@ -163,6 +196,14 @@ export class Trial {
     const seconds = Math.round((atMs - this.#startMs) / 1_000)
     this.#print(`${String(seconds).padStart(4)} s  ${text}`, { ...facts, seconds })
   }
+}
+
+function describeBids(bids: (Findings & { readonly waitedMs: number }) | undefined): string[] {
+  if (bids === undefined) return []
+  return [
+    `bids waited at most ${bids.waitedMs} ms`,
+    `${bids.acknowledged} acknowledged so far, ${bids.lost} lost, ${bids.refusedAsLate} refused as late`,
+  ]
 }
 
 function describeTakeover(failover: Failover | undefined, heirs: readonly string[] = []): string {

@@ -65,7 +65,10 @@ function registerCluster(program: Command, shell: Shell): void {
     .command('cluster')
     .description('run a whole cluster on this machine, behind one address, and restart what dies')
     .option('--demo', "add simulated bidders, and show a buyer's notifications")
-    .option('--chaos', 'as --demo, and kill leaders, servers and monitors in mid-auction')
+    .option(
+      '--chaos',
+      'as --demo, and kill, freeze and cut off leaders, servers and monitors just before a close',
+    )
     .option('--seconds <number>', 'stop after this long, with a verdict')
     .option('--port <port>', 'port of the one address, 0 for a free one (default: 8080)')
     .option('--data <folder>', 'folder for the data and logs of all processes', 'data/cluster')

@@ -44,6 +44,11 @@ export type GreetingStep = { readonly refusal: Refusal } | { readonly theirs: He
 /** A hello, with the proof that its sender has the secret. */
 const proved = record('proved hello', { hello: bytes(helloBytesMax), proof: bytes(proofBytes) })
 
+/** Reads who sent a hello frame, without checking its proof. Throws `malformed`. */
+export function readIntroduction(body: Uint8Array): Hello {
+  return decodeHello(unpacked(proved, body).hello)
+}
+
 const noProof = new Uint8Array()
 
 const unproved: Refusal = {

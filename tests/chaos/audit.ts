@@ -38,6 +38,8 @@ export interface AuditInput {
   readonly sale?: AuditedSale
   /** The server's minimum extension after an outage. Default: 5,000. */
   readonly extensionMinMs?: number
+  /** Whether any server's failure extends every lot, by a recovery time that equals that minimum (FAIR1). */
+  readonly hasRecovery?: boolean
 }
 
 export interface Verdict {
@@ -56,6 +58,11 @@ const ends: Readonly<Record<string, AuctionView['status']>> = {
 const underWayMs = 150
 /** The server's default outage threshold. A longer gap in an owner's heartbeats is always an outage. */
 const outageThresholdMs = 2_000
+
+/** After this many extensions, a lot may have reached the limit of FAIR7. */
+const certainExtensionsMax = 4
+/** An owner's outage may have begun one heartbeat before the recovery that another server caused. */
+const heartbeatMs = 1_000
 
 export function audit(input: AuditInput): Verdict {
   const findings: Finding[] = []
@@ -282,9 +289,10 @@ function deadlinesOf(
   { id, history, view, isClosedByOperator = false }: AuditedAuction,
   events: ReadonlyMap<number, PublicEventFrame>,
   seenFrom: number,
-  { outages, extensionMinMs = 5_000 }: AuditInput,
+  input: AuditInput,
   find: Find,
 ): number {
+  const { outages, extensionMinMs = 5_000, hasRecovery = false } = input
   const rows = new Map(history.map((row) => [row.seq, row]))
   const seqs = [...new Set([...events.keys(), ...rows.keys()])].sort((a, b) => a - b)
   /** The successive deadlines, each with the time from which it applied. */
@@ -303,19 +311,10 @@ function deadlinesOf(
     }
     if (event?.type === 'auction_extended') {
       if (event.reason === 'outage') {
+        const fault = judgeExtension(event, { closesAt, extendedMs, extensions }, input)
+        if (fault !== undefined) find('outage extension wrong', id, `${seq}: ${fault}`)
         extensions++
-        // The previous extension already compensated for all time lost before it.
-        const [movedMs, sinceMs] = [event.closesAt - closesAt, event.serverTime - extendedMs]
-        if (movedMs > sinceMs)
-          find('outage extension wrong', id, `${seq}: by ${movedMs} ms, ${sinceMs} ms after the last one`)
         extendedMs = event.serverTime
-        const left = closesAt - event.serverTime
-        if (event.closesAt < event.serverTime + extensionMinMs || left > extensionMinMs)
-          find(
-            'outage extension wrong',
-            id,
-            `${seq}: ${left} ms were left, ${event.closesAt - event.serverTime} ms are`,
-          )
       }
       closesAt = event.closesAt
       deadlines.push({ fromMs: event.serverTime, closesAt })
@@ -337,10 +336,32 @@ function deadlinesOf(
     const extended = [...events.values()].filter(
       (event) => event.type === 'auction_extended' && event.reason === 'outage' && event.serverTime > fromMs,
     )
-    if (extended.length === 0)
+    if (extended.length === 0 && !(hasRecovery && extensions >= certainExtensionsMax))
       find('outage extension missing', id, `closes at ${inForce.closesAt}, ${name} from ${fromMs} to ${toMs}`)
   }
   return extensions
+}
+
+/** Returns what is wrong with an extension for an outage. `before` describes the auction until then. */
+function judgeExtension(
+  { auctionId, closesAt, serverTime }: Extract<PublicEventFrame, { type: 'auction_extended' }>,
+  before: { readonly closesAt: number; readonly extendedMs: number; readonly extensions: number },
+  { extensionMinMs = 5_000, hasRecovery = false }: AuditInput,
+): string | undefined {
+  const leftMs = before.closesAt - serverTime
+  const times = `${leftMs} ms were left, ${closesAt - serverTime} ms are`
+  const mayBeLimited = hasRecovery && before.extensions >= certainExtensionsMax
+  if (closesAt < serverTime + extensionMinMs && !mayBeLimited) return times
+
+  // The later lots of a sale move too, to keep its stagger.
+  if (hasRecovery && auctionId.includes(':')) return undefined
+  if (leftMs > extensionMinMs) return times
+
+  // The previous extension already compensated for all time lost before it.
+  const movedMs = closesAt - before.closesAt
+  const sinceMs = serverTime - before.extendedMs
+  if (movedMs <= sinceMs + (hasRecovery ? heartbeatMs : 0)) return undefined
+  return `by ${movedMs} ms, ${sinceMs} ms after the last one`
 }
 
 function privatesOf(

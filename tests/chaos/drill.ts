@@ -32,6 +32,8 @@ export interface DrillOptions {
   readonly bids?: number | undefined
   /** A folder that caches the seeded data between runs. Default: no cache. */
   readonly pastFolder?: string | undefined
+  /** The release to run instead of the current build, for drills that accept it. */
+  readonly release?: string | undefined
   readonly seed: number
   /** Receives progress messages. */
   readonly note: (text: string) => void
@@ -278,9 +280,11 @@ export function splitMisses({ findings, missed, passed }: DrillReport) {
 
 /** Orders and notifications have no count of their own, so their losses are among the faults. */
 function describeLoss(report: DrillReport): string {
-  const { bidsAcknowledged, lost } = report.counts
-  if (bidsAcknowledged !== undefined && lost !== undefined)
-    return `lost ${lost} of ${bidsAcknowledged} acknowledged bids`
+  const { bidsAcknowledged, longestStaleMs, lost, refusedAsLate, sentInTime } = report.counts
+  const loss = `lost ${lost} of ${bidsAcknowledged} acknowledged bids`
+  if (sentInTime !== undefined)
+    return `${loss}; refused as late ${refusedAsLate} of ${sentInTime} sent in time; an old price was live for at most ${longestStaleMs} ms`
+  if (bidsAcknowledged !== undefined && lost !== undefined) return loss
   return report.passed || splitMisses(report).isOnlySlow ? 'found nothing lost' : 'loss is not ruled out'
 }
 

@@ -247,7 +247,7 @@ async function isActing(monitor: Station): Promise<boolean> {
   return ((await response.json()) as { readonly isActing?: boolean }).isActing === true
 }
 
-export async function actingMonitor(scene: Scene): Promise<Station> {
+export async function actingMonitor(scene: Pick<Scene, 'cluster'>): Promise<Station> {
   let acting: Station | undefined
   await until('a monitor acts', async () => {
     for (const monitor of scene.cluster.monitors) {

@@ -7,6 +7,7 @@ import type { Drill } from './drill.ts'
 import { dutch } from './dutch.ts'
 import { grow } from './grow.ts'
 import { lag } from './lag.ts'
+import { lastSecond } from './last-second.ts'
 import { leaderKill } from './leader-kill.ts'
 import { notifications } from './notifications.ts'
 import { firstOrder, providerHang } from './order-timing.ts'
@@ -24,6 +25,7 @@ export const drills: readonly Drill[] = [
   state,
   ...wholeDrills,
   partition,
+  lastSecond,
   outside,
   notifications,
   afterSale,

@@ -5,6 +5,7 @@
  * are missing. Outside the namespaces it adds only the bridge, and `close` removes everything.
  */
 import { spawnSync } from 'node:child_process'
+import { groupBy } from 'es-toolkit'
 import type { Network } from '../support/cluster.ts'
 
 function run(command: string, ...args: string[]): boolean {
@@ -76,6 +77,26 @@ export class Namespaces implements Network {
   cutOneWay(from: string, to: string): void {
     const space = this.#spaceOf(to)
     mustRun('ip', 'netns', 'exec', space, 'iptables', '-A', 'INPUT', '-s', this.addressOf(from), '-j', 'DROP')
+  }
+
+  /** Drops the packets of many links nearly at once. */
+  cutAll(links: readonly (readonly [from: string, to: string])[]): void {
+    for (const [to, some] of Object.entries(groupBy(links, ([, to]) => to))) {
+      const sources = some.map(([from]) => this.addressOf(from)).join(',')
+      mustRun(
+        'ip',
+        'netns',
+        'exec',
+        this.#spaceOf(to),
+        'iptables',
+        '-A',
+        'INPUT',
+        '-s',
+        sources,
+        '-j',
+        'DROP',
+      )
+    }
   }
 
   /** Nothing passes between the two. */

@@ -1656,6 +1656,10 @@ export class Auditor {
     return { ok: true, type: 'server', epoch: server.epoch }
   }
 
+  holdsLease(monitorId: string): boolean {
+    return this.#lease.monitorId === monitorId
+  }
+
   #acquireLease(monitorId: string, ttlMs: number): Reply {
     const lease = this.#lease
     const isFree = lease.token === 0 || this.#atMs >= lease.untilMs

@@ -16,6 +16,10 @@ export type RuleName =
   | 'money is integer'
   | 'same index, same hash'
   | 'bounded'
+  // A bid that the client sent a second or more before the close is judged on an open lot.
+  | 'a failure costs no bidder the lot'
+  // Near a close, no client calls an old view current for more than five seconds.
+  | 'what looks live is live'
   // The order of the log agrees with real time, and a read shows all that was acknowledged and nothing uncommitted.
   | 'linearizable'
   // A retry gets the first response or a justified `outcome_unknown`. A refused request never counts later.

@@ -35,6 +35,7 @@ import { Counts } from './counts.ts'
 import { Faults } from './faults.ts'
 import { History } from './history.ts'
 import { Hosts } from './hosts.ts'
+import { fitOptions, type LastSecondPlan, playLastSecond } from './last-second.ts'
 import { Ledger } from './ledger.ts'
 import { Network } from './network.ts'
 import type { SimNode } from './node.ts'
@@ -62,6 +63,8 @@ export interface RunRequest {
   readonly world?: Plant | undefined
   /** Only these kinds of faults. */
   readonly faults?: readonly FaultName[] | undefined
+  /** Replaces the workload and the faults with bidders in a lot's last seconds, and this one failure. */
+  readonly lastSecond?: LastSecondPlan | undefined
   readonly settlePromises: SettlePromises
   /** Receives each line of the history. */
   readonly writeHistory?: ((line: string) => void) | undefined
@@ -90,7 +93,13 @@ export interface RunResult {
 const restMsMax = 60_000
 
 export async function run(request: RunRequest): Promise<RunResult> {
-  const { seed, minutes, plant } = request
+  const { seed, minutes, plant, lastSecond } = request
+  if (lastSecond !== undefined) {
+    const options = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), lastSecond)
+    request.onOptions?.(options)
+    return await new Simulation(request, options).runLastSecond(lastSecond)
+  }
+
   const world = plant ?? request.world
   const wanted = request.faults ?? world?.needs
   const drawn = drawOptions(new Random(seed, 1), { seed, minutes, faults: request.faults, favoured: wanted })
@@ -204,14 +213,26 @@ class Simulation {
     }
   }
 
-  async run(): Promise<RunResult> {
-    const { nodes, servers, monitors, operator, checks, history } = this.#context
+  #start(): void {
+    const { nodes, servers, monitors, operator, history } = this.#context
     const { seed, minutes } = this.#options
     history.head({ seed, minutes, options: this.#options })
     for (const node of nodes) node.start()
     for (const monitor of monitors) monitor.start()
     operator.start()
     for (const server of servers) if (!server.host.endsWith('-double')) server.start()
+  }
+
+  async runLastSecond(plan: LastSecondPlan): Promise<RunResult> {
+    this.#start()
+    await playLastSecond(this.#context, plan, new Random(this.#options.seed, 2, 9))
+    return this.#result()
+  }
+
+  async run(): Promise<RunResult> {
+    const { checks } = this.#context
+    const { minutes } = this.#options
+    this.#start()
     await this.#world.runUntil(2_000)
     this.#workload.start()
     this.#traders.start()

@@ -10,6 +10,7 @@ import { startHeartbeats } from '../../monitor/index.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import type { Place } from '../../protocol/streams.ts'
+import { CutOffWatch } from '../../server/engine/cut-off.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'
 import { readPage, type Stream, type StreamPage } from '../../server/engine/streams/stream-pages.ts'
@@ -30,6 +31,7 @@ import {
 } from '../../state-cluster/machine/index.ts'
 import { isSame } from './checks.ts'
 import type { HostClock } from './clock.ts'
+import { SimGateway } from './gateway.ts'
 import { LinkedProcess } from './linked-process.ts'
 import type { Process } from './process.ts'
 import type { RunContext } from './run-context.ts'
@@ -63,6 +65,7 @@ export class SimServer extends LinkedProcess {
   /** Messages that the queue accepted: kind, auction, recipient. */
   readonly published: Set<string>
   positions = new Map<string, FeedPosition>()
+  readonly gateway: SimGateway = new SimGateway(this)
   /** Shuts down the server's components in order. */
   #ending: (() => Promise<void>) | undefined
 
@@ -74,6 +77,8 @@ export class SimServer extends LinkedProcess {
 
   override crash(): void {
     super.crash()
+    this.gateway.closeAll(1006)
+    this.gateway.setCutOff(false)
     this.cluster = undefined
     this.#ending = undefined
     this.positions = new Map()
@@ -115,12 +120,12 @@ export class SimServer extends LinkedProcess {
   }
 
   /** Reads an auction linearizably. `answer` gets `undefined` if it does not exist. */
-  read(auctionId: AuctionId, answer: (view: AuctionView | undefined) => void): void {
+  read(auctionId: AuctionId, answer: (view: AuctionView | undefined) => void, failed?: () => void): void {
     const read = async (cluster: RemoteCluster): Promise<AuctionView | undefined> => {
       await cluster.readBarrier(cluster.groupOf(auctionId))
       return await cluster.read(reads.auction, { auctionId })
     }
-    this.#read(auctionId, read, answer)
+    this.#read(auctionId, read, answer, failed)
   }
 
   /**
@@ -139,6 +144,7 @@ export class SimServer extends LinkedProcess {
     what: unknown,
     read: (cluster: RemoteCluster) => Promise<Answer>,
     answer: (found: Answer) => void,
+    failed?: () => void,
   ): void {
     const { process, cluster } = this
     if (process === undefined || cluster === undefined) return
@@ -147,6 +153,7 @@ export class SimServer extends LinkedProcess {
         (found) => process.isAlive && answer(found),
         (error) => {
           if (!(error instanceof ClusterError)) this.context.fail(error)
+          else if (process.isAlive) failed?.()
         },
       )
     })
@@ -167,6 +174,9 @@ export class SimServer extends LinkedProcess {
     const { context } = this
     this.cluster = cluster
     const duties = cluster.groups.map((groupId) => this.#conduct(process, cluster, groupId))
+    const changed = (isCutOff: boolean): void => this.gateway.setCutOff(isCutOff)
+    const cutOff = new CutOffWatch({ cluster, clock: process.timing.clock, changed })
+    cutOff.start()
     const heartbeats = startHeartbeats({
       monitors: context.monitorAddresses(),
       serverId: this.id,
@@ -174,7 +184,8 @@ export class SimServer extends LinkedProcess {
       dial: context.wires.dial(this.host),
       timing: process.timing,
       load: () => ({
-        sockets: 0,
+        sockets: this.gateway.sockets.size,
+        isCutOff: cutOff.isCutOff,
         epochs: duties.flatMap(({ group: { groupId, epoch } }) =>
           epoch === undefined ? [] : [{ groupId, epoch }],
         ),
@@ -182,6 +193,7 @@ export class SimServer extends LinkedProcess {
     })
     this.#ending = async () => {
       heartbeats.leave()
+      cutOff.stop()
       await Promise.all(duties.map(({ group }) => group.release()))
       for (const { unsubscribe } of duties) unsubscribe()
       this.cluster = undefined
@@ -213,18 +225,20 @@ export class SimServer extends LinkedProcess {
       // from it. Only the first group knows the buyers.
       webhooksOnly: this.id.endsWith('1') && groupId === cluster.groups[0],
       windowMax: 64,
-      // One server never has clients, so that its loss gives the shorter extension.
-      hasClients: () => !this.id.endsWith('3'),
+      // The workload's requests count as clients, except on one server, whose loss then gives the shorter extension.
+      hasClients: () => this.gateway.sockets.size > 0 || !this.id.endsWith('3'),
       fault: (error) => context.fail(error),
     })
     const unsubscribe = cluster.subscribe(
       groupId,
       (batch) => {
         this.#fed(process, cluster, batch)
+        this.gateway.deliver(batch.events)
         group.observe(batch)
       },
       (gap) => {
         this.#missed(process, cluster, gap)
+        this.gateway.closeAll(1012)
         group.missed()
       },
     )

@@ -12,6 +12,7 @@ import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import { ClientError, type HouseHttp, isEnded, ProblemError, type Session } from '../../core/index.ts'
 import type { Target } from '../target.ts'
 import { type Audit, type BidRecord, compareWithHistory } from './bid-records.ts'
+import { type Fairness, FairnessRecord, inTimeMs } from './fairness.ts'
 import { things } from './things.ts'
 
 export type { Audit }
@@ -19,6 +20,8 @@ export type { Audit }
 const names = ['Ana', 'Ben', 'Carla', 'Dmitri', 'Elif', 'Farid']
 /** The duration of the auctions in each slot. They differ, so that closes fall at any moment of a failure. */
 const durationsMs = [17_000, 23_000, 31_000]
+/** The duration of an auction that is opened for a failure to strike. */
+const shortDurationMs = 6_000
 const pauseMsMax = 500
 const retryMs = 500
 const patienceMs = 60_000
@@ -30,6 +33,9 @@ export interface Crowd {
   takeLongestWaitMs(): number
   /** Resolves once each bid now in flight has its response, and a new one has been acknowledged. */
   untilBidsFlow(signal: AbortSignal): Promise<void>
+  /** Opens a short auction, and resolves a few seconds before its close. Every bidder then bids once more, just in time. */
+  untilLastSeconds(signal: AbortSignal): Promise<void>
+  readFairness(): Fairness
   /** Totals since the start. Rejects if the history stays unreadable. */
   audit(): Promise<Audit>
   /** Ends the bidding, and waits for the last responses. */
@@ -84,6 +90,9 @@ class RecordingCrowd implements Crowd {
   readonly #onOpened: (auction: AuctionView) => void
   readonly #stopping = new AbortController()
   readonly #bidding: Promise<unknown>
+  readonly #fairness = new FairnessRecord(systemClock)
+  /** The bids that were sent just in time for the latest short auction. */
+  #lastBids: Promise<unknown> = Promise.resolve()
   /** For each auction, oldest first, each bidder's records. */
   readonly #records = new Map<AuctionId, Map<Bidder, BidRecord[]>>()
   readonly #forgotten: Audit = { acknowledged: 0, lost: 0, wrong: 0, unanswered: 0 }
@@ -117,6 +126,25 @@ class RecordingCrowd implements Crowd {
       await sleep(systemClock, 50, either)
   }
 
+  async untilLastSeconds(signal: AbortSignal): Promise<void> {
+    const { closesAt, id } = await this.#open(shortDurationMs)
+    void this.#follow(id, shortDurationMs)
+    const sleepUntil = ({ session }: Bidder, leadMs: number): Promise<void> =>
+      sleep(systemClock, Math.max(0, closesAt - leadMs - session.serverNowMs()), signal)
+
+    const bids = this.#bidders.map(async (bidder) => {
+      await sleepUntil(bidder, inTimeMs + 100)
+      const view = bidder.views.get(id)
+      if (view !== undefined && !signal.aborted) await this.#bid(bidder, view)
+    })
+    this.#lastBids = Promise.all([this.#lastBids, ...bids])
+    await sleepUntil(sample(this.#bidders), inTimeMs + 200 + Math.random() * 2_000)
+  }
+
+  readFairness(): Fairness {
+    return this.#fairness.read()
+  }
+
   audit(): Promise<Audit> {
     const audit = this.#audits.then(() => this.#auditNow())
     this.#audits = audit.catch(() => undefined)
@@ -125,7 +153,7 @@ class RecordingCrowd implements Crowd {
 
   async stop(): Promise<void> {
     this.#stopping.abort()
-    await this.#bidding
+    await Promise.all([this.#bidding, this.#lastBids])
     for (const { session } of this.#bidders) session.close()
   }
 
@@ -153,12 +181,8 @@ class RecordingCrowd implements Crowd {
     const { signal } = this.#stopping
     while (!signal.aborted) {
       try {
-        const auctionId = await this.#open(durationMs)
-        const endWatches = this.#bidders.map((bidder) => watch(bidder, auctionId))
-        await sleep(systemClock, durationMs, signal)
-        const isOpen = ({ views }: Bidder): boolean => views.has(auctionId)
-        while (!signal.aborted && this.#bidders.some(isOpen)) await sleep(systemClock, 200, signal)
-        for (const end of endWatches) end()
+        const { id } = await this.#open(durationMs)
+        await this.#follow(id, durationMs)
         if (this.#records.size > 2 * auditedLotsMax) await this.audit()
       } catch (error) {
         if (!isOperational(error)) throw error
@@ -167,7 +191,17 @@ class RecordingCrowd implements Crowd {
     }
   }
 
-  async #open(durationMs: number): Promise<AuctionId> {
+  /** Lets every bidder watch an auction until it has ended. */
+  async #follow(auctionId: AuctionId, durationMs: number): Promise<void> {
+    const { signal } = this.#stopping
+    const endWatches = this.#bidders.map((bidder) => watch(bidder, auctionId, this.#fairness))
+    await sleep(systemClock, durationMs, signal)
+    const isOpen = ({ views }: Bidder): boolean => views.has(auctionId)
+    while (!signal.aborted && this.#bidders.some(isOpen)) await sleep(systemClock, 200, signal)
+    for (const end of endWatches) end()
+  }
+
+  async #open(durationMs: number): Promise<AuctionView> {
     const { title } = things[this.#opened++ % things.length] as (typeof things)[number]
     const increments = [{ from: 0, step: 100 }]
     const terms = { title, tags: ['demo'], openingBid: 1_000, increments, durationMs }
@@ -175,7 +209,7 @@ class RecordingCrowd implements Crowd {
     const auction = await persist(() => this.#seller.createAuction(terms, key))
     this.#records.set(auction.id, new Map(this.#bidders.map((bidder) => [bidder, []])))
     this.#onOpened(auction)
-    return auction.id
+    return auction
   }
 
   async #keepBidding(bidder: Bidder): Promise<void> {
@@ -192,11 +226,11 @@ class RecordingCrowd implements Crowd {
   async #bid(bidder: Bidder, { askingBid: amount, id: auctionId }: AuctionView): Promise<void> {
     const requestId = randomUUID() as RequestId
     const sentMs = systemClock.monotonicMs()
-    bidder.waitingSinceMs = sentMs
-    const response = await bidder.session
-      .placeBid({ auctionId, amount, kind: 'exact', requestId })
+    bidder.waitingSinceMs ??= sentMs
+    const response = await this.#fairness
+      .placeBid(bidder.session, { auctionId, amount, kind: 'exact', requestId })
       .catch((error: unknown) => (isOperational(error) ? undefined : Promise.reject(error)))
-    bidder.waitingSinceMs = undefined
+    if (bidder.waitingSinceMs === sentMs) bidder.waitingSinceMs = undefined
     this.#longestWaitMs = Math.max(this.#longestWaitMs, systemClock.monotonicMs() - sentMs)
     const records = this.#records.get(auctionId)?.get(bidder)
     if (response?.type === 'bid_accepted') {
@@ -211,10 +245,14 @@ class RecordingCrowd implements Crowd {
 }
 
 /** Keeps the auction in the bidder's `views` until it ends. Returns the function that ends the watch. */
-function watch({ leadsAt, session, views }: Bidder, auctionId: AuctionId): () => void {
-  const end = session.watch(auctionId, (event) => {
-    if (event.type === 'refused' || isEnded(event.auction)) views.delete(auctionId)
-    else views.set(auctionId, event.auction)
+function watch(
+  { leadsAt, session, views }: Bidder,
+  auctionId: AuctionId,
+  fairness: FairnessRecord,
+): () => void {
+  const end = fairness.watch(session, auctionId, (view) => {
+    if (view === undefined || isEnded(view)) views.delete(auctionId)
+    else views.set(auctionId, view)
   })
   return () => {
     end()

@@ -1,0 +1,16 @@
+/** Three rounds of the last-second chaos test with real processes. The simulator and `npm run chaos -- last-second` try them all. */
+import { expect, test } from 'vitest'
+import { testSeed } from '../support/seed.ts'
+import { describeReport, optionsOfTest, splitMisses } from './drill.ts'
+import { playLastSeconds } from './last-second.ts'
+
+test('FAIR3 no bid that was sent in time is late when a server or a whole machine fails', async () => {
+  const failures = [
+    ['other server', 'freeze'],
+    ['machine', 'kill'],
+    ['leader', 'freeze'],
+  ] as const
+  const report = await playLastSeconds(failures, optionsOfTest(testSeed))
+  expect(splitMisses(report).faults, describeReport(report)).toEqual([])
+  expect(report.counts).toMatchObject({ failures: 3, lost: 0, refusedAsLate: 0, neverJudged: 0 })
+})

@@ -1,0 +1,247 @@
+/**
+ * Chaos test: one failure at a time in the last seconds of several lots, judged from the bidders' side.
+ *
+ * Every role suffers every kind of failure. The lots of a round close from just over a second to ten seconds after the failure,
+ * and bidders on every server bid on each of them just in time, with the real client. Cuts need network namespaces.
+ */
+import { randomUUID } from 'node:crypto'
+import { type BidRecord, compareWithHistory } from '../../clients/cli/demo/bid-records.ts'
+import { persist } from '../../clients/cli/demo/crowd.ts'
+import { type Fairness, FairnessRecord, inTimeMs } from '../../clients/cli/demo/fairness.ts'
+import { nodeTransport } from '../../clients/cli/index.ts'
+import {
+  type AuctionId,
+  connectHttp,
+  type HouseHttp,
+  type RequestId,
+  Session,
+} from '../../clients/core/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { Random } from '../../lib/runtime/random.ts'
+import { TestCluster } from '../support/cluster.ts'
+import { removeFolder, temporaryFolder, until } from '../support/processes.ts'
+import { keptReleases, unpackRelease } from '../support/releases.ts'
+import type { Station } from '../support/station.ts'
+import { type Drill, type DrillOptions, type DrillReport, openLimits, tooSlow } from './drill.ts'
+import { actingMonitor } from './faults.ts'
+import { pause } from './load.ts'
+import { Namespaces } from './network.ts'
+
+const roles = ['owner', 'other server', 'leader', 'follower', 'monitor', 'machine'] as const
+const kinds = ['kill', 'freeze', 'cut', 'cut incoming', 'cut outgoing', 'cut from leader'] as const
+export type Failure = readonly [role: (typeof roles)[number], kind: (typeof kinds)[number]]
+
+const names = ['node-1', 'node-2', 'node-3', 'server-1', 'server-2', 'monitor-1', 'monitor-2']
+/** When the lots close after the failure. A round leaves out some of the first, because they make it easier for the others. */
+const leadsMs = [1_300, 2_200, 4_000, 7_000, 10_000]
+/** The time for creating and watching a round's lots. */
+const setUpMs = 3_000
+const staleMsMax = 5_500
+
+interface Bidder {
+  readonly session: Session
+  readonly token: string
+}
+
+/** The bidders of a deployment, which may be of any kind. */
+export class LastSecondBidders {
+  readonly #record = new FairnessRecord(systemClock)
+  readonly #urls: readonly string[]
+  readonly #operatorToken: string
+  readonly #accepted: {
+    readonly token: string
+    readonly auctionId: AuctionId
+    readonly record: BidRecord
+  }[] = []
+  #amount = 0
+
+  constructor(urls: readonly string[], operatorToken: string) {
+    this.#urls = urls
+    this.#operatorToken = operatorToken
+  }
+
+  read(): Fairness {
+    return this.#record.read()
+  }
+
+  /** Creates lots on the first server, calls `fail` before they close, and resolves when every bid has its outcome. */
+  async play(fail: () => void, closesAfterMs: readonly number[] = leadsMs): Promise<void> {
+    const operator = connectHttp(this.#urls[0] as string, this.#operatorToken)
+    const bidders = await Promise.all(
+      this.#urls.flatMap((url) => [url, url]).map((url) => this.#connect(url)),
+    )
+    const failsAt = Date.now() + setUpMs
+    const lots = await Promise.all(closesAfterMs.map((ms) => createLot(operator, failsAt + ms)))
+    const endWatches = bidders.flatMap(({ session }) => lots.map(({ id }) => this.#record.watch(session, id)))
+
+    const bids = bidders.flatMap((bidder) =>
+      lots.map(async ({ closesAt, id: auctionId }) => {
+        await pause(closesAt - inTimeMs - 150 - bidder.session.serverNowMs())
+        await this.#bid(bidder, auctionId)
+      }),
+    )
+    await pause(failsAt - Date.now())
+    fail()
+    await Promise.all(bids)
+
+    for (const end of endWatches) end()
+    for (const { session } of bidders) session.close()
+  }
+
+  /** Compares the acknowledged bids with the history that this server returns. */
+  async countLost(url = this.#urls[0] as string): Promise<{ bidsAcknowledged: number; lost: number }> {
+    let lost = 0
+    for (const { auctionId, record, token } of this.#accepted)
+      lost += (await persist(() => compareWithHistory([record], auctionId, connectHttp(url, token)))).lost
+    return { bidsAcknowledged: this.#accepted.length, lost }
+  }
+
+  async #bid({ session, token }: Bidder, auctionId: AuctionId): Promise<void> {
+    this.#amount += 1_000
+    const bid = { amount: this.#amount, requestId: randomUUID() as RequestId }
+    // The record counts a bid that gets no outcome.
+    const outcome = await this.#record
+      .placeBid(session, { ...bid, auctionId, kind: 'exact' })
+      .catch(() => undefined)
+    if (outcome?.type === 'bid_accepted')
+      this.#accepted.push({ token, auctionId, record: { ...bid, outcome: 'accepted', seq: outcome.seq } })
+  }
+
+  async #connect(url: string): Promise<Bidder> {
+    const key = randomUUID() as RequestId
+    const { token } = await persist(() => connectHttp(url).registerBuyer({ name: 'A bidder' }, key))
+    const platform = { transport: nodeTransport, clock: systemClock, random: Math.random, newId: randomUUID }
+    const otherUrls = this.#urls.filter((other) => other !== url)
+    const session = new Session({ ...platform, url, otherUrls, token: () => token })
+    await until('a bidder is connected', () => session.isLive)
+    return { session, token }
+  }
+}
+
+function createLot(operator: HouseHttp, closesAt: number): ReturnType<HouseHttp['createAuction']> {
+  const terms = { title: 'A clock', openingBid: 1_000, durationMs: closesAt - Date.now() }
+  const key = randomUUID() as RequestId
+  return persist(() => operator.createAuction({ ...terms, increments: [{ from: 0, step: 100 }] }, key))
+}
+
+export const lastSecond: Drill = {
+  name: 'last-second',
+  description:
+    'every role is killed, frozen and cut off just before a close: no bid that was sent in time is late',
+  run: (options) =>
+    playLastSeconds(
+      kinds.flatMap((kind) => roles.map((role): Failure => [role, kind])),
+      options,
+    ),
+}
+
+export async function playLastSeconds(
+  failures: readonly Failure[],
+  options: DrillOptions,
+): Promise<DrillReport> {
+  const { note, runs = 1, seed, signal } = options
+  const isCut = ([, kind]: Failure): boolean => kind.startsWith('cut')
+  const opened = failures.some(isCut) ? Namespaces.open(names) : 'none are needed'
+  const network = typeof opened === 'string' ? undefined : opened
+  const possible = failures.filter((failure) => network !== undefined || !isCut(failure))
+  const leftOut =
+    possible.length < failures.length ? [`cuts, because there are no network namespaces: ${opened}`] : []
+
+  const releaseFolder = temporaryFolder()
+  const random = new Random(seed)
+  const missed: string[] = []
+  let cluster: TestCluster | undefined
+  try {
+    const build = findBuild(options.release, releaseFolder)
+    cluster = await TestCluster.open({ monitors: 2, env: openLimits, ...build, ...(network && { network }) })
+    const bidders = new LastSecondBidders(cluster.serverUrls, cluster.operatorToken())
+    const rounds = Array.from({ length: runs }, () => possible).flat()
+    for (const failure of rounds) {
+      if (signal.aborted) throw new Error('stopped')
+      const before = bidders.read()
+      const closesAfterMs = leadsMs.slice(random.pick([0, 0, 1, 2]))
+      await bidders.play(await prepare(cluster, network, failure), closesAfterMs)
+      await heal(cluster, network)
+
+      const after = bidders.read()
+      const late = after.refusedAsLate - before.refusedAsLate
+      const unjudged = after.neverJudged - before.neverJudged
+      const text = `${failure.join(', ')}, ${closesAfterMs[0]} ms before a close: ${late} refused as late, ${unjudged} never judged`
+      note(text)
+      if (late + unjudged > 0) missed.push(text)
+    }
+
+    const fairness = bidders.read()
+    if (fairness.sentInTime === 0) missed.push('no bid was sent in time')
+    if (fairness.longestStaleMs > staleMsMax)
+      missed.push(
+        `${tooSlow}an old price was shown as live for ${fairness.longestStaleMs} ms, at most ${staleMsMax} ms`,
+      )
+    const counts = { failures: rounds.length, ...fairness, ...(await bidders.countLost()) }
+    if (counts.lost > 0) missed.push(`${counts.lost} acknowledged bids are not in the history`)
+    const passed = missed.length === 0
+    return {
+      drill: 'last-second',
+      passed,
+      seed,
+      counts,
+      missed,
+      leftOut,
+      findings: [],
+      ...(!passed && { folder: cluster.folder }),
+    }
+  } finally {
+    await cluster?.close({ keep: missed.length > 0 })
+    network?.close()
+    removeFolder(releaseFolder)
+  }
+}
+
+function findBuild(version: string | undefined, folder: string): { mainOf?: () => string } {
+  if (version === undefined) return {}
+  const release = keptReleases().find((one) => one.version === version)
+  if (release === undefined) throw new Error(`there is no fixture of release ${version}`)
+  const main = unpackRelease(release, folder)
+  return { mainOf: () => main }
+}
+
+/** Finds the victims in advance, and returns the function that strikes them. */
+async function prepare(
+  cluster: TestCluster,
+  network: Namespaces | undefined,
+  [role, kind]: Failure,
+): Promise<() => void> {
+  const [owner, other] = cluster.servers as [Station, Station]
+  const leader = await cluster.untilLed()
+  const follower = cluster.nodes.find((node) => node !== leader) as Station
+  const monitor = await actingMonitor({ cluster })
+  const victims = {
+    owner: [owner],
+    'other server': [other],
+    leader: [leader],
+    follower: [follower],
+    monitor: [monitor],
+    machine: [owner, leader, monitor],
+  }[role]
+  if (kind === 'kill' || kind === 'freeze')
+    return () => victims.map((victim) => victim.signal(kind === 'kill' ? 'SIGKILL' : 'SIGSTOP'))
+
+  // For the leader itself, the link that is cut is the one to every server.
+  const ofLeader = victims.includes(leader) ? cluster.servers : [leader]
+  const peers = (kind === 'cut from leader' ? ofLeader : cluster.all).filter((one) => !victims.includes(one))
+  const links = victims.flatMap(({ name }) =>
+    peers.flatMap((peer) => [
+      ...(kind === 'cut incoming' ? [] : [[name, peer.name] as const]),
+      ...(kind === 'cut outgoing' ? [] : [[peer.name, name] as const]),
+    ]),
+  )
+  return () => network?.cutAll(links)
+}
+
+async function heal(cluster: TestCluster, network: Namespaces | undefined): Promise<void> {
+  network?.heal()
+  for (const station of cluster.all) station.resume()
+  await Promise.all(cluster.all.filter(({ isRunning }) => !isRunning).map((station) => station.start()))
+  for (const node of cluster.nodes) await cluster.untilCaughtUp(node)
+  for (const server of cluster.servers) await until(`${server.name} is ready`, () => cluster.isReady(server))
+}

@@ -1,0 +1,176 @@
+/**
+ * The sockets of a simulated server, for the production client: just enough of the protocol to watch a lot and to bid.
+ *
+ * Frames and commands are built by production code. Tokens are plain subject ids, and a watch always starts from a snapshot.
+ */
+import type { SocketHandlers, Transport } from '../../clients/core/index.ts'
+import type { ClientFrame, ClientFrameOf } from '../../protocol/client-frames.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
+import { protocolVersion, type ServerFrame } from '../../protocol/server-frames.ts'
+import { jsonSubprotocol, readOffer } from '../../protocol/subprotocols.ts'
+import { buildBidCommand } from '../../server/engine/frames/bid-commands.ts'
+import {
+  acceptedFrame,
+  publicEventFrame,
+  rejectedFrame,
+  wireView,
+} from '../../server/engine/frames/frames.ts'
+import { faultOf } from '../../server/engine/http/answers.ts'
+import { isPublic, type PublicEvent, type StreamEvent } from '../../state-cluster/machine/index.ts'
+import type { Process } from './process.ts'
+import type { RunParts } from './run-parts.ts'
+import type { SimServer } from './server.ts'
+
+/** The time that a packet takes between a bidder and a server. */
+const latencyMs = 40
+const withoutVersions = { hasSaleDay: () => false, hasVersions: () => false, of: () => undefined }
+
+/** The server's end of a socket. */
+export interface SimSocket {
+  readonly subject: SubjectId
+  /** For each watched auction, the events that wait for its snapshot, or `undefined` once that is sent. */
+  readonly watches: Map<string, PublicEvent[] | undefined>
+  send(frame: ServerFrame): void
+  close(code: number): void
+}
+
+export class SimGateway {
+  readonly sockets = new Set<SimSocket>()
+  readonly #server: SimServer
+  #isCutOff = false
+
+  constructor(server: SimServer) {
+    this.#server = server
+  }
+
+  open(socket: SimSocket): void {
+    this.sockets.add(socket)
+    socket.send({
+      type: 'hello',
+      version: protocolVersion,
+      sessionId: socket.subject,
+      serverTime: this.#server.clock.nowMs(),
+      heartbeatMs: 15_000,
+      you: { id: socket.subject, roles: ['bidder'] },
+      ...(this.#isCutOff && { cutOff: true }),
+    })
+  }
+
+  closeAll(code: number): void {
+    for (const socket of this.sockets) socket.close(code)
+    this.sockets.clear()
+  }
+
+  setCutOff(isCutOff: boolean): void {
+    this.#isCutOff = isCutOff
+    for (const socket of this.sockets)
+      socket.send({ type: 'server_status', otherUrls: [], ...(isCutOff && { cutOff: true }) })
+  }
+
+  receive(socket: SimSocket, frame: ClientFrame): void {
+    const nowMs = this.#server.clock.nowMs()
+    if (frame.type === 'sync_time')
+      socket.send({ type: 'time', replyTo: frame.id, t0: frame.t0, t1: nowMs, t2: nowMs })
+    else if (frame.type === 'subscribe') this.#subscribe(socket, frame)
+    else if (frame.type === 'place_bid') this.#bid(socket, frame)
+  }
+
+  deliver(events: readonly StreamEvent[]): void {
+    if (this.sockets.size === 0) return
+    for (const event of events.filter(isPublic))
+      for (const socket of this.sockets) {
+        const waiting = socket.watches.get(event.auctionId)
+        if (waiting !== undefined) waiting.push(event)
+        else if (socket.watches.has(event.auctionId)) socket.send(publicEventFrame(event))
+      }
+  }
+
+  #subscribe(socket: SimSocket, { auctionId, id: replyTo }: ClientFrameOf<'subscribe'>): void {
+    const waiting: PublicEvent[] = []
+    socket.watches.set(auctionId, waiting)
+    this.#server.read(
+      auctionId,
+      (view) => {
+        if (view === undefined)
+          return socket.send({ type: 'error', replyTo, code: 'auction_not_found', message: '' })
+        socket.send({
+          type: 'subscribed',
+          replyTo,
+          auction: wireView(view),
+          epoch: view.epoch,
+          seq: view.seq,
+        })
+        socket.watches.set(auctionId, undefined)
+        for (const event of waiting) if (event.seq > view.seq) socket.send(publicEventFrame(event))
+      },
+      () => socket.send({ type: 'error', replyTo, code: 'unavailable', message: '' }),
+    )
+  }
+
+  #bid(socket: SimSocket, frame: ClientFrameOf<'place_bid'>): void {
+    const { auctionId, id: replyTo, requestId } = frame
+    const groupId = this.#server.cluster?.groupOf(auctionId)
+    if (groupId === undefined) return
+    this.#server.receive(groupId, buildBidCommand(frame, socket.subject, withoutVersions), (outcome) => {
+      if (typeof outcome === 'string')
+        socket.send({ type: 'error', replyTo, code: faultOf(outcome), message: '' })
+      else if (!outcome.ok) socket.send(rejectedFrame(replyTo, requestId, auctionId, outcome))
+      else if (outcome.type === 'bid') socket.send(acceptedFrame(replyTo, requestId, outcome))
+    })
+  }
+}
+
+/**
+ * Connects a client to the servers. `findServer` gets the host of the URL. Cuts between a server and the host `bidders` hold
+ * packets back, and a frozen server leaves a new connection hanging.
+ */
+export function connectToServers(context: RunParts, findServer: (host: string) => SimServer): Transport {
+  return {
+    open(url, subprotocols, handlers) {
+      const subject = readOffer(subprotocols.join(', ')).token as SubjectId
+      return dial(context, findServer(new URL(url).hostname), subject, handlers)
+    },
+  }
+}
+
+function dial({ network, world }: RunParts, server: SimServer, subject: SubjectId, handlers: SocketHandlers) {
+  const { gateway, host } = server
+  const process: Process | undefined = server.cluster && server.process
+  let isClosed = false
+  const openLane = (from: string, to: string) => {
+    const packets: (() => void)[] = []
+    // A packet takes the place of the oldest one, so that they stay in order whatever the network does.
+    return (arrive: () => void): void => {
+      packets.push(arrive)
+      world.schedule(latencyMs, () => network.carryStep({ from, to }, () => packets.shift()?.()))
+    }
+  }
+  const toServer = openLane('bidders', host)
+  const toClient = openLane(host, 'bidders')
+  const end = (code: number): void => {
+    if (!isClosed) handlers.onClose(code, '')
+    isClosed = true
+  }
+  const socket: SimSocket = {
+    subject,
+    watches: new Map(),
+    send: (frame) => toClient(() => isClosed || handlers.onMessage(JSON.stringify(frame))),
+    close: (code) => toClient(() => end(code)),
+  }
+
+  toServer(() => {
+    if (process?.isAlive !== true) return socket.close(1006)
+    process.enter(() => {
+      toClient(() => isClosed || handlers.onOpen(jsonSubprotocol))
+      gateway.open(socket)
+    })
+  })
+  return {
+    send: (data: string | Uint8Array) =>
+      toServer(() => process?.enter(() => gateway.receive(socket, JSON.parse(data as string)))),
+    close(code: number): void {
+      toServer(() => process?.enter(() => gateway.sockets.delete(socket)))
+      world.schedule(0, () => end(code))
+    },
+  }
+}
