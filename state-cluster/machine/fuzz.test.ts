@@ -234,7 +234,7 @@ describe('random streams of commands', () => {
     const expected = [...answers, ...refusals].sort()
     const seen = new Set<string>()
     // Many short ones: after some time no server has the epoch that they use, and auctions end by hand alone.
-    for (let seed = 1; seed <= 200 && !expected.every((code) => seen.has(code)); seed++) {
+    for (let seed = 1; seed <= 1_000 && !expected.every((code) => seen.has(code)); seed++) {
       const stream = new Stream(seed)
       const group = new TestGroup(seed % 2 === 0 ? low : limits)
       for (let i = 0; i < 250; i++)

@@ -5,7 +5,7 @@ import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../.
 import type { FeedBatch, Reply } from '../../../state-cluster/index.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
-import { Conductor } from './conductor.ts'
+import { Conductor, type ConductorContext } from './conductor.ts'
 
 const groupId = 0 as GroupId
 const serverId = 'server-1' as ServerId
@@ -17,12 +17,14 @@ class Bench {
   readonly logLines: string[] = []
   readonly faults: unknown[] = []
   readonly lateSeconds: number[] = []
+  readonly context: ConductorContext
   readonly conductor: Conductor
+  hasClients = false
   #requests = 0
   #skewMs = 0
 
   constructor() {
-    this.conductor = new Conductor({
+    this.context = {
       cluster: this.cluster,
       clock: {
         nowMs: () => this.clock.nowMs() + this.#skewMs,
@@ -41,8 +43,10 @@ class Bench {
       serverId,
       groupId,
       webhooksOnly: false,
+      hasClients: () => this.hasClients,
       fault: (error) => this.faults.push(error),
-    })
+    }
+    this.conductor = new Conductor(this.context)
     this.cluster.subscribe(groupId, (batch) => this.conductor.observe(batch))
   }
 
@@ -317,5 +321,36 @@ describe('the conductor', () => {
     await bench.advance(5000)
     expect(bench.cluster.applied.length).toBe(before)
     expect(bench.clock.timerCount).toBe(0)
+  })
+})
+
+describe('a server that other owners wait for', () => {
+  test('FAIR2 sends a heartbeat at the deadline of an auction that it does not own', async () => {
+    const bench = new Bench()
+    const other = new Conductor({ ...bench.context, serverId: 'server-2' as ServerId })
+    bench.cluster.subscribe(groupId, (batch) => other.observe(batch))
+    bench.conductor.start()
+    other.start()
+    await bench.advance(100)
+
+    await bench.create('short', { durationMs: 330 }, 'server-2' as ServerId)
+    await bench.advance(380)
+    const view = await bench.cluster.read(reads.auction, { auctionId: 'short' as AuctionId })
+    expect(view).toMatchObject({ owner: 'server-2', status: 'passed', extensions: 0 })
+    await Promise.all([bench.conductor.stop(), other.stop()])
+  })
+
+  test('FAIR1 reports its first client without waiting for the next heartbeat', async () => {
+    const bench = new Bench()
+    bench.conductor.start()
+    await bench.advance(100)
+    bench.hasClients = true
+    bench.conductor.reportClients()
+    await bench.advance(10)
+    await bench.conductor.stop()
+
+    await bench.cluster.propose(groupId, { type: 'enlist_server', serverId })
+    const { reconnectingUntilMs } = await bench.cluster.read(reads.owners, { groupId })
+    expect(reconnectingUntilMs).toBe(bench.clock.nowMs() + 30_000)
   })
 })

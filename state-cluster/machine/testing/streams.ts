@@ -150,7 +150,7 @@ export class Stream {
       return { type: 'create_auction', subject: seller, requestId, serverId, ...made }
     }
     if (roll < 56) return this.edit({ subject, requestId, auctionId })
-    if (roll < 75) return { type: 'conduct', serverId, epoch }
+    if (roll < 75) return { type: 'conduct', serverId, epoch, ...(roll % 4 === 0 && { hasClients: true }) }
     if (roll < 78) return { type: this.chance(2) ? 'buy_now' : 'withdraw_bid', subject, requestId, auctionId }
     if (roll < 81) return { type: 'close_auction', ...managed }
     if (roll < 83) return { type: 'cancel_auction', ...managed }
@@ -194,6 +194,7 @@ export class Stream {
     const settings = {
       outageExtensionMinMs,
       outageThresholdMs,
+      recoveryMs: (outageThresholdMs % 5) * 1_000,
       ...(outageThresholdMs % 2 === 0 ? { increments } : {}),
       // These times are below the production minimum, so only a state with lower limits accepts them.
       ...(outageThresholdMs % 4 < 2

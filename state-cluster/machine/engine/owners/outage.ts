@@ -93,6 +93,7 @@ export function setPulseTimeout(context: ApplyContext, server: Server, gapMs: nu
 /** Extends the auctions affected by the current outage, until the batch is full. */
 export function extendForOutage(context: ApplyContext, server: Server, batch: Batch): void {
   if (server.outageGapMs === 0) return
+  context.state.changes.touch(server)
   for (const auction of findAffected(context, server)) {
     if (!batch.take(auction)) return
     extendBy(context, auction, server.outageGapMs)
