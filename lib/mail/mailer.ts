@@ -58,6 +58,8 @@ export interface Mailer {
     priority: MailPriority,
     write: () => Promise<Mail | undefined>,
     signal?: AbortSignal,
+    /** Ends the wait for a turn, but leaves a message alone once it has its turn. */
+    recall?: AbortSignal,
   ): Promise<void>
   /** Aborts the messages that are waiting or in flight, and closes the connections. Never rejects. */
   close(): Promise<void>
@@ -147,14 +149,14 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     }
   }
 
-  const sendInTurn: Mailer['sendInTurn'] = async (priority, write, signal) => {
+  const sendInTurn: Mailer['sendInTurn'] = async (priority, write, signal, recall) => {
     if (parts.drill?.isOn === true) throw new MailError('No mail is sent in drill mode.', true)
     const attempt = new AbortController()
     const abort = (): void => attempt.abort(interrupted())
     const stops = signal === undefined ? [closing.signal] : [closing.signal, signal]
     for (const stop of stops) stop.addEventListener('abort', abort)
     if (stops.some(({ aborted }) => aborted)) abort()
-    const release = await queue.take(priority, attempt.signal)
+    const release = await queue.take(priority, AbortSignal.any([attempt.signal, recall ?? attempt.signal]))
     try {
       if (release === undefined) throw interrupted()
       const mail = await write()

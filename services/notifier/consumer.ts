@@ -6,9 +6,11 @@
  *
  * A message is deleted only after it is settled (delivered, dropped or dead-lettered). Until then it stays
  * hidden from other notifiers, and the FIFO queue holds back the recipient's later messages, which keeps them
- * in order.
+ * in order. A message that cannot be kept hidden any longer is given up here, so that two notifiers never wait
+ * to send it.
  * Source: docs/reference/spec.md NOTE8, NOTE12, NOTE14, NOTE28.
  */
+import { chunk } from 'es-toolkit'
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type CancelTimer, type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -28,6 +30,11 @@ const pollBackoff = { baseMs: 250, maxMs: 15_000 }
 /** How long a shutdown waits for the last delete and release requests. */
 const lastWordMs = 2_000
 
+/** SQS hides a message for at most 12 hours after it was received, however often that is renewed. */
+const hiddenLimitMs = 12 * 3_600_000
+/** A message goes back to the queue this long before the limit, which leaves time to finish a transmission. */
+const recallMarginMs = 3_600_000
+
 export interface ConsumerParts {
   readonly queue: Pick<Queue, 'receive' | 'remove' | 'hide'>
   readonly lines: DeliveryQueues
@@ -46,11 +53,20 @@ interface Notice {
   readonly forS?: number
 }
 
+/** A message in progress, which must be kept hidden. Times are on the monotonic clock. */
+interface Receipt {
+  /** The name of the message's line. */
+  readonly line: string
+  handle: string
+  receivedMs: number
+  hiddenUntilMs: number
+}
+
 export class Consumer {
   readonly #parts: ConsumerParts
   readonly #stopping = new AbortController()
-  /** Receipt handles of the messages in progress, which must be kept hidden. */
-  readonly #handles = new Set<string>()
+  /** By the message's id. */
+  readonly #receipts = new Map<string, Receipt>()
   /** Receipt handles of settled messages that are waiting to be deleted. */
   #ended: string[] = []
   /** Receipt handles of messages to release, keyed by the seconds until their next attempt. */
@@ -109,18 +125,30 @@ export class Consumer {
   }
 
   #take({ handle, message, receives }: HeldMessage): void {
-    const { lines } = this.#parts
-    // The visibility timeout expired and the message was received twice. The first copy is still in progress,
-    // so this one is left to reappear.
-    if (lines.find(message.deduplicationId) !== undefined) return
-    this.#handles.add(handle)
-    void lines.add(message, receives - 1).then((left) => this.#leave(handle, left))
+    const { clock, lines, visibilityTimeoutS } = this.#parts
+    const { deduplicationId: id, groupId: line } = message
+    const receivedMs = clock.monotonicMs()
+    const receipt = { line, handle, receivedMs, hiddenUntilMs: receivedMs + visibilityTimeoutS * 1_000 }
+
+    // The visibility timeout expired while the first copy was in progress. SQS honours only the latest handle.
+    const known = this.#receipts.get(id)
+    if (known !== undefined) {
+      Object.assign(known, receipt)
+      return
+    }
+
+    this.#receipts.set(id, receipt)
+    void lines.add(message, receives - 1).then((left) => {
+      this.#receipts.delete(id)
+      this.#leave(receipt, left)
+    })
   }
 
-  #leave(handle: string, left: Left): void {
-    this.#handles.delete(handle)
+  #leave({ handle, hiddenUntilMs }: Receipt, left: Left): void {
+    // Another notifier may hold a message that has reappeared, and it must stay hidden for that one.
+    const isHidden = this.#parts.clock.monotonicMs() < hiddenUntilMs
     if (left === 'ended') this.#ended.push(handle)
-    else {
+    else if (isHidden) {
       const forS = Math.ceil(left.retryInMs / 1_000)
       this.#putBack.set(forS, [...(this.#putBack.get(forS) ?? []), handle])
     }
@@ -154,14 +182,17 @@ export class Consumer {
   }
 
   /**
-   * Never rejects. If the request fails, the messages reappear and are recognised as duplicates by their ids.
+   * Resolves with whether the request succeeded. If not, the messages reappear and are recognised as duplicates
+   * by their ids.
    */
-  async #tell({ forS, handles }: Notice): Promise<void> {
+  async #tell({ forS, handles }: Notice): Promise<boolean> {
     const { queue } = this.#parts
     try {
       await (forS === undefined ? queue.remove(handles) : queue.hide(handles, forS))
+      return true
     } catch (error) {
       this.#failed(error)
+      return false
     }
   }
 
@@ -180,11 +211,29 @@ export class Consumer {
   }
 
   async #beat(): Promise<void> {
-    const handles = [...this.#handles]
-    for (let from = 0; from < handles.length; from += batchEntriesMax) {
+    const { clock, visibilityTimeoutS: forS } = this.#parts
+    for (const ids of chunk([...this.#receipts.keys()], batchEntriesMax)) {
       // Skip messages that were settled or released in the meantime.
-      const still = handles.slice(from, from + batchEntriesMax).filter((handle) => this.#handles.has(handle))
-      if (still.length > 0) await this.#tell({ handles: still, forS: this.#parts.visibilityTimeoutS })
+      const receipts = ids.flatMap((id) => this.#receipts.get(id) ?? [])
+      if (receipts.length === 0) continue
+
+      const sentMs = clock.monotonicMs()
+      if (await this.#tell({ handles: receipts.map(({ handle }) => handle), forS }))
+        for (const receipt of receipts) receipt.hiddenUntilMs = sentMs + forS * 1_000
+      else this.#recallExpiring()
     }
+    this.#recallExpiring()
+  }
+
+  /** Gives up the lines whose messages have reappeared in the queue, or soon would. */
+  #recallExpiring(): void {
+    const { clock, lines } = this.#parts
+    const nowMs = clock.monotonicMs()
+    const expiring = [...this.#receipts.values()].filter(
+      ({ hiddenUntilMs, receivedMs }) =>
+        nowMs >= Math.min(hiddenUntilMs, receivedMs + hiddenLimitMs - recallMarginMs),
+    )
+    for (const line of new Set(expiring.map(({ line }) => line))) lines.recall(line)
+    lines.start()
   }
 }

@@ -44,6 +44,8 @@ interface Entry {
   attempts: number
   readonly left: Promise<Left>
   readonly leave: (left: Left) => void
+  /** Aborts when the entry's line must be released. Only the first entry of a line is recalled. */
+  readonly recall: AbortController
 }
 
 interface Wait {
@@ -116,7 +118,7 @@ export class DeliveryQueues {
     const left = new Promise<Left>((resolve) => {
       leave = resolve
     })
-    const entry: Entry = { message, attempts, left, leave }
+    const entry: Entry = { message, attempts, left, leave, recall: new AbortController() }
     const { deduplicationId, groupId } = message
     this.#entries.set(deduplicationId, entry)
     const line = this.#lines.get(groupId)
@@ -148,11 +150,23 @@ export class DeliveryQueues {
     for (const [name, { dueMs }] of this.#waits)
       if (last === undefined || dueMs >= last[1]) last = [name, dueMs]
     if (last === undefined) return false
-    const [name, dueMs] = last
-    this.#waits.get(name)?.cancel()
-    this.#waits.delete(name)
-    this.#leave(name, Math.max(0, dueMs - this.#parts.clock.monotonicMs()))
+    this.recall(last[0])
     return true
+  }
+
+  /** Releases a line. An attempt that is being transmitted finishes first, so that it is not made twice. */
+  recall(name: string): void {
+    const wait = this.#waits.get(name)
+    const readyAt = wait === undefined ? this.#ready.indexOf(name) : -1
+
+    if (wait !== undefined) {
+      wait.cancel()
+      this.#waits.delete(name)
+      this.#leave(name, Math.max(0, wait.dueMs - this.#parts.clock.monotonicMs()))
+    } else if (readyAt >= 0) {
+      this.#ready.splice(readyAt, 1)
+      this.#leave(name, 0)
+    } else this.#lines.get(name)?.[0]?.recall.abort()
   }
 
   /** Releases all messages of one queue together, so that they keep their order. */
@@ -200,16 +214,17 @@ export class DeliveryQueues {
     if (next === 'ended') this.#end(name, line)
     else if (next === 'fault' && this.#parts.leavesOnFault === true) this.#leave(name, faultRetryMs)
     else if (!this.#isClosed) this.#retryLater(name, next === 'fault' ? faultRetryMs : next.retryInMs)
+    if (entry.recall.signal.aborted && !this.#isClosed) this.recall(name)
     this.start()
     if (this.#underWay + this.#slow === 0) this.#onIdle()
   }
 
   /** Resolves with `fault` if the attempt failed because of an error in this process. */
-  async #attempt({ message, attempts }: Entry, onSlow: () => void): Promise<Left | 'fault'> {
+  async #attempt({ message, attempts, recall }: Entry, onSlow: () => void): Promise<Left | 'fault'> {
     const { delivery, logger } = this.#parts
     try {
       const received = { ...message, receives: attempts }
-      const verdict = await delivery.deliver(received, this.#stopping.signal, onSlow)
+      const verdict = await delivery.deliver(received, this.#stopping.signal, onSlow, recall.signal)
       return verdict.settled ? 'ended' : { retryInMs: verdict.retryInMs }
     } catch (error) {
       logger.error('notification_handling_failed', { error })

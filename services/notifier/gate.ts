@@ -54,6 +54,8 @@ export interface GateOptions {
 
 export interface Passage {
   readonly stop: AbortSignal
+  /** Aborts when the message must go back to the queue. It ends a wait, but never a transmission. */
+  readonly recall?: AbortSignal | undefined
   /** Called at most once, when the post is slow or must wait. */
   readonly onSlow: () => void
   /** Asked again before a post that had to wait. If false, the post is not sent and counts as `stopped`. */

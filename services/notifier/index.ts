@@ -116,7 +116,7 @@ export function sharedWebhookKey(
 
 /**
  * Starts delivering from the queue at `sqsQueueUrl`, or else from the publisher in this process. Rejects with
- * `QueueError`, or with a file error if the key cannot be read or created.
+ * `QueueError` if the queue refuses its settings, or with a file error if the key cannot be read or created.
  */
 export async function startNotifier(parts: NotifierParts): Promise<RunningNotifier> {
   const { config } = parts
@@ -183,7 +183,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
       mailer = createMailer(changed, mailerParts)
       await previous?.close()
     },
-    sendMail: (body) => mail.send(body, stopping.signal, false),
+    sendMail: (body) => mail.send(body, { stop: stopping.signal }, false),
     listRetriedMail: () => mail.listRetried(),
     countPutBackMail: () => mail.countPutBack(),
     countQueued: started.countQueued,
@@ -234,21 +234,25 @@ async function startOverQueue(
   parts: DeliveringParts,
   stopping: AbortSignal,
 ): Promise<Started> {
-  const { openConfiguredQueue, sinkOver, consume } = await import('./over-queue.ts')
-  const queue = await openConfiguredQueue(config)
+  const { awaitQueue, sinkOver, consume } = await import('./over-queue.ts')
+  const queue = await awaitQueue(config, parts)
   const counters = notifierCounters(parts.metrics)
-  const delivery = deliveryTo((message, reason) => queue.deadLetter(message, reason), counters, parts)
   const sink = sinkOver(queue, counters, parts)
+
   let consumer: ReturnType<typeof consume> | undefined
   const { drill = noDrill } = parts
-  drill.whenOff(() => {
-    if (!stopping.aborted) consumer = consume(queue, delivery, config, parts)
+  void queue.opened.then((opened) => {
+    const delivery = deliveryTo((message, reason) => opened.deadLetter(message, reason), counters, parts)
+    drill.whenOff(() => {
+      if (!stopping.aborted) consumer = consume(opened, delivery, config, parts)
+    })
   })
+
   return {
     sink,
-    queueUrl: queue.url,
-    countQueued: () => queue.count(),
-    eraseLetters: eraseLetters(queueBox(queue).visit),
+    queueUrl: config.sqsQueueUrl,
+    countQueued: async () => await queue.current().count(),
+    eraseLetters: eraseLetters((decide) => queueBox(queue.current()).visit(decide)),
     async stop() {
       await consumer?.stop(config.notifierStopGraceMs)
       sink.close()
@@ -291,7 +295,7 @@ function deliveryTo(
       if (post.endpoint === mailEndpoint) {
         // E-mail has its own connection limit, and must not take the place of a webhook.
         passage.onSlow()
-        return await mail.send(post.body, passage.stop)
+        return await mail.send(post.body, passage)
       }
       const span = traces.begin('webhook', {
         kind: 'client',
@@ -333,8 +337,8 @@ export interface OpenSink extends NotificationSink {
 }
 
 /**
- * Opens only the sink, for a server whose notifiers run in other processes. Rejects with `QueueError`, whose
- * code is `queue_url_missing` if `sqsQueueUrl` is not set.
+ * Opens only the sink, for a server whose notifiers run in other processes. The queue may be down. Rejects with
+ * `QueueError` if a setting is wrong; the code is `queue_url_missing` if `sqsQueueUrl` is not set.
  */
 export async function openSink(
   parts: Pick<NotifierParts, 'config' | 'clock' | 'logger' | 'metrics' | 'random'>,
@@ -346,13 +350,13 @@ export async function openSink(
       'SQS_QUEUE_URL is not set: set it to the URL of the notification queue',
       false,
     )
-  const { openConfiguredQueue, sinkOver } = await import('./over-queue.ts')
-  const queue = await openConfiguredQueue(config)
+  const { awaitQueue, sinkOver } = await import('./over-queue.ts')
+  const queue = await awaitQueue(config, parts)
   const sink = sinkOver(queue, notifierCounters(metrics), parts)
   return {
     waitsForReceivers: sink.waitsForReceivers,
     webhooksOnly: sink.webhooksOnly,
-    publish: (messages) => sink.publish(messages),
+    publish: (messages, isOwned) => sink.publish(messages, isOwned),
     async close() {
       sink.close()
       queue.close()

@@ -264,8 +264,8 @@ describe('notifiers over a queue', () => {
   })
 
   /** An SQS endpoint that outlives the notifiers, as Amazon's does. */
-  async function queueOutside() {
-    const local = await startLocalQueue()
+  async function queueOutside(prepare?: Parameters<typeof startLocalQueue>[0]) {
+    const local = await startLocalQueue(prepare)
     ends.push(() => local.stop())
     const client = new SQSClient({ ...local, maxAttempts: 1 })
     ends.push(() => client.destroy())
@@ -314,6 +314,35 @@ describe('notifiers over a queue', () => {
     await starting(outside.settings)
     await receiver.until(() => receiver.received.length === 3)
     expect(idsTo(receiver, 'ana')).toEqual(['0-1-ana', '0-2-ana', '0-3-ana'])
+  })
+
+  it('NOTE29 a server and a notifier start while the queue is down, and use it when it returns', async () => {
+    let isDown = true
+    const outside = await queueOutside((app) =>
+      app.addHook('onRequest', async ({ raw }, reply) => {
+        if (!isDown) return
+        reply.hijack()
+        raw.socket.destroy()
+      }),
+    )
+    const receiver = await receiving()
+    const warnings: string[] = []
+    const sink = await publisherTo(outside.settings)
+    const notifier = await starting(outside.settings, folder(), (event) => warnings.push(event))
+    const published = sink.publish([1, 2].map((at) => bidNotification(at, 'ana', receiver.endpoint('ana'))))
+    await expect(notifier.countQueued?.()).rejects.toMatchObject({ code: 'queue_unreachable' })
+    await expect.poll(() => warnings).toContain('notification_queue_failed')
+
+    isDown = false
+    await published
+    await receiver.until(() => receiver.received.length === 2)
+    expect(idsTo(receiver, 'ana')).toEqual(['0-1-ana', '0-2-ana'])
+  })
+
+  it('NOTE29 a queue that does not exist still stops the start', async () => {
+    const outside = await queueOutside()
+    const opening = publisherTo({ ...outside.settings, sqsCreateQueues: 'never' })
+    await expect(opening).rejects.toMatchObject({ code: 'QueueDoesNotExist' })
   })
 
   it('NOTE14 what a stopped notifier had under way is delivered by the next', async () => {

@@ -4,7 +4,8 @@
  * index.ts loads this file only if a queue is configured, so that a single-machine deployment never loads the
  * AWS SDK. Source: docs/internals/design.md, "Notifications".
  */
-import type { Clock } from '../../lib/runtime/clock.ts'
+import { Backoff } from '../../lib/runtime/backoff.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { NotifierConfig } from './config.ts'
 import { Consumer } from './consumer.ts'
@@ -12,7 +13,7 @@ import type { Counters } from './counters.ts'
 import { type Delivery, deferralsMax } from './delivery.ts'
 import { DeliveryQueues } from './delivery-queues.ts'
 import type { QueueConfig } from './homes.ts'
-import type { Queue } from './queue.ts'
+import { type Queue, QueueError } from './queue.ts'
 import { QueueSink } from './queue-sink.ts'
 import { openQueue } from './sqs.ts'
 
@@ -52,10 +53,96 @@ interface Parts {
   readonly random: () => number
 }
 
-export function sinkOver(queue: Queue, counters: Counters, parts: Parts): QueueSink {
+/** How long a start waits to learn whether the queue's settings are wrong. */
+const firstResponseMs = 3_000
+const reopenLimits = { baseMs: 250, maxMs: 10_000 }
+
+/** The queue of a running process, which may not have responded yet. */
+export interface AwaitedQueue {
+  /** Throws `QueueError` until the queue has responded. */
+  current(): Queue
+  /** Never settles if `close` comes first. */
+  readonly opened: Promise<Queue>
+  close(): void
+}
+
+/**
+ * Opens the queue, in the background if it is down, because bids never wait for the queue. Rejects with
+ * `QueueError` only if the queue's first response shows that a setting is wrong.
+ */
+export async function awaitQueue(config: QueueConfig, parts: Parts): Promise<AwaitedQueue> {
+  const closing = new AbortController()
+  const first = openConfiguredQueue(config)
+
+  const responded = new AbortController()
+  try {
+    await Promise.race([first, sleep(parts.clock, firstResponseMs, responded.signal)])
+  } catch (error) {
+    if (!(error instanceof QueueError && error.retryable)) throw error
+  } finally {
+    responded.abort()
+  }
+
+  let queue: Queue | undefined
+  const opened = new Promise<Queue>((resolve) => {
+    const adopt = (found: Queue | undefined): void => {
+      queue = found
+      if (closing.signal.aborted) found?.close()
+      else if (found !== undefined) resolve(found)
+    }
+    void first.then(adopt, async (error) => adopt(await reopenQueue(config, error, parts, closing.signal)))
+  })
+
+  return {
+    opened,
+    current() {
+      if (queue === undefined)
+        throw new QueueError('queue_unreachable', 'queue: it has not responded yet', true)
+      return queue
+    },
+    close() {
+      closing.abort()
+      queue?.close()
+    },
+  }
+}
+
+/** Retries until the queue opens or `stop` aborts. Wrong settings are retried too: an operator may correct them. */
+async function reopenQueue(
+  config: QueueConfig,
+  firstError: unknown,
+  { clock, logger, random }: Parts,
+  stop: AbortSignal,
+): Promise<Queue | undefined> {
+  const queueUrl = config.sqsQueueUrl
+  const backoff = new Backoff(reopenLimits, random)
+  let loggedReason: string | undefined
+
+  for (let error = firstError; ; ) {
+    if (String(error) !== loggedReason)
+      logger.warn('notification_queue_failed', {
+        queueUrl,
+        error,
+        effect: 'notifications wait until it responds',
+      })
+    loggedReason = String(error)
+
+    await sleep(clock, backoff.nextMs(), stop)
+    if (stop.aborted) return undefined
+    try {
+      const queue = await openConfiguredQueue(config)
+      logger.info('notification_queue_opened', { queueUrl })
+      return queue
+    } catch (next) {
+      error = next
+    }
+  }
+}
+
+export function sinkOver(queue: AwaitedQueue, counters: Counters, parts: Parts): QueueSink {
   return new QueueSink({
     ...parts,
-    queue,
+    queue: { send: async (batch) => await queue.current().send(batch) },
     onSent: (messages) => counters.sent.add(messages),
     onRefused: (messages) => counters.refused.add(messages),
   })

@@ -63,6 +63,21 @@ describe('the sink over a queue', () => {
     expect(sent).toEqual([['0-1-ana', '0-2-ben'], ['0-3-ana'], ['0-4-ana']])
   })
 
+  it('PUBLISH10 stops retrying a message that may belong to another server, and takes the next', async () => {
+    let isOwned = true
+    const { sink, sent, clock } = sinkOver(async () => {
+      if (!isOwned) return []
+      isOwned = false
+      throw new QueueError('down', 'the queue is down', true)
+    })
+    const refusal = sink.publish([bidNotification(1, 'ana')], () => isOwned).catch((error) => error)
+    await passing(clock, refusal)
+    expect(await refusal).toMatchObject({ code: 'not_owned' })
+
+    await passing(clock, sink.publish([bidNotification(2, 'ana')]))
+    expect(sent).toEqual([['0-1-ana'], ['0-2-ana']])
+  })
+
   it('NOTE2 does not send the next before the one before was taken', async () => {
     const refusals = new Set(['0-1-ana'])
     const { sink, sent, clock } = sinkOver(async (batch) =>

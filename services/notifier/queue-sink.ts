@@ -15,7 +15,7 @@ import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { BatchDelay } from './batch-delay.ts'
 import { bytesOf, outgoingMessage } from './message.ts'
 import { batchBytesMax, batchEntriesMax, type OutgoingMessage, type Queue, type SendFault } from './queue.ts'
-import { closedError, type NotificationSink, type Waiting, waiting } from './sink.ts'
+import { closedError, disownedError, type NotificationSink, type Waiting, waiting } from './sink.ts'
 
 /** Concurrent requests that send messages to the queue. Further messages are batched. */
 const requestsMax = 8
@@ -34,6 +34,7 @@ export interface QueueSinkParts {
 /** A message that is not in the queue yet. */
 interface Unsent extends Waiting {
   readonly message: OutgoingMessage
+  readonly isOwned: () => boolean
 }
 
 export class QueueSink implements NotificationSink {
@@ -53,10 +54,13 @@ export class QueueSink implements NotificationSink {
     this.#batchDelay = new BatchDelay(parts.clock, () => this.#sendWhatFits())
   }
 
-  async publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void> {
+  async publish(
+    messages: readonly (NotificationMessage | MailMessage)[],
+    isOwned = () => true,
+  ): Promise<void> {
     if (this.#isClosed) throw closedError()
     const taken = messages.map((message) => {
-      const entry = { message: outgoingMessage(message), ...waiting() }
+      const entry = { message: outgoingMessage(message), isOwned, ...waiting() }
       this.#unsent.push(entry)
       return entry.done
     })
@@ -117,11 +121,22 @@ export class QueueSink implements NotificationSink {
     let left = batch
     for (let isFirst = true; left.length > 0 && !this.#isClosed; isFirst = false) {
       if (!isFirst) await sleep(this.#parts.clock, backoff.nextMs(), this.#closing.signal)
-      if (!this.#isClosed) left = await this.#sendOnce(left, isFirst)
+      left = this.#keepOwned(left)
+      if (left.length > 0 && !this.#isClosed) left = await this.#sendOnce(left, isFirst)
     }
     for (const entry of left) entry.reject(closedError())
     this.#requests -= 1
     this.#sendWhatFits()
+  }
+
+  /** Rejects the messages that moved to another server while they waited. They could overtake its later ones. */
+  #keepOwned(batch: readonly Unsent[]): readonly Unsent[] {
+    return batch.filter((entry) => {
+      if (entry.isOwned()) return true
+      this.#busy.delete(entry.message.groupId)
+      entry.reject(disownedError())
+      return false
+    })
   }
 
   /** Resolves with the entries to be sent again. */

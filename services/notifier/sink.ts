@@ -18,8 +18,11 @@ export interface NotificationSink {
    * read.
    */
   readonly webhooksOnly: boolean
-  /** Publishes messages in order. Rejects with `QueueError` only if the sink is closed. */
-  publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void>
+  /**
+   * Publishes messages in order. Rejects with `QueueError` only if the sink is closed, or if `isOwned` returned
+   * false when the messages were about to be sent to the queue.
+   */
+  publish(messages: readonly (NotificationMessage | MailMessage)[], isOwned?: () => boolean): Promise<void>
 }
 
 /** A promise with its resolve and reject functions. */
@@ -37,6 +40,10 @@ export function waiting(): Waiting {
     reject = onFailure
   })
   return { done, resolve, reject }
+}
+
+export function disownedError(): QueueError {
+  return new QueueError('not_owned', 'another server may be publishing this notification', true)
 }
 
 export function closedError(): QueueError {

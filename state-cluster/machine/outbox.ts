@@ -8,7 +8,7 @@
  * Invariant: positions rise by one in the group and never repeat. An entry stays until its owner acknowledges
  * it, or it is replaced or evicted as above. Such entries may linger in memory (`isGone`), but are never
  * counted or stored.
- * Source: docs/reference/spec.md OUTBOX1–OUTBOX7; docs/internals/design.md "Notifications".
+ * Source: docs/reference/spec.md OUTBOX1–OUTBOX7, OUTBOX11; docs/internals/design.md "Notifications".
  */
 
 import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../lib/wire/codec.ts'
@@ -40,6 +40,8 @@ export const outboxEntry = record('outbox entry', {
   /** 1, 2, 3 … in a group. */
   position: count,
   ...facts,
+  /** The position of the previous waiting entry about the same auction, whoever owns it. Only reads set it. */
+  follows: added(count),
 })
 export type OutboxEntry = ValueOf<typeof outboxEntry>
 
@@ -135,6 +137,26 @@ export function outboxPage(
     }))
 }
 
+/** Adds `follows` to the entries of a page, so that their owner can keep the order with other owners. */
+export function linkOutboxPage(outbox: Outbox, page: readonly OutboxEntry[]): readonly OutboxEntry[] {
+  // The page is in order of position, so one pass over each auction's positions serves all its entries.
+  const passes = new Map<AuctionId, { readonly positions: Iterator<number>; last?: number }>()
+
+  return page.map((entry) => {
+    const { auctionId, position } = entry
+    if (auctionId === undefined) return entry
+
+    const pass = passes.get(auctionId) ?? { positions: outbox.listPositionsAbout(auctionId) }
+    passes.set(auctionId, pass)
+
+    let follows = pass.last
+    for (let next = pass.positions.next(); next.value < position; next = pass.positions.next())
+      follows = next.value
+    pass.last = position
+    return follows === undefined ? entry : { ...entry, follows }
+  })
+}
+
 /** The outbox entries of one owner, in order of position. */
 interface Queue {
   records: OutboxRecord[]
@@ -149,6 +171,8 @@ export class Outbox implements OutboxPort {
   private readonly queues = new Map<ServerId, Queue>()
   /** Replaceable records; a recipient without any has no entry. */
   private readonly byRecipient = new Map<SubjectId, Waiting>()
+  /** The waiting positions about each auction, in rising order. An auction without any has no entry. */
+  private readonly byAuction = new Map<AuctionId, Set<number>>()
   private readonly group: Group
   private readonly limits: Limits
 
@@ -191,6 +215,11 @@ export class Outbox implements OutboxPort {
   /** The waiting entries of a recipient that a later one can replace. */
   waitingFor(recipient: SubjectId): readonly OutboxRecord[] {
     return this.byRecipient.get(recipient)?.all() ?? []
+  }
+
+  /** The positions of all owners' waiting entries about an auction, in rising order. */
+  listPositionsAbout(auctionId: AuctionId): Iterator<number> {
+    return (this.byAuction.get(auctionId) ?? []).values()
   }
 
   /** Removes these outbox entries of the owner; positions rise. O(the outbox entries up to the last of them). */
@@ -316,8 +345,15 @@ export class Outbox implements OutboxPort {
   }
 
   private enqueue(record: OutboxRecord): void {
+    const { auctionId, kind, number, recipient } = record
     this.queueOf(record.owner).records.push(record)
-    const { kind, recipient } = record
+
+    if (auctionId !== undefined) {
+      const positions = this.byAuction.get(auctionId)
+      if (positions === undefined) this.byAuction.set(auctionId, new Set([number]))
+      else positions.add(number)
+    }
+
     if (recipient === undefined || !rulesOf(kind).isReplaceable) return
     let waiting = this.byRecipient.get(recipient)
     if (waiting === undefined) {
@@ -349,6 +385,12 @@ export class Outbox implements OutboxPort {
   private remove(record: OutboxRecord): void {
     this.log.remove(record)
     this.replaceWaiting(record, undefined)
+
+    const { auctionId, number } = record
+    if (auctionId === undefined) return
+    const positions = this.byAuction.get(auctionId)
+    positions?.delete(number)
+    if (positions?.size === 0) this.byAuction.delete(auctionId)
   }
 
   private replaceWaiting(record: OutboxRecord, next: OutboxRecord | undefined): void {

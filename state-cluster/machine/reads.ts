@@ -25,7 +25,7 @@ import { streamCodes } from './core/streams.ts'
 import { keptAfter } from './engine/auctions/retention/reads.ts'
 import { engineReads } from './engine/index.ts'
 import { officeReads } from './office/index.ts'
-import { outboxEntry, outboxPage } from './outbox.ts'
+import { linkOutboxPage, outboxEntry, outboxPage } from './outbox.ts'
 import type { State } from './state.ts'
 
 /** The most events in one response. */
@@ -42,7 +42,10 @@ const outbox = readOfGroup({
   }),
   answer: list(outboxEntry),
   scope: ({ groupId }) => ({ groupId }),
-  run: ({ state }, { after, limit, serverId }) => outboxPage(state as State, serverId, after, limit),
+  run({ state }, { after, limit, serverId }) {
+    const { outbox } = state as State
+    return linkOutboxPage(outbox, outboxPage({ outbox }, serverId, after, limit))
+  },
 })
 
 /**

@@ -2,7 +2,8 @@
  * A server's background jobs for one group: the conductor, which drives auction deadlines, and the publisher,
  * which sends the outbox.
  *
- * Both act under the same ownership epoch, and both stop at `release`.
+ * Both act under the same ownership epoch, and both stop at `release`. Each epoch gets a new publisher, because
+ * the entries that the previous one had read may belong to another server by now.
  * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import type { Drill } from '../../../lib/runtime/drill.ts'
@@ -11,7 +12,15 @@ import type { FeedBatch } from '../../../state-cluster/index.ts'
 import { Conductor, type ConductorContext } from './conductor.ts'
 import { type NotificationSink, Publisher, type PublisherContext } from './publisher.ts'
 
-export interface GroupDutiesOptions extends ConductorContext, Omit<PublisherContext, 'sink' | 'epoch'> {
+/**
+ * A server hands nothing to the queue once its last accepted heartbeat is this old. It may have been fenced, and
+ * its messages could then arrive after the new owner's later ones.
+ */
+const confirmedForMs = 2_500
+
+export interface GroupDutiesOptions
+  extends ConductorContext,
+    Omit<PublisherContext, 'sink' | 'epoch' | 'isConfirmed'> {
   readonly metrics: ConductorContext['metrics'] & PublisherContext['metrics']
   /** Without a sink, outbox entries are not published. */
   readonly sink: NotificationSink | undefined
@@ -21,17 +30,23 @@ export interface GroupDutiesOptions extends ConductorContext, Omit<PublisherCont
 
 export class GroupDuties {
   readonly groupId: GroupId
-  readonly #serverId: ConductorContext['serverId']
+  readonly #options: GroupDutiesOptions
   readonly #conductor: Conductor
-  readonly #publisher: Publisher | undefined
+  #publisher: Publisher | undefined
+  /** The epoch of the last accepted heartbeat, and when that was sent on the monotonic clock. */
+  #confirmed: { readonly epoch: number | undefined; readonly sentMs: number } | undefined
+  #isReleased = false
 
-  constructor({ drill, sink, ...context }: GroupDutiesOptions) {
-    this.groupId = context.groupId
-    this.#serverId = context.serverId
-    const conductor = new Conductor(context)
-    this.#conductor = conductor
-    const epoch = (): number | undefined => (drill?.isOn === true ? undefined : conductor.epoch)
-    this.#publisher = sink === undefined ? undefined : new Publisher({ ...context, sink, epoch })
+  constructor(options: GroupDutiesOptions) {
+    this.groupId = options.groupId
+    this.#options = options
+    this.#conductor = new Conductor({
+      ...options,
+      stamped: (stampMs, heardMs, sentMs) => {
+        options.stamped?.(stampMs, heardMs, sentMs)
+        this.#confirmEpoch(sentMs)
+      },
+    })
   }
 
   /** The ownership epoch in this group, or `undefined` until the server has registered. */
@@ -41,14 +56,13 @@ export class GroupDuties {
 
   start(): void {
     this.#conductor.start()
-    this.#publisher?.start()
   }
 
   /** Handles the feed batch of an applied log entry. */
   observe(batch: FeedBatch): void {
     this.#conductor.observe(batch)
     if (batch.hasOutboxEntries) this.#publisher?.wake()
-    if (batch.gained?.includes(this.#serverId) === true) this.#publisher?.gained()
+    if (batch.gained?.includes(this.#options.serverId) === true) this.#publisher?.gained()
   }
 
   /** Call after a gap in the feed, during which auctions may have moved and the outbox may have grown. */
@@ -64,7 +78,26 @@ export class GroupDuties {
 
   /** Stops publishing, then gives up ownership. */
   async release(): Promise<void> {
+    this.#isReleased = true
     await this.#publisher?.stop()
     await this.#conductor.release()
+  }
+
+  #confirmEpoch(sentMs: number): void {
+    const { clock, drill, sink } = this.#options
+    const { epoch } = this.#conductor
+    const isNew = epoch !== this.#confirmed?.epoch
+    this.#confirmed = { epoch, sentMs }
+    if (!isNew || sink === undefined || this.#isReleased) return
+
+    const isCurrent = (): boolean => this.#conductor.epoch === epoch
+    void this.#publisher?.stop()
+    this.#publisher = new Publisher({
+      ...this.#options,
+      sink,
+      epoch: () => (isCurrent() && drill?.isOn !== true ? epoch : undefined),
+      isConfirmed: () => isCurrent() && clock.monotonicMs() - (this.#confirmed?.sentMs ?? 0) < confirmedForMs,
+    })
+    this.#publisher.start()
   }
 }

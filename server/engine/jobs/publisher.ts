@@ -5,6 +5,9 @@
  * recipient has a queue (a "line"), whose messages are handed over one at a time in outbox order. Message ids
  * are derived from the timeline, position and recipient, so that duplicates after a crash can be detected. At
  * most `windowMax` messages are in flight, not counting those of recipients that are behind.
+ *
+ * Invariant: an entry is published only after the previous one about the same auction. If another server owns
+ * that one, the entry is held back until that server has acknowledged it.
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
  */
 
@@ -49,9 +52,10 @@ export interface NotificationSink {
   readonly webhooksOnly?: boolean
   /**
    * Resolves when none of the messages can be lost any more. If it rejects, they are published again. Many
-   * calls may be in flight, but never two for one recipient.
+   * calls may be in flight, but never two for one recipient. A sink that retries by itself asks `isOwned`
+   * before each attempt, and rejects if another server may be publishing the messages by now.
    */
-  publish(messages: readonly Message[]): Promise<void>
+  publish(messages: readonly Message[], isOwned: () => boolean): Promise<void>
 }
 
 type Message = NotificationMessage | MailMessage
@@ -76,6 +80,8 @@ export interface PublisherContext extends OutboxContext {
   readonly metrics: Pick<ServerMetrics, 'notifications' | 'notificationFailures' | 'notificationsDropped'>
   readonly sink: NotificationSink
   readonly windowMax: number
+  /** Whether the cluster has confirmed the epoch lately. Default: always. */
+  readonly isConfirmed?: () => boolean
   /** The deployment's public URL, for the schema links in notifications. */
   readonly publicUrl?: string
 }
@@ -94,6 +100,9 @@ const gatherMs = 20
  * the others.
  */
 const readAheadFactor = 10
+
+/** The delays before held entries are read again. The other server usually needs only one acknowledgement. */
+const heldRetryLimits = { baseMs: 100, maxMs: 2_000 }
 
 /** A recipient whose first message has been in progress for this long is behind. */
 export const behindAfterMs = 2_000
@@ -196,6 +205,10 @@ export class Publisher {
   readonly #stopping = new AbortController()
   #readPosition = 0
   #hasGained = false
+  readonly #heldBackoff: Backoff
+  /** Set while a timer waits to read held entries again. */
+  #cancelReread: CancelTimer | undefined
+  #rereadAtMs = 0
   /**
    * Messages in flight: `#underWay` counts against the window, and `#behind` counts those of recipients that
    * are behind.
@@ -211,6 +224,7 @@ export class Publisher {
   constructor(context: PublisherContext) {
     this.#context = context
     this.#pace = new BidPace(context.clock)
+    this.#heldBackoff = new Backoff(heldRetryLimits, context.random)
     this.#entries = new PublishedEntries(context, () => this.wake())
   }
 
@@ -236,6 +250,7 @@ export class Publisher {
   /** Stops reading and handing over. Unacknowledged entries are published again after the next start. */
   async stop(): Promise<void> {
     this.#stopping.abort()
+    this.#cancelReread?.()
     for (const line of this.#lines.values()) line.cancel()
     this.#pace.wakeAll()
     this.wake()
@@ -286,12 +301,12 @@ export class Publisher {
       after: this.#readPosition,
       limit: outboxPageMax,
     })
-    const fresh = page.filter(({ position }) => !entries.has(position))
-    const facts = new OutboxFacts(cluster, fresh)
-    this.#context.mail?.prefetch(fresh, facts)
+    const fresh = this.#selectReady(page)
+    const facts = new OutboxFacts(cluster, [...fresh])
+    this.#context.mail?.prefetch([...fresh], facts)
     for (const entry of page) {
       const { position } = entry
-      if (!entries.has(position)) {
+      if (fresh.has(entry)) {
         const publication = entries.publish(position)
         try {
           const { kind } = entry
@@ -310,6 +325,33 @@ export class Publisher {
       this.#readPosition = position
     }
     return page.length === outboxPageMax
+  }
+
+  /** Returns the page's new entries, except those that follow an entry which this publisher has not taken. */
+  #selectReady(page: readonly OutboxEntry[]): ReadonlySet<OutboxEntry> {
+    const ready = new Map<number, OutboxEntry>()
+    const isTaken = (position: number): boolean => ready.has(position) || this.#entries.has(position)
+
+    for (const entry of page) {
+      const { follows, position } = entry
+      if (isTaken(position)) continue
+      if (follows === undefined || isTaken(follows)) ready.set(position, entry)
+      else this.#rereadLater()
+    }
+    return new Set(ready.values())
+  }
+
+  /** The feed does not report another server's acknowledgements, so held entries are polled. */
+  #rereadLater(): void {
+    if (this.#cancelReread !== undefined || this.#isStopped) return
+
+    const { clock } = this.#context
+    if (clock.monotonicMs() - this.#rereadAtMs > heldRetryLimits.maxMs) this.#heldBackoff.reset()
+    this.#cancelReread = clock.setTimer(this.#heldBackoff.nextMs(), () => {
+      this.#cancelReread = undefined
+      this.#rereadAtMs = clock.monotonicMs()
+      this.gained()
+    })
   }
 
   async #expand(published: Published<NotificationKind>, facts: OutboxFacts): Promise<void> {
@@ -506,7 +548,7 @@ export class Publisher {
     const backoff = new Backoff(retryLimits, this.#context.random)
     for (let isFirst = true; !this.#isStopped; isFirst = false) {
       try {
-        await sink.publish([message])
+        await sink.publish([message], this.#isOwned)
         metrics.notifications.add(1)
         return true
       } catch (error) {
@@ -611,6 +653,8 @@ export class Publisher {
       this.#onWoken = resolve
     })
   }
+
+  readonly #isOwned = (): boolean => !this.#isStopped && (this.#context.isConfirmed?.() ?? true)
 
   get #isStopped(): boolean {
     return this.#stopping.signal.aborted

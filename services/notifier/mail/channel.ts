@@ -14,6 +14,7 @@ import type { MailMessage, MailNotice } from '../../../protocol/mail.ts'
 import { billingMailKinds, isAlwaysSent, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
+import type { Passage } from '../gate.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'
 import { findNews, type News } from './news.ts'
 import type { MailHistory, MailSource, Organisation, Reader } from './source.ts'
@@ -53,6 +54,8 @@ const unconfirmed = fail('gone', 'The e-mail address is not confirmed. Confirm i
 const donor: Reader = { name: '', email: '', emailStatus: 'vouched', mailOptOut: false }
 const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
 
+type Signals = Pick<Passage, 'stop' | 'recall'>
+
 interface Written {
   readonly mail: Mail
   /** The previous message to this reader was refused. */
@@ -85,7 +88,7 @@ export class MailChannel {
   }
 
   /** `body` is the queued event. If `mayWait` is false, a pause or a used-up quota fails the attempt. Never rejects. */
-  async send(body: string, stop: AbortSignal, mayWait = true): Promise<PostResult> {
+  async send(body: string, signals: Signals, mayWait = true): Promise<PostResult> {
     const { logger, mailer } = this.#parts
     const source = this.#parts.source()
     if (mailer === undefined) return fail('network', 'MARTILLO_SMTP_URL is not set on the notifier.')
@@ -102,7 +105,7 @@ export class MailChannel {
         return { ok: false, failure: 'held', detail, retryAfterMs: putBackMs }
       }
       this.#putBack.delete(id)
-      const result = await this.#attempt(mailer, priority, source, { id, data }, stop)
+      const result = await this.#attempt(mailer, priority, source, { id, data }, signals)
       if (!result.ok && (result.failure === 'status' || result.failure === 'network'))
         this.#noteRetry({ id, kind: data.kind, recipient: data.recipient, reason: result.detail })
       return result
@@ -119,12 +122,14 @@ export class MailChannel {
     priority: 'billing' | 'notice',
     source: MailSource,
     { id, data: notice }: Pick<MailMessage['event'], 'id' | 'data'>,
-    stop: AbortSignal,
+    { recall, stop }: Signals,
   ): Promise<PostResult> {
     const { clock } = this.#parts
     let written = obsolete as Written | PostResult
     let startedMs = clock.monotonicMs()
+    let hasTurn = false
     const write = async (): Promise<Mail | undefined> => {
+      hasTurn = true
       startedMs = clock.monotonicMs()
       written = await this.#write(source, id, notice)
       return 'mail' in written ? written.mail : undefined
@@ -134,10 +139,12 @@ export class MailChannel {
       tookMs: Math.round(clock.monotonicMs() - startedMs),
     })
     try {
-      await mailer.sendInTurn(priority, write, stop)
+      await mailer.sendInTurn(priority, write, stop, recall)
     } catch (error) {
       if (!(error instanceof MailError)) throw error
       if (stop.aborted || mailer.queue.isStopped) return fail('stopped', 'the notifier is stopping')
+      if (!hasTurn && recall?.aborted === true)
+        return fail('held', 'The message went back to the queue to wait.')
       const { message: detail, problem, retryable, status } = error
       if (problem !== undefined) return timed(fail('held', detail))
       if (!retryable) await source.noteBounce?.(notice.recipient, true).catch(() => undefined)
