@@ -76,6 +76,11 @@ export class GroupDuties {
     this.#conductor.dueAt(atMs)
   }
 
+  /** Call when a client has connected. */
+  reportClients(): void {
+    this.#conductor.reportClients()
+  }
+
   /** Stops publishing, then gives up ownership. */
   async release(): Promise<void> {
     this.#isReleased = true
