@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { AuctionId, ServerId } from '../../../protocol/ids.ts'
 import { ann, house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()
@@ -85,4 +86,25 @@ test('LIVE1 terms that do not fit are refused with their cause', async () => {
     coverPicture: { coverPicture: { url: 'data:text/html,x' } },
   }))
     expect((await post('/sales', seller, { title: 'Clocks', ...terms })).body['detail']).toContain(field)
+})
+
+test('FAIR9 while online bidders are reconnecting, a hammer that asks for it is refused, and a plain one sells', async () => {
+  const { auctionId, clerk, lot, sale } = await newSale({ mode: 'live' })
+  await post(`${lot}/open`, clerk)
+  await post(`${lot}/floor-bid`, clerk, { amount: 100_000, paddle: 214 })
+
+  const groupId = house.cluster.groupOf(auctionId as AuctionId)
+  const serverId = 'another' as ServerId
+  const { epoch } = Object(await house.cluster.propose(groupId, { type: 'enlist_server', serverId }))
+  await house.cluster.propose(groupId, { type: 'conduct', serverId, epoch, hasClients: true })
+  const restarted = Object(await house.cluster.propose(groupId, { type: 'enlist_server', serverId }))
+  await house.cluster.propose(groupId, { type: 'release_server', serverId, epoch: restarted.epoch })
+
+  for (const act of ['hammer', 'pass'])
+    expect(await post(`${lot}/${act}`, clerk, { unlessReconnecting: true })).toMatchObject({
+      status: 409,
+      body: { code: 'bidders_reconnecting' },
+    })
+  expect((await get(`${sale}/lots`)).body['lots']).toMatchObject([{ status: 'open' }])
+  expect((await post(`${lot}/hammer`, clerk)).body).toMatchObject({ status: 'sold' })
 })
