@@ -5,7 +5,7 @@
  * docs/internals/sim.md, "What is checked".
  */
 export type RuleName =
-  // The first ten are explained in docs/internals/design.md, "What must never happen".
+  // The first twelve are explained in docs/internals/design.md, "What must never happen".
   | 'acknowledged bids survive'
   | 'one order'
   | 'price is monotone'
