@@ -163,10 +163,21 @@ describe.runIf(here)('with two servers', () => {
 
   test('CLIENT21 while all servers are cut off, no view claims the lead', async () => {
     const token = await issueToken(operator, 'eve')
-    const { id } = await createLot('A rug', hourMs)
+    const sale = await operator.createSale({ title: 'Rugs', closesAt: Date.now() + hourMs })
+    const { id } = await operator.createLot(sale.id, {
+      lot: '1',
+      title: 'A rug',
+      tags: [],
+      openingBid: 1_000,
+    })
+    await houseHttp(hers.url, token).enterSale(sale.id)
     await houseHttp(hers.url, token).placeBid({ auctionId: id, amount: 2_000 })
     const pages = new Map<string, Page>()
-    for (const [name, hash] of Object.entries({ lot: `#/auction/${id}`, cards: '#/', bids: '#/bids' })) {
+    for (const [name, hash] of Object.entries({
+      lot: `#/auction/${id}`,
+      cards: `#/sale/${sale.id}`,
+      bids: '#/bids',
+    })) {
       const page = await signIn(hers.url, token)
       await goTo(page, hash)
       await waitForText(page, 'You are in the lead')
@@ -207,13 +218,13 @@ describe.runIf(here)('with two servers', () => {
 
     await hers.kill()
     await waitForText(desk, 'online bidders are reconnecting')
-    await findButton(desk, /^Sold/).click()
+    await findButton(desk, /^Sell to/).click()
     await waitForText(desk, 'The lot has not ended.')
     await keepScreenshot(desk, 'failing-4-desk')
     await pressBid(page)
     await waitForText(page, 'You are in the lead')
 
-    await findButton(desk, /^Sold.*110/).click()
+    await findButton(desk, /^Sell to.*110/).click()
     await waitForText(page, 'You won')
     await keepScreenshot(page, 'failing-4-won')
   })
@@ -235,18 +246,18 @@ describe.runIf(here)('with one server', () => {
   test('CLIENT49 it restarts during a staggered close: she can still bid, and the lots keep their distance', async () => {
     const token = await issueToken(operator, 'ada')
     const page = await signIn(house.url, token)
-    const sale = await operator.createSale({ title: 'A gala' })
-    await houseHttp(house.url, token).enterSale(sale.id)
     const closesAt = Date.now() + 20_000
+    const sale = await operator.createSale({ title: 'A gala', closesAt, closesEveryMs: 5_000 })
+    await houseHttp(house.url, token).enterSale(sale.id)
     const ids: AuctionId[] = []
-    for (const lot of [1, 2, 3]) {
-      const terms = {
+    for (const lot of ['1', '2', '3']) {
+      const { id } = await operator.createLot(sale.id, {
+        lot,
         title: `Basket ${lot}`,
         tags: [],
         openingBid: 1_000,
-        closesAt: closesAt + (lot - 1) * 5_000,
-      }
-      ids.push((await operator.createLot(sale.id, { lot: String(lot), ...terms })).id)
+      })
+      ids.push(id)
     }
     await goTo(page, `#/auction/${ids[0]}`)
     await typeBid(page, '20')

@@ -114,13 +114,16 @@ export class SentBids {
   }
 
   async #lookUp(bid: SentBid): Promise<void> {
+    const { http, session } = this.#app
     if (this.#isLatest(bid)) this.#show(bid)
     while (this.#isLatest(bid)) {
       const isLate = Date.now() - bid.atMs > inTransitMs
       const mayBeStale = watchForStaleReads()
       try {
-        if (isPlaced(bid, await this.#app.http.auction(bid.auctionId)))
-          this.#settle(bid, { status: 'accepted' })
+        const auction = await http.auction(bid.auctionId)
+        // The site is back, so the session need not wait for the end of its backoff.
+        if (session.state.name === 'reconnecting') session.networkChanged(true)
+        if (isPlaced(bid, auction)) this.#settle(bid, { status: 'accepted' })
         else if (isLate && !mayBeStale()) this.#settle(bid, { status: 'not_placed' })
       } catch (error) {
         const reason = sentenceFor(error)

@@ -208,7 +208,7 @@ class Watch:
 
     def resumed(self, frame: Frame) -> None:
         self.is_asking = self._is_snapshot_due = False
-        self._due_seq = frame.get("youSeq", frame["seq"])
+        self._due_seq = int(frame["youSeq"] if "youSeq" in frame else frame["seq"])
         self._judge()
 
     def subscribed(self, frame: Frame) -> None:
