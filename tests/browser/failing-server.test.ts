@@ -108,7 +108,7 @@ describe.runIf(here)('with two servers', () => {
     await link?.close()
   })
 
-  const createLot = (title: string, durationMs: number, item?: object) =>
+  const createLot = (title: string, durationMs: number, item?: { images: { url: string }[] }) =>
     operator.createAuction({ title, tags: [], openingBid: 1_000, durationMs, ...(item && { item }) })
 
   test('CLIENT47 her server freezes as she bids: the bid counts, her rival answers, and her page moves on', async () => {
