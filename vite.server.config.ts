@@ -39,7 +39,11 @@ export default defineConfig({
     license: { fileName: 'packages.json' },
     sourcemap: true,
     rolldownOptions: {
-      input: { main: 'cmd/main.ts', 'pdf-worker': 'lib/pdf/worker.ts' },
+      input: {
+        main: 'cmd/main.ts',
+        'pdf-worker': 'lib/pdf/worker.ts',
+        'member-replica': 'cmd/members/replica-main.ts',
+      },
       output: {
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',

@@ -5,6 +5,8 @@
  * reverse. So no client is served before the state is loaded, and the state closes after everything that uses
  * it. A failed start leaves nothing running or locked.
  *
+ * With a member address, the state is a link to the replicas of all members instead (members/start-member.ts).
+ *
  * Source: ARCHITECTURE.md, "Processes".
  */
 
@@ -41,6 +43,13 @@ import { backupSection, describeDeployment } from './backup/settings.ts'
 import { UpgradeBackup } from './backup/upgrade-backup.ts'
 import { certificateService } from './domain/certificate-keeper.ts'
 import { domainSection } from './domain/settings.ts'
+import { administerMembers } from './members/admin.ts'
+import { prepareAlone } from './members/prepare.ts'
+import type { RunningMember } from './members/running-member.ts'
+import { memberSection } from './members/settings.ts'
+import { shareOfficeSettings } from './members/shared-office.ts'
+import { reportToMonitors, servingService, startMember } from './members/start-member.ts'
+import { takeOverService } from './members/take-over.ts'
 import { OfficeSettings, setupSection } from './setup/office-settings.ts'
 import { readSavedSettings } from './setup/saved-settings.ts'
 import { startOrders } from './wiring/after-sale.ts'
@@ -54,7 +63,14 @@ import { readVersion } from './wiring/installation.ts'
 import type { Providers } from './wiring/order-providers.ts'
 import { rareEvents } from './wiring/rare-events.ts'
 import { defineRole, type RoleOptions } from './wiring/role.ts'
-import { acceptClockSetting, deadlines, ledgerSetting, roleSection, webDir } from './wiring/settings.ts'
+import {
+  acceptClockSetting,
+  deadlines,
+  ledgerSetting,
+  loadDeadlineMs,
+  roleSection,
+  webDir,
+} from './wiring/settings.ts'
 import { logSpans, tracesSection, tracesService } from './wiring/traces.ts'
 
 const processSection = configSection('process', {
@@ -63,6 +79,7 @@ const processSection = configSection('process', {
     doc: 'Minimum log level. Default: warn for `martillo start`',
   },
   healthToken: roleSection.settings.healthToken,
+  timeoutScale: roleSection.settings.timeoutScale,
 })
 
 const stateSection = configSection('state', {
@@ -82,6 +99,7 @@ const sections = {
   process: processSection,
   server: serverSection,
   state: stateSection,
+  member: memberSection,
   notifier: notifierConfig,
   afterSale: afterSaleSection,
   backup: backupSection,
@@ -97,11 +115,12 @@ export const allInOne = defineRole({
   async start(options) {
     const { clock, logger, config } = options
     const { started, stop } = await startServices({ clock, logger }, (start) => startHouse(start, options))
-    const { drill, providers, server } = started
+    const { drill, member, providers, server } = started
     return {
       facts: {
         url: server.url,
         dataDir: config.server.dataDir,
+        ...(member && { member: member.name }),
         ...(providers && { providers }),
         ...(drill && { drill }),
       },
@@ -111,29 +130,42 @@ export const allInOne = defineRole({
   greeting: formatBanner,
 })
 
-/** Loading a state of millions of auctions takes minutes; the other starts are bounded by their own retries. */
-const loadDeadlineMs = 60 * 60_000
+type Options = RoleOptions<LoadedConfig<typeof sections>>
+
+/** The replicated state, in this process or behind a member's link. */
+interface State {
+  readonly cluster: Cluster & { readonly clusterId: string }
+  /** Absent for a member, whose replica runs in another process. */
+  readonly backupSource?: BackupSource
+  readonly member?: RunningMember
+}
 
 async function startHouse(
   start: StartService,
-  options: RoleOptions<LoadedConfig<typeof sections>>,
+  options: Options,
 ): Promise<{
   readonly server: RunningServer
+  readonly member: RunningMember | undefined
   readonly providers: Providers | undefined
   readonly drill: DrillReason | undefined
 }> {
   const { config, clock, logger, metrics } = options
-  const { dataDir, drainGraceMs } = config.server
+  const { dataDir } = config.server
   const hadBuyers = existsSync(join(dataDir, 'state'))
   const traces = await start(tracesService(config.traces, 'house', options))
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
+
   // Before the state, so that the wait for a certificate counts as an outage.
   const certificate = await start(certificateService(options))
-  const cluster = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
-  const office = new OfficeSettings(config, await readSavedSettings(dataDir), options)
-  const backups = await startBackups(start, options, cluster, office)
+  const state = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
+  const { cluster, member } = state
+
+  const store = member && shareOfficeSettings(member)
+  const office = new OfficeSettings(config, await readSavedSettings(dataDir), options, store)
+  const backups = await startBackups(start, options, state, office)
   const { drill } = backups
+
   const pictures = config.server.pictures ?? join(dataDir, 'pictures')
   const places = { config: { ...config.server, pictures }, webDir }
   const notifier = await startNotifications(start, options, office, {
@@ -142,38 +174,23 @@ async function startHouse(
     buyers: () => buyersIn(cluster, places),
     traces: tracesOf('notifier'),
   })
+
   let orders: { readonly desk: OrderDesk; readonly providers: Providers } | undefined
-  const server = await start({
-    name: 'server',
-    startDeadlineMs: deadlines.startDeadlineMs,
-    stopDeadlineMs: deadlines.stopDeadlineMs + drainGraceMs,
-    start: () =>
-      startServer({
-        config: { ...places.config, ...office.mail, ...office.cards },
-        cluster,
-        clock,
-        random: Math.random,
-        logger: logger.child({ role: 'server' }),
-        metrics,
-        sink: notifier.sink,
-        mailer: notifier.mailer,
-        sitePoster: createSitePoster(config.notifier, clock, notifier.webhookSecretOf),
-        webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
-        notifications: { ...connectNotifications(notifier, options), drill },
-        webDir,
-        setup: office,
-        readRenewalProblem: () => certificate?.problem,
-        ...backups.forServer,
-        traces: tracesOf('server'),
-        searchLogs: houseLogs(options.logs, () => config.process.healthToken),
-        ...(config.afterSale.afterSale && { orderDesk: () => orders?.desk }),
-      }),
-    async stop(server) {
-      await server.drain()
-      await server.close()
-    },
+  const server = await startServing(start, options, state, {
+    config: { ...places.config, ...office.mail, ...office.cards },
+    sink: notifier.sink,
+    mailer: notifier.mailer,
+    sitePoster: createSitePoster(config.notifier, clock, notifier.webhookSecretOf),
+    webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
+    notifications: { ...connectNotifications(notifier, options), drill },
+    setup: office,
+    readRenewalProblem: () => certificate?.problem,
+    ...backups.forServer,
+    traces: tracesOf('server'),
+    ...(config.afterSale.afterSale && { orderDesk: () => orders?.desk }),
   })
   await warnOfFeaturesOff(cluster, logger)
+
   // Orders may share their databases and brokers with the original, so in drill mode they do not run at all.
   await startUnlessDrill(start, drill, options, async (start) => {
     if (config.afterSale.afterSale) stopWhenReplaced(drill, options.onFatal)
@@ -181,6 +198,7 @@ async function startHouse(
       orders = await startOrders(start, {
         config: { ...config.afterSale, stripeKey: office.cards.stripeKey },
         dataDir,
+        isShared: member !== undefined,
         followed,
         cluster,
         clock,
@@ -190,7 +208,48 @@ async function startHouse(
     await backups.startShipping(start)
   })
   await start(officeService(office, server, notifier, backups.followOffice))
-  return { server, providers: orders?.providers, drill: drill.reason }
+
+  if (member !== undefined) await start(servingService(member, server.url))
+  return { server, member, providers: orders?.providers, drill: drill.reason }
+}
+
+/** Starts the server. A member's reports to the monitors; a single one takes over the work of any earlier servers. */
+async function startServing(
+  start: StartService,
+  { clock, config, logger, logs, metrics }: Options,
+  { cluster, member }: State,
+  parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'>,
+): Promise<RunningServer> {
+  const serverId = member?.name ?? config.server.serverId
+  const { server } = await start({
+    name: 'server',
+    startDeadlineMs: deadlines.startDeadlineMs,
+    stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
+    async start() {
+      const server = await startServer({
+        ...parts,
+        config: { ...parts.config, serverId },
+        cluster,
+        clock,
+        random: Math.random,
+        logger: logger.child({ role: 'server' }),
+        metrics: member?.addReplicaMetrics(metrics) ?? metrics,
+        members: member && administerMembers(member, config.backup.backupDownloads),
+        webDir,
+        searchLogs: houseLogs(logs, () => config.process.healthToken),
+      })
+      return { server, heartbeats: member && reportToMonitors(member, server) }
+    },
+    async stop({ heartbeats, server }) {
+      heartbeats?.leave()
+      await server.drain()
+      await server.close()
+      heartbeats?.close()
+    },
+  })
+
+  if (member === undefined) await start(takeOverService({ cluster, serverId, clock, logger }))
+  return server
 }
 
 function startNotifications(
@@ -260,10 +319,9 @@ function connectNotifications(
 async function startBackups(
   start: StartService,
   { clock, config, logger, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
-  cluster: Cluster & { readonly backupSource: BackupSource },
+  { backupSource: source, cluster, member }: State,
   office: OfficeSettings,
 ) {
-  const source = cluster.backupSource
   const deployment = describeDeployment(config, join(config.server.dataDir, 'pictures'))
   const shared = {
     config: office.backup,
@@ -278,8 +336,8 @@ async function startBackups(
       return office.backup
     },
     dataDir: deployment.dataDir,
-    clusterId: source.clusterId,
-    isOnlyNode: true,
+    clusterId: cluster.clusterId,
+    isOnlyNode: member === undefined,
   })
   const { drill } = folder
   await start({ ...deadlines, name: 'drill', start: async () => undefined, stop: async () => folder.stop() })
@@ -289,7 +347,9 @@ async function startBackups(
   const archives = {
     clock,
     deployment,
-    openState: () => openLocalState(source),
+    openState: () =>
+      member?.callReplica(member.name, 'snapshot', new Uint8Array()) ??
+      openLocalState(source as BackupSource),
     get config() {
       return office.backup
     },
@@ -327,24 +387,31 @@ async function startBackups(
   }
 }
 
-function startState(
+async function startState(
   start: StartService,
-  options: RoleOptions<LoadedConfig<typeof sections>>,
+  options: Options,
   onTraces: ReturnType<typeof logSpans>,
-) {
+): Promise<State> {
   const { config, clock, logger, onProgress, onFatal } = options
+  const address = config.member.memberAddress
+  if (address !== undefined) {
+    const member = await startMember(start, options, { address, onTraces })
+    return { cluster: member.cluster, member }
+  }
+
   const { dataDir } = config.server
   const { groupCount, acceptClock } = config.state
   const onRare = rareEvents(options)
-  return start({
+  const cluster = await start({
     ...deadlines,
     name: 'state',
     startDeadlineMs: loadDeadlineMs,
-    start: () =>
-      openSingleNode({
+    start: async () =>
+      await openSingleNode({
         dataDir,
         clock,
         groupCount,
+        lastNodeId: await prepareAlone(options),
         settings: { acceptClock, opensLedger: config.state.ledger },
         onRare,
         onTraces,
@@ -355,4 +422,5 @@ function startState(
       }),
     stop: (cluster) => cluster.close(),
   })
+  return { cluster, backupSource: cluster.backupSource }
 }

@@ -32,6 +32,8 @@ import {
   warnIfOpen,
 } from './wiring/settings.ts'
 
+export const monitorLeaseMsDefault = 1_200
+
 const monitorSection = configSection('monitor', {
   host: { is: text().default('127.0.0.1'), doc: 'Address to listen on for server heartbeats' },
   port: {
@@ -44,7 +46,7 @@ const monitorSection = configSection('monitor', {
     doc: 'A connected server that sends nothing for this long is considered dead',
   },
   monitorLeaseMs: {
-    is: integer(300, 60_000).default(1_200),
+    is: integer(300, 60_000).default(monitorLeaseMsDefault),
     doc: 'A standby monitor takes over after the active monitor has been silent for this long',
   },
 })

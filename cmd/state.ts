@@ -133,7 +133,7 @@ function membersOf(checked: readonly string[]): [nodeId: number, address: Addres
 }
 
 /** Faults of one node's data that the other nodes can repair. */
-const curable: ReadonlySet<string> = new Set([
+export const curable: ReadonlySet<string> = new Set([
   'corrupt',
   'state_differs',
   'data_lost',

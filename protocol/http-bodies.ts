@@ -50,6 +50,7 @@ import { readJson } from './json.ts'
 import * as limits from './limits.ts'
 import { liveBodies } from './live-sales.ts'
 import { mailBodies } from './mail.ts'
+import { memberBodies } from './members.ts'
 import { notificationKind, notificationKinds } from './notifications.ts'
 import { organisationChanges } from './organisation.ts'
 import { platformBodies } from './platform-results.ts'
@@ -301,6 +302,7 @@ export const httpBodies = {
   ...identityBodies,
   ...mailBodies,
   ...setupBodies,
+  ...memberBodies,
   ...marketBodies,
   /** POST /orders */
   placeOrder: z.object(orderRequests.place_order),

@@ -6,9 +6,10 @@
  * Source: ARCHITECTURE.md, "Processes".
  */
 
-export { changeSecret, SecretFileError, secretFile } from './engine/auth/secrets.ts'
+export { changeSecret, keepSecret, readSecrets, SecretFileError, secretFile } from './engine/auth/secrets.ts'
 export { isStorageLocation, type ServerConfig, serverSection } from './engine/config.ts'
 export type { OpenBackup } from './engine/deployment/backup-routes.ts'
+export { type MemberAdmin, MemberRefusal } from './engine/deployment/member-routes.ts'
 export type { NotificationSink } from './engine/jobs/publisher.ts'
 export type { ServerLoad } from './engine/server-options.ts'
 export { chooseCarrier } from './engine/transport/open-edge.ts'

@@ -12,6 +12,7 @@ export { findMonitorName, notifierPrincipal, readClusterView } from './cluster-v
 export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from './link/client/remote.ts'
 export type { CountLink } from './link/client/retry-queue.ts'
 export { heirsMax, type RecordedFailover } from './link/survey-wire.ts'
+export { sharedRecordLengthMax } from './machine/engine/house/shared-record.ts'
 export type * from './machine/index.ts'
 export {
   addShares,
@@ -70,10 +71,15 @@ export { checkBackup, type Restored, type RestoreOptions, restoreBackup } from '
 export { areHeartbeats, type BackupSource } from './node/backup-source.ts'
 export { type CheckedLedger, checkFolder } from './node/check-ledger.ts'
 export { type DroppedEntry, dropEntry } from './node/drop-entry.ts'
-export { readFolderIdentity } from './node/folder-identity.ts'
+export { readFolderIdentity, readFolderMembers } from './node/folder-identity.ts'
 export type { HostLoad, NodeRareEvent, StartProgress } from './node/host.ts'
 export { decodeLogBatches, encodeLogBatches, endInCut, type LogBatch, listStamps } from './node/log-batch.ts'
-export { type MembersByGroup, MembershipClient, type NewMember } from './node/membership-client.ts'
+export {
+  type MembersByGroup,
+  MembershipClient,
+  MembershipError,
+  type NewMember,
+} from './node/membership-client.ts'
 export {
   clusterIdOf,
   type NodeGroupStatus,

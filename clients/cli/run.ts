@@ -27,6 +27,7 @@ import { registerLedgerVerbs } from './ledger.ts'
 import { registerListenVerb } from './listen.ts'
 import { registerLogsVerb } from './logs.ts'
 import { registerMarketVerbs } from './market.ts'
+import { registerMemberVerbs } from './member.ts'
 import { registerHouseVerbs } from './operator.ts'
 import { registerOrderVerbs } from './order.ts'
 import { registerPeopleVerbs } from './people.ts'
@@ -62,6 +63,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerAfterSaleVerbs(program, io)
   registerLedgerVerbs(program, io)
   registerHouseVerbs(program, io)
+  registerMemberVerbs(program, io)
   registerReportVerbs(program, io)
   registerLogsVerb(program, io)
   registerRehearseVerb(program, io)

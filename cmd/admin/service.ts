@@ -17,11 +17,16 @@ import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes, run } from '../../clients/cli/index.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { domainSection, planDomain } from '../domain/settings.ts'
+import { formatInvitation, parseInvitation } from '../members/invitation.ts'
+import { memberSection } from '../members/settings.ts'
 import { downloadDir, packageDir, readVersion } from '../wiring/installation.ts'
 import { print, type Shell } from './shell.ts'
 
 export interface ServiceOptions {
   readonly domain?: string
+  readonly memberAddress?: string
+  readonly join?: string
+  readonly findMembers?: string
   readonly root?: string
   readonly json?: true
 }
@@ -66,18 +71,24 @@ const readIfThere = (path: string): string | undefined =>
   existsSync(path) ? readFileSync(path, 'utf8') : undefined
 
 export async function installService(options: ServiceOptions, shell: Shell): Promise<void> {
-  const { domain, root } = options
+  const { domain, findMembers, join: invitation, memberAddress, root } = options
   const place = (path: string): string => join(resolve(root ?? '/'), path)
   loadConfig({ domainSection }, { env: {}, overrides: { domain } })
   if (root === undefined) checkMachine()
   if (readIfThere(place(paths.unit))?.startsWith(mark) === false)
     throw refuse(`${place(paths.unit)} was written by hand: keep using it, or move it away first`)
   let settings = readIfThere(place(paths.settings)) ?? '# `martillo check-config` lists all settings.\n'
-  if (domain !== undefined)
-    settings = `${settings.replace(/^MARTILLO_DOMAIN=.*\n?/gm, '').trimEnd()}\nMARTILLO_DOMAIN=${domain}\n`
+  settings = setVariables(settings, {
+    MARTILLO_DOMAIN: domain,
+    MARTILLO_MEMBER_ADDRESS: memberAddress,
+    MARTILLO_INVITATION: invitation && formatInvitation(parseInvitation(invitation)),
+    MARTILLO_FIND_MEMBERS: findMembers?.replace(/\s/g, ''),
+  })
   const env = Object.fromEntries(
     [...settings.matchAll(/^(\w+)=["']?([^"'\r\n]*)/gm)].map((found) => found.slice(1)),
   )
+  const member = { memberAddress: env['MARTILLO_MEMBER_ADDRESS'] || undefined, invitation, findMembers }
+  loadConfig({ memberSection }, { env: {}, overrides: member })
   const url = planDomain({}, env)?.['publicUrl'] ?? `http://127.0.0.1:${env['MARTILLO_PORT'] || 8080}`
 
   // The service's user must be able to read the program, whatever root's own mask is.
@@ -100,6 +111,15 @@ export async function installService(options: ServiceOptions, shell: Shell): Pro
   })
   if (root === undefined)
     await startService(url, resolve(home, env['MARTILLO_DATA_DIR'] || 'data'), options, shell)
+}
+
+/** Replaces the lines of those variables that have a value. */
+function setVariables(settings: string, values: Readonly<Record<string, string | undefined>>): string {
+  let text = settings
+  for (const [name, value] of Object.entries(values))
+    if (value !== undefined)
+      text = `${text.replace(new RegExp(`^${name}=.*\\n?`, 'gm'), '').trimEnd()}\n${name}=${value}\n`
+  return text
 }
 
 function checkMachine(): void {

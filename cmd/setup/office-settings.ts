@@ -3,8 +3,10 @@
  *
  *   try them ──► write the file ──► use them
  *
- * Changes run one at a time, and a failure in the first two steps leaves everything as it was.
+ * Changes run one at a time, and a failure in the first two steps leaves everything as it was. A member writes
+ * the shared store instead, and every member then copies the change to its file and uses it.
  */
+import { isDeepStrictEqual } from 'node:util'
 import pLimit from 'p-limit'
 import { configSection, flag } from '../../lib/runtime/config.ts'
 import { judgeReach } from '../../lib/runtime/reach.ts'
@@ -14,7 +16,13 @@ import type { SetupPart } from '../../protocol/setup.ts'
 import { type OfficeSetup, type ServerConfig, SetupRefusal } from '../../server/index.ts'
 import { describeError } from '../backup/backup-error.ts'
 import type { BackupConfig } from '../backup/settings.ts'
-import { mergeBackup, mergeMail, type SavedSettings, writeSavedSettings } from './saved-settings.ts'
+import {
+  mergeBackup,
+  mergeMail,
+  type SavedSettings,
+  type SettingsStore,
+  writeSavedSettings,
+} from './saved-settings.ts'
 import { type TrialParts, tryBackup, tryMail, tryStripe } from './trials.ts'
 
 export const setupSection = configSection('setup', {
@@ -45,10 +53,22 @@ export class OfficeSettings implements OfficeSetup {
   readonly #keyAtStart: string | undefined
   #saved: SavedSettings
   #appliers: Appliers | undefined
+  readonly #store: SettingsStore | undefined
+  /** Separate from `#inTurn`, so that two members that change settings together do not wait for each other. */
+  readonly #taking = pLimit(1)
+  #inFile: SavedSettings
+  #endFollowing: (() => void) | undefined
 
-  constructor(given: Given, saved: SavedSettings, { clock, logger }: Pick<TrialParts, 'clock' | 'logger'>) {
+  constructor(
+    given: Given,
+    saved: SavedSettings,
+    { clock, logger }: Pick<TrialParts, 'clock' | 'logger'>,
+    store?: SettingsStore,
+  ) {
     this.#given = given
-    this.#saved = saved
+    this.#store = store
+    this.#inFile = saved
+    this.#saved = store?.read() ?? saved
     this.#parts = { clock, logger, dataFolder: given.server.dataDir }
     this.#keyAtStart = this.cards.stripeKey
   }
@@ -70,12 +90,19 @@ export class OfficeSettings implements OfficeSetup {
   /** Changes are accepted from `open` until `close`. */
   open(appliers: Appliers): void {
     this.#appliers = appliers
+    this.#endFollowing = this.#store?.follow(() =>
+      this.#takeShared().catch((error: unknown) =>
+        this.#parts.logger.error('shared_settings_failed', { error }),
+      ),
+    )
   }
 
   /** Waits for the change in flight. */
   async close(): Promise<void> {
     this.#appliers = undefined
+    this.#endFollowing?.()
     await this.#inTurn(() => undefined)
+    await this.#taking(() => undefined)
   }
 
   describe(): ReturnType<OfficeSetup['describe']> {
@@ -186,12 +213,35 @@ export class OfficeSettings implements OfficeSetup {
   async #save<Part extends SetupPart>(part: Part, settings: SavedSettings[Part]): Promise<void> {
     const apply = this.#appliers?.[part]
     if (apply === undefined) throw new SetupRefusal('The server is starting or stopping. Try again.')
-    const saved = { ...this.#saved, [part]: settings }
-    await writeSavedSettings(this.#parts.dataFolder, saved).catch((error: unknown) => {
+    const refuse = (error: unknown): never => {
       throw new SetupRefusal(`The settings could not be saved: ${describeError(error)}`)
-    })
+    }
+    if (this.#store !== undefined) {
+      await this.#store.save(part, settings).catch(refuse)
+      return await this.#takeShared()
+    }
+
+    const saved = { ...this.#saved, [part]: settings }
+    await writeSavedSettings(this.#parts.dataFolder, saved).catch(refuse)
     this.#saved = saved
     await apply()
+  }
+
+  /** Uses the parts of the shared settings that have changed, and keeps a copy in the file. */
+  #takeShared(): Promise<void> {
+    return this.#taking(async () => {
+      const shared = this.#store?.read()
+      const appliers = this.#appliers
+      if (shared === undefined || appliers === undefined) return
+
+      const before = this.#saved
+      this.#saved = shared
+      for (const part of ['mail', 'cards', 'backup'] as const)
+        if (!isDeepStrictEqual(before[part], shared[part])) await appliers[part]()
+
+      if (!isDeepStrictEqual(this.#inFile, shared)) await writeSavedSettings(this.#parts.dataFolder, shared)
+      this.#inFile = shared
+    })
   }
 
   async #removeWebhook(cards: SavedSettings['cards']): Promise<void> {

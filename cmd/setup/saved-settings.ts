@@ -14,7 +14,7 @@ import { publishFile, streamOf } from '../backup/streams.ts'
 
 const fileName = 'office-settings.json'
 
-const savedSettings = z.object({
+export const savedSettings = z.object({
   mail: z.object(setupBodies.setUpMail.shape).omit({ dryRun: true, language: true, testTo: true }).optional(),
   cards: z
     .object({ key: z.string(), webhook: z.object({ id: z.string(), secret: z.string() }).optional() })
@@ -22,6 +22,15 @@ const savedSettings = z.object({
   backup: z.object(setupBodies.setUpBackup.shape).omit({ dryRun: true }).optional(),
 })
 export type SavedSettings = z.infer<typeof savedSettings>
+
+/** Settings that several servers share, in place of one server's file. */
+export interface SettingsStore {
+  /** `undefined` until the shared settings have been read. */
+  read(): SavedSettings | undefined
+  save<Part extends keyof SavedSettings>(part: Part, settings: SavedSettings[Part]): Promise<void>
+  /** Calls `onChange` now, and after each change on any server. Returns a function that ends this. */
+  follow(onChange: () => Promise<void>): () => void
+}
 
 /** Rejects with `ConfigError` for a damaged file, because starting without it would silently end the backup. */
 export async function readSavedSettings(dataDir: string): Promise<SavedSettings> {

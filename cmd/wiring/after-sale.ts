@@ -72,9 +72,9 @@ export function open<Part extends { close(): unknown } | undefined>(
 /** Runs all services in this process. Databases that the settings do not name go on a server in the data folder. */
 export async function startOrders(
   start: StartService,
-  options: Options & { readonly dataDir: string },
+  options: Options & { readonly dataDir: string; readonly isShared?: boolean },
 ): Promise<{ readonly desk: Desk; readonly providers: Providers }> {
-  const { clock, config, dataDir, logger } = options
+  const { clock, config, dataDir, isShared = false, logger } = options
   const { consumerNames, databaseNames, directBus, hasSimulated, localDesk, startEmbedded } =
     await loadAfterSale()
   const urls = new Map(databaseNames.map((name) => [name, config[settingOfDatabase(name)]]))
@@ -101,7 +101,7 @@ export async function startOrders(
   const names = consumerNames.filter((name) => urls.get(name) !== undefined)
   const bus = (await openBroker(start, options, names)) ?? directBus(names)
   const urlOf = (name: DatabaseName): string => urls.get(name) as string
-  const running = await startConfigured(start, options, { names, bus, urlOf, providers, isShared: false })
+  const running = await startConfigured(start, options, { names, bus, urlOf, providers, isShared })
   return { desk: localDesk(running, clock), providers }
 }
 

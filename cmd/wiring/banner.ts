@@ -9,6 +9,7 @@ import type { RoleFacts } from './role.ts'
 export function formatBanner({
   dataDir,
   drill,
+  member,
   providers,
   publicUrl,
   signIn,
@@ -40,6 +41,8 @@ export function formatBanner({
       ? `REPLACED: a restored copy has taken over, so this server takes no bid and sends nothing.\nTo overrule that, stop the copy and ${endDrill}`
       : `DRILL MODE: nothing is sent, charged, shipped or backed up.\n${toEnd}`
   const drillMode = drill === undefined ? '' : `${notice}\n\n`
+  const members =
+    member === undefined ? '' : `This is ${member}. See the others with ${martillo} member list${target}\n`
   return `
 Martillo is open at ${url}
 
@@ -48,7 +51,7 @@ Martillo is open at ${url}
   bid     ${martillo} bid ID 12.50${target}
   watch   ${martillo} watch ID${target}
 
-${drillMode}${orders}Data is stored in ${folder}. Press Ctrl-C to stop.
+${drillMode}${members}${orders}Data is stored in ${folder}. Press Ctrl-C to stop.
 
 `
 }

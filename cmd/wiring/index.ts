@@ -12,7 +12,7 @@ import { addConfigOption } from '../admin/config-option.ts'
 import type { DoctorOptions } from '../admin/doctor.ts'
 import { registerNotificationVerbs } from '../admin/notification-verbs.ts'
 import type { ServiceOptions } from '../admin/service.ts'
-import { asFailures, type Shell } from '../admin/shell.ts'
+import { asFailures, print, type Shell } from '../admin/shell.ts'
 import { registerStateVerbs } from '../admin/state-verbs.ts'
 import type { VerifyOptions } from '../admin/verify.ts'
 import { registerBackupCommands, withBackupReadOptions } from '../backup/register.ts'
@@ -31,6 +31,7 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
   program.commandsGroup('Running Martillo:')
   registerRole(program, 'start', shell)
   registerCluster(program, shell)
+  registerMemberRecovery(program, shell)
   registerService(program, shell)
   registerInit(program, shell)
   registerCheckConfig(program, shell)
@@ -89,6 +90,29 @@ Example:
     )
 }
 
+/** The other subcommands of `member` need only a server's address, so they are client commands. */
+function registerMemberRecovery(program: Command, shell: Shell): void {
+  program
+    .command('member')
+    .command('recover')
+    .description('go on with the last surviving member, after the majority is lost for good')
+    .option('--data <folder>', "the stopped survivor's data folder (default: ./data)")
+    .option('--accept-loss', 'confirm that data held only by the other members is lost')
+    .option('--json', 'print machine-readable lines')
+    .addHelpText('after', '\nThis is final.\n\nExample:\n  $ martillo member recover --accept-loss')
+    .action((options: JsonOption & { readonly data?: string; readonly acceptLoss?: true }) =>
+      asFailures(async () => {
+        const { recoverMember } = await import('../members/recover.ts')
+        const dataDir = options.data ?? (shell.io.env['MARTILLO_DATA_DIR'] || './data')
+        const lost = await recoverMember(dataDir, options.acceptLoss === true)
+        const text =
+          `${dataDir} goes on alone. Start it as before, and invite new members.\n` +
+          `Never start ${lost.join(' and ') || 'a copy of it'} again.`
+        print(shell, options, { text, facts: { event: 'recovered', dataDir, lost } })
+      }),
+    )
+}
+
 function registerService(program: Command, shell: Shell): void {
   program
     .command('service')
@@ -99,6 +123,9 @@ function registerService(program: Command, shell: Shell): void {
       '--domain <name>',
       "serve https://NAME with a certificate from Let's Encrypt, whose terms you accept",
     )
+    .option('--member-address <host:port>', 'run as a member of a cluster, as with martillo start')
+    .option('--join <invitation>', 'join a cluster with an invitation from martillo member invite')
+    .option('--find-members <list>', 'new addresses of other members, if all members have moved')
     .option('--root <folder>', 'only write the files, under this folder instead of /')
     .option('--json', 'print machine-readable lines')
     .addHelpText('after', '\nExample:\n  $ martillo service install --domain bids.example.org')

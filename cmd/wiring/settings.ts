@@ -163,6 +163,9 @@ export const webDir = fileURLToPath(
 /** How long a part of a role may take to start, and to stop. */
 export const deadlines = { startDeadlineMs: 60_000, stopDeadlineMs: 30_000 }
 
+/** Loading a state of millions of auctions takes minutes; the other starts are bounded by their own retries. */
+export const loadDeadlineMs = 60 * 60_000
+
 /** Deadlines for the `link` service, whose start may take `stateWaitMs` plus half the usual deadline. */
 export function linkDeadlines({
   stateWaitMs,

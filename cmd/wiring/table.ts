@@ -64,6 +64,21 @@ const start: RoleEntry = {
       doc: "serve https://NAME with a certificate from Let's Encrypt, whose terms you accept",
       setting: 'domain',
     },
+    {
+      flags: '--member-address <host:port>',
+      doc: 'run as a member of a cluster; the other members reach this machine here',
+      setting: 'memberAddress',
+    },
+    {
+      flags: '--join <invitation>',
+      doc: 'join a cluster with an invitation from martillo member invite',
+      setting: 'invitation',
+    },
+    {
+      flags: '--find-members <list>',
+      doc: 'new addresses of other members, if all members have moved',
+      setting: 'findMembers',
+    },
     { flags: '--open', doc: 'open the office in a browser' },
     { flags: '--lan', doc: 'serve phones on the local network, and print their address and a QR code' },
     port,

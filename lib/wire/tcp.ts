@@ -21,6 +21,7 @@ import {
   formatAddress,
   type Listen,
   type StreamHandlers,
+  type StreamServer,
   type Trust,
 } from './stream.ts'
 
@@ -43,9 +44,9 @@ export interface TcpOptions {
 }
 
 /** The kernel probes an idle connection after this long. Heartbeats notice earlier; this frees the socket. */
-const keepAliveMs = 10_000
+export const keepAliveMs = 10_000
 /** A client that does not finish its TLS handshake is dropped. */
-const tlsHandshakeMsMax = 5_000
+export const tlsHandshakeMsMax = 5_000
 
 class SocketStream implements ByteStream {
   readonly remote: string
@@ -111,6 +112,11 @@ class SocketStream implements ByteStream {
   destroy(): void {
     this.#socket.destroy()
   }
+}
+
+/** Wraps a socket whose other side has proved itself already, so that the handshake needs no secret. */
+export function wrapTrustedSocket(socket: Socket, isDialled: boolean): ByteStream {
+  return new SocketStream(socket, { remote: remoteOf(socket), isDialled, trust: { secrets: [] } })
 }
 
 export function tcpDial(options: TcpOptions = {}): Dial {
@@ -243,7 +249,8 @@ function trustOf({ tls, secrets = [] }: TcpOptions, socket: Socket): Trust {
   return { secrets, principals: principalsOf(subjectaltname) }
 }
 
-async function listening(server: Server, address: Address) {
+/** Rejects with TransportError `connect_failed`. */
+export async function listening(server: Server, address: Address): Promise<StreamServer> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', (cause) => {
       const message = `cannot listen on ${formatAddress(address)}: ${cause.message}`
@@ -266,7 +273,7 @@ async function listening(server: Server, address: Address) {
 }
 
 /** A socket that has closed no longer knows its remote address. */
-function remoteOf({ remoteAddress, remotePort = 0 }: Socket): string {
+export function remoteOf({ remoteAddress, remotePort = 0 }: Socket): string {
   return remoteAddress === undefined
     ? 'an unknown address'
     : formatAddress({ host: remoteAddress, port: remotePort })

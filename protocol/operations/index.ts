@@ -27,6 +27,7 @@ import { ledgerOperations } from './ledger.ts'
 import { linkOperations } from './links.ts'
 import { mailOperations } from './mail.ts'
 import { marketplaceOperations } from './marketplace.ts'
+import { memberOperations } from './members.ts'
 import { pageOperations } from './pages.ts'
 import { paymentProblemOperations } from './payment-problems.ts'
 import { personalDataOperations } from './personal-data.ts'
@@ -65,6 +66,7 @@ type Groups = {
   readonly reports: typeof reportOperations
   readonly exchange: typeof exchangeOperations
   readonly house: typeof houseOperations
+  readonly members: typeof memberOperations
   readonly setup: typeof setupOperations
   readonly incidents: typeof incidentOperations
   readonly ledger: typeof ledgerOperations
@@ -105,6 +107,7 @@ export const operationGroups: Groups = {
   reports: reportOperations,
   exchange: exchangeOperations,
   house: houseOperations,
+  members: memberOperations,
   setup: setupOperations,
   incidents: incidentOperations,
   ledger: ledgerOperations,

@@ -33,6 +33,7 @@ const headings: Readonly<Record<keyof typeof operationGroups, string>> = {
   exchange: 'Exchange',
   house: 'Registration, webhooks, tokens, streams and administration',
   incidents: 'Incidents',
+  members: 'Members',
   setup: 'Setup',
   ledger: 'Ledger',
 }

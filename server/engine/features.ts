@@ -7,6 +7,7 @@ import { editHandlers } from './auctions/edit-routes.ts'
 import { auctionHandlers, lotHandlers } from './auctions/routes.ts'
 import { backupHandlers } from './deployment/backup-routes.ts'
 import { incidentHandlers } from './deployment/incident-routes.ts'
+import { memberHandlers } from './deployment/member-routes.ts'
 import { houseHandlers, processHandlers } from './deployment/routes.ts'
 import { exchangeHandlers } from './exchange/routes.ts'
 import type { Engine, Feature } from './feature.ts'
@@ -27,6 +28,7 @@ export const engineFeatures = [
       () => streamHandlers,
       (engine: Engine) => ledgerHandlers(engine, engine.prover),
       backupHandlers,
+      memberHandlers,
       incidentHandlers,
     ],
     policy: ({ admission }: Engine) => createEnginePolicy(admission),

@@ -10,6 +10,7 @@ import type { GroupId } from '../../protocol/ids.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { ServerConfig } from './config.ts'
 import type { OpenBackup } from './deployment/backup-routes.ts'
+import type { MemberAdmin } from './deployment/member-routes.ts'
 import type { Notifications } from './jobs/notification-routes.ts'
 import type { NotificationSink } from './jobs/publisher.ts'
 
@@ -37,6 +38,8 @@ export interface EngineOptions {
   readonly readBackupHealth?: () => Promise<BackupHealth>
   /** Runs before new features are switched on. If it rejects, they stay off, and the operator sees its message. */
   readonly beforeUpgrade?: () => Promise<void>
+  /** Absent unless this server is a member. */
+  readonly members?: MemberAdmin | undefined
   /** In drill mode, notifications stay in the outbox, and neither the mail server nor Stripe is called. */
   readonly drill?: Drill
   /** The folder of the built web client. If it is unset or missing, no pages are served. */

@@ -45,7 +45,7 @@ export { Erasure, eraseLetters } from './erasure.ts'
 export type { MailSource } from './mail/source.ts'
 export { isUnlistedPush, pushKeyOf } from './push.ts'
 export type { BuyerSource } from './recipients.ts'
-export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
+export { loadWebhookKey, webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 export { createSitePoster } from './site-poster.ts'
 
 /** Sockets open to webhooks. Further posts wait. */

@@ -271,6 +271,7 @@ describe('the link on the wire', () => {
       outbox: { groupId: group(2), serverId: 'server-1' as never, after: 5, limit: 10 },
       owners: { groupId: group(2) },
       house: { groupId: group(2) },
+      sharedRecord: { known: 3 },
       hiddenBidders: { auctionId: 'a1' as AuctionId, after: 3, limit: 10 },
       ranking: { auctionId: 'a1' as AuctionId, subject: 'sam' as SubjectId, operator: false },
       removedAuction: { auctionId: 'a1' as AuctionId },

@@ -1,8 +1,10 @@
 /** Reads which cluster a data folder belongs to, so that the folder of `martillo start` can be started as a state node. */
 import { nameIdOf } from '../../lib/wire/cluster-id.ts'
+import { groupsOf } from '../groups.ts'
 import { dataFolder } from '../storage/data-folder.ts'
-import { readMeta } from '../storage/meta.ts'
-import { StoreError } from '../storage/store.ts'
+import { type Members, readMembers } from '../storage/member-record.ts'
+import { readMeta, type StoreMeta } from '../storage/meta.ts'
+import { type Store, StoreError } from '../storage/store.ts'
 
 export interface FolderIdentity {
   /** Accepted wherever the cluster's name is. */
@@ -13,6 +15,28 @@ export interface FolderIdentity {
 
 /** The folder must not be in use. Rejects with StoreError. */
 export async function readFolderIdentity(dataDir: string, nowMs: number): Promise<FolderIdentity> {
+  return await readFolder(dataDir, nowMs, (_, { clusterId, groupCount, nodeId }) => ({
+    cluster: nameIdOf(clusterId),
+    nodeId,
+    groupCount,
+  }))
+}
+
+/** The nodes that any group of the folder lists. A folder that has only run alone lists none. Rejects like `readFolderIdentity`. */
+export async function readFolderMembers(dataDir: string, nowMs: number): Promise<Members> {
+  return await readFolder(
+    dataDir,
+    nowMs,
+    (store, { groupCount }) =>
+      new Map(groupsOf(groupCount).flatMap((groupId) => [...readMembers(store, groupId)])),
+  )
+}
+
+async function readFolder<Value>(
+  dataDir: string,
+  nowMs: number,
+  read: (store: Store, meta: StoreMeta) => Value,
+): Promise<Value> {
   const folder = dataFolder(dataDir)
   const noData = new StoreError('foreign_data', `${dataDir} is not a Martillo data folder`)
   if (!folder.hasData) throw noData
@@ -22,7 +46,7 @@ export async function readFolderIdentity(dataDir: string, nowMs: number): Promis
     try {
       const meta = readMeta(store)
       if (meta === undefined) throw noData
-      return { cluster: nameIdOf(meta.clusterId), nodeId: meta.nodeId, groupCount: meta.groupCount }
+      return read(store, meta)
     } finally {
       await store.close()
     }

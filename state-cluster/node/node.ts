@@ -77,6 +77,8 @@ export interface StateNodeOptions extends HostOptions {
   /** Number of groups, from 1 to 1024. It must be the same on all nodes. */
   readonly groupCount: number
   readonly tcp?: TcpOptions
+  /** Replaces TCP, for a node that shares its port with other services. */
+  readonly network?: Pick<NodePorts, 'dial' | 'listen'>
   /** Default: the real clock, disk and network. */
   readonly ports?: NodePorts
   /** Logs events for the operator. */
@@ -186,7 +188,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
   const openNetwork = (meta: StoreMeta, timing: Timing): PeerNetwork =>
     new PeerNetwork({
       hello: helloOf(meta, 'peer'),
-      dial: ports?.dial ?? tcpDial(options.tcp),
+      dial: ports?.dial ?? options.network?.dial ?? tcpDial(options.tcp),
       timing,
       ...(ports && { snapshots: ports.snapshots }),
       judge: (theirs) => node?.judge(theirs),
@@ -353,7 +355,7 @@ export class OpenNode implements StateNode {
   async open(hello: Hello): Promise<void> {
     const { listen, tcp, ports, note } = this.#options
     this.#acceptor = await Acceptor.open({
-      listen: ports?.listen ?? tcpListen(tcp),
+      listen: ports?.listen ?? this.#options.network?.listen ?? tcpListen(tcp),
       address: listen,
       timing: this.#host.timing,
       hello,

@@ -5,6 +5,7 @@
  * to more nodes.
  */
 import { assert } from '../../lib/runtime/assert.ts'
+import { TransportError } from '../../lib/wire/errors.ts'
 import { type Cluster, ClusterError } from '../cluster.ts'
 import { type Migrated, migratingFolder } from '../migration/index.ts'
 import { newConfState } from '../raft/index.ts'
@@ -17,6 +18,8 @@ import { type HostKind, type HostLoad, type HostOptions, type HostTransport, ope
 export interface SingleNodeOptions extends HostOptions {
   /** Number of groups for a new cluster, from 1 to 1024. Default 1. An existing cluster keeps its number. */
   readonly groupCount?: number
+  /** The id of the last node of a cluster whose other nodes have left. */
+  readonly lastNodeId?: number | undefined
   /** Called when the data of an older version has been migrated. */
   readonly onMigrated?: (facts: Migrated) => void
 }
@@ -49,7 +52,7 @@ export async function openSingleNode(options: SingleNodeOptions): Promise<Single
   }
 }
 
-function aloneIn({ dataDir, groupCount = 1 }: SingleNodeOptions): HostKind {
+function aloneIn({ dataDir, groupCount = 1, lastNodeId }: SingleNodeOptions): HostKind {
   return {
     birth: ({ randomBytes }) => ({
       meta: {
@@ -63,15 +66,22 @@ function aloneIn({ dataDir, groupCount = 1 }: SingleNodeOptions): HostKind {
       members: new Map(),
     }),
     check(meta) {
-      if (meta.nodeId === nodeId) return
+      if (meta.nodeId === (lastNodeId ?? nodeId)) return
       const text = `${dataDir} belongs to node ${meta.nodeId} of cluster ${meta.clusterId}`
       throw new StoreError(
         'foreign_data',
         `${text}, which has other members: start it as a node of its cluster`,
       )
     },
-    transport: () => nobody,
+    transport: () => (lastNodeId === undefined ? nobody : formerPeers),
   }
+}
+
+/** The log after the checkpoint may still name nodes that a later entry removes. */
+const formerPeers: HostTransport = {
+  send: () => undefined,
+  sendSnapshot: () => Promise.reject(new TransportError('closed', 'the other nodes have left')),
+  sendClocks: () => undefined,
 }
 
 const nobody: HostTransport = {

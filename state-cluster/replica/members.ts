@@ -53,6 +53,8 @@ export interface GroupMembersOptions {
   readonly silentTicks: number
   /** Ticks within which a node must have sent a message to become a voter: a few heartbeats. */
   readonly freshTicks: number
+  /** See `promotionOf`. */
+  readonly promotesInPairs?: boolean | undefined
   readonly onMembers: (members: Members) => void
   /** Builds the entry that records a change's audit events. `undefined` if another group records them. */
   readonly entryOfActs: (acts: readonly ActFacts[]) => EntryTuple | undefined
@@ -184,9 +186,9 @@ export class GroupMembers {
    */
   promote(tick: number): void {
     if (this.#changes.size > 0 || this.#confState.learners.length === 0) return
-    const { nodeId: self, raft, freshTicks } = this.#options
+    const { nodeId: self, raft, freshTicks, promotesInPairs } = this.#options
     const replacesOf = (nodeId: number): number | undefined => this.#addresses.get(nodeId)?.replaces
-    const promotion = promotionOf(raft.status(), this.view(tick, freshTicks), replacesOf)
+    const promotion = promotionOf(raft.status(), this.view(tick, freshTicks), replacesOf, promotesInPairs)
     if (promotion === undefined) return
     const { nodeId, replaced } = promotion
     // The next leader sees the same learner and makes the change. A sole voter promotes the learner first.

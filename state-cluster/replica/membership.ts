@@ -157,17 +157,23 @@ export interface Promotion {
 /**
  * Finds a learner that can be promoted. It must be caught up and recently active, and the active voters must
  * be a majority of both the old and the new configuration. `replacesOf` returns the voter that a learner is
- * meant to replace.
+ * meant to replace. With `inPairs`, an odd number of voters grows only once two learners are ready, because one more
+ * voter alone would add a machine whose loss matters without allowing for any further loss.
  */
 export function promotionOf(
   status: Status,
   members: readonly MemberView[],
   replacesOf: (nodeId: number) => number | undefined,
+  inPairs = false,
 ): Promotion | undefined {
   if (status.config.voters.isJoint) return undefined
   const voters = members.filter(({ role }) => role === 'voter')
-  for (const learner of members) {
-    if (learner.role !== 'learner' || !learner.isActive || !hasCaughtUp(status, learner.nodeId)) continue
+  const ready = members.filter(
+    ({ isActive, nodeId, role }) => role === 'learner' && isActive && hasCaughtUp(status, nodeId),
+  )
+  if (inPairs && voters.length % 2 === 1 && ready.length < 2) return undefined
+
+  for (const learner of ready) {
     const replaces = replacesOf(learner.nodeId)
     const replaced = voters.some(({ nodeId }) => nodeId === replaces) ? replaces : undefined
     const after = [...voters.filter(({ nodeId }) => nodeId !== replaced), learner]

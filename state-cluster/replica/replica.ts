@@ -240,6 +240,7 @@ export class Replica {
       store,
       silentTicks: this.#settings.electionTicks,
       freshTicks: 3 * this.#settings.heartbeatTicks,
+      promotesInPairs: this.#settings.promotesInPairs,
       entryOfActs: (acts) => this.#leading.entryOfActs(acts),
       onMembers: (members) => onMembers?.(members),
       handedOver: (to) => this.#note({ type: 'handover', to }),

@@ -56,6 +56,8 @@ export interface ReplicaPorts {
 export interface ReplicaSettings {
   /** The length of a Raft tick. Default 25 ms. */
   readonly tickMs: number
+  /** Keeps a learner from voting until a second one has caught up, if the voters are an odd number. Default false. */
+  readonly promotesInPairs?: boolean
   /** Ticks between a leader's heartbeats. Default 2. */
   readonly heartbeatTicks: number
   /** The election timeout in ticks, randomized up to twice this value. Default 12. */

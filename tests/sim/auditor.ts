@@ -104,6 +104,7 @@ type HouseCommand = Exclude<Command, { readonly bookId: string } | { readonly ma
 /** Commands that the workload never sends. The state machine's own tests cover them. */
 const unsimulated = [
   'shift_clock',
+  'write_shared_record',
   'begin_timeline',
   'set_consignor',
   'add_staff',

@@ -74,4 +74,6 @@ export const featureNumbers = {
   moved_dates: 31,
   /** The loss of a server extends every lot that is about to close, and so does a late removal of bids under a soft close. */
   fair_closes: 32,
+  /** Members share their settings and secrets in one encrypted record. */
+  members: 33,
 } as const satisfies Readonly<Record<string, number>>

@@ -1230,6 +1230,18 @@ class Api:
         """A page of the stream of an auction, a sale, a book or an account."""
         return cast(models.StreamBody, await self._house.request("GET", path_of("streams", kind, id), result="json", query={"type": type, "after": after, "from": from_, "to": to, "limit": limit}))
 
+    async def list_members(self) -> models.ListMembersResponse:
+        """Lists the machines of the cluster, and says how many of them can fail."""
+        return cast(models.ListMembersResponse, await self._house.request("GET", path_of("members"), result="json"))
+
+    async def invite_member(self, body: models.InviteMemberRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.InviteMemberResponse:
+        """Creates an invitation with which one machine can join, and get all data and keys."""
+        return cast(models.InviteMemberResponse, await self._house.request("POST", path_of("members", "invitations"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+
+    async def remove_member(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ListMembersResponse:
+        """Removes a machine for good, and lists the rest. It can return only as a new member."""
+        return cast(models.ListMembersResponse, await self._house.request("DELETE", path_of("members", id), result="json", key=idempotency_key, headers=headers))
+
     async def show_readiness(self) -> models.ShowReadinessResponse:
         """Checks the public address, certificate, mail, Stripe, backup, clock and disk space."""
         return cast(models.ShowReadinessResponse, await self._house.request("GET", path_of("house", "readiness"), result="json"))

@@ -4771,6 +4771,36 @@ StreamBody = TypedDict("StreamBody", {
     "removedUntil": "NotRequired[int]",
 })
 
+_ListMembersResponse_members = TypedDict("_ListMembersResponse_members", {
+    "name": "str",
+    "address": "str",
+    "url": "NotRequired[str]",
+    "state": "Literal['up', 'starting', 'down']",
+    "votes": "bool",
+    "isLeader": "bool",
+    "version": "NotRequired[str]",
+    "downSince": "NotRequired[int]",
+})
+
+ListMembersResponse = TypedDict("ListMembersResponse", {
+    "isMember": "bool",
+    "self": "NotRequired[str]",
+    "canLose": "int",
+    "members": "list[_ListMembersResponse_members]",
+    "keyAwaits": "NotRequired[list[str]]",
+})
+
+InviteMemberRequest = TypedDict("InviteMemberRequest", {
+    "ttlSeconds": "NotRequired[int]",
+})
+
+InviteMemberResponse = TypedDict("InviteMemberResponse", {
+    "invitation": "str",
+    "expiresAt": "int",
+    "command": "str",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
 _ShowReadinessResponse_checks = TypedDict("_ShowReadinessResponse_checks", {
     "name": "Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space']",
     "state": "Literal['well', 'warning', 'fault']",

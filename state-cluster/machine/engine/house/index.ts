@@ -1,6 +1,6 @@
 /**
  * The `house` domain holds deployment-wide state: settings, features, cluster time, token revocations and
- * timelines. Each group has its own copy, in one row.
+ * timelines. Each group has its own copy, in one row. The first group also holds the record that members share.
  *
  * Source: docs/reference/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
  */
@@ -14,6 +14,7 @@ import { House, houseKind } from './house.ts'
 import { noteActCommand } from './note-act.ts'
 import { refuseCommandCommand } from './refuse-command.ts'
 import { revokeTokensCommand } from './revoke-tokens.ts'
+import { SharedRecordRow, sharedRecordKind, writeSharedRecordCommand } from './shared-record.ts'
 import { shiftClockCommand } from './shift-clock.ts'
 
 declare module '../../core/domain.ts' {
@@ -24,6 +25,7 @@ declare module '../../core/domain.ts' {
   }
   interface StateParts {
     readonly house: House
+    readonly sharedRecord: SharedRecordRow
   }
 }
 
@@ -34,6 +36,7 @@ const commands = [
   beginTimelineCommand,
   noteActCommand,
   refuseCommandCommand,
+  writeSharedRecordCommand,
 ] as const
 
 export const house: Domain = {
@@ -42,15 +45,17 @@ export const house: Domain = {
   commands,
   streams: { house: { code: 16, audience: 'operators' } },
   events: { house: [actDone] },
-  parts: () => ({ house: new House() }),
-  rowKinds: [houseKind],
+  parts: () => ({ house: new House(), sharedRecord: new SharedRecordRow() }),
+  rowKinds: [houseKind, sharedRecordKind],
   *rows(state) {
     if (state.house.flags !== 0) yield state.house
+    if (state.sharedRecord.version > 0) yield state.sharedRecord
   },
-  loader: ({ changes, house }) => ({
-    load({ value }) {
-      house.load(value)
-      changes.load(house)
+  loader: ({ changes, house, sharedRecord }) => ({
+    load({ kind, value }) {
+      const row = kind === houseKind ? house : sharedRecord
+      row.load(value)
+      changes.load(row)
       return true
     },
     finish: () => [],

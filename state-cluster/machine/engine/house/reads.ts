@@ -1,5 +1,5 @@
 /**
- * Reads one group's copy of the deployment-wide state, which contains no secrets.
+ * Reads one group's copy of the deployment-wide state, which contains no readable secrets.
  *
  * Source: docs/reference/spec.md HOUSE1, LINK1.
  */
@@ -7,6 +7,7 @@
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
 import type { GroupId } from '../../../../protocol/ids.ts'
 import { readOfGroup } from '../../core/read.ts'
+import { readSharedRecord } from './shared-record.ts'
 import { houseView, houseViewCodec } from './view.ts'
 
 /** Settings and features that the operator decides. */
@@ -18,4 +19,4 @@ const house = readOfGroup({
   run: ({ state }) => houseView(state),
 })
 
-export const houseReads = { house }
+export const houseReads = { house, sharedRecord: readSharedRecord }

@@ -1,0 +1,103 @@
+/** `martillo member invite`, `list` and `remove`. */
+import type { Command } from 'commander'
+import type { MemberBody, MembersBody } from '../../protocol/members.ts'
+import { apiOf } from '../core/api/index.ts'
+import { type Io, printJson, printLine } from './io.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { momentText, plain, table } from './text.ts'
+import { readDuration } from './values.ts'
+
+const afterRemoval = `It is refused from now on, and the members change their key by themselves. Its disk still has the
+data, the keys for tokens and webhooks, and the passwords for mail, cards and the backup. Erase it,
+or change them: see "Secrets that a removed member knows" in docs/operating/members.md.`
+
+function describeRole({ isLeader, votes }: MemberBody, hasLeader: boolean): string {
+  if (!hasLeader) return ''
+  if (isLeader) return 'leader'
+  return votes ? 'voter' : 'learner'
+}
+
+function describeSafety({ canLose, members }: MembersBody): string {
+  if (!members.some(({ isLeader }) => isLeader))
+    return 'No bid is taken, because a majority of the members is missing. Start them again.'
+  if (canLose > 0)
+    return `Bidding goes on if any ${canLose === 1 ? 'one member fails' : `${canLose} members fail`}.`
+  if (members.length < 3)
+    return 'No member may fail yet: that takes three. Add one with martillo member invite.'
+  return 'No further member may fail until all are up and vote.'
+}
+
+function printMembers(io: Io, body: MembersBody): void {
+  if (!body.isMember) {
+    printLine(
+      io,
+      'This server is not a member. To make it the first, start it with --member-address HOST:PORT.',
+    )
+    return
+  }
+
+  const hasLeader = body.members.some(({ isLeader }) => isLeader)
+  const columns = ['name', 'state', 'role', 'address', 'release', 'url'].map((title) => ({ title }))
+  const rows = body.members.map((member) => [
+    member.name,
+    member.downSince === undefined ? member.state : `down since ${momentText(member.downSince)}`,
+    describeRole(member, hasLeader),
+    plain(member.address),
+    plain(member.version ?? ''),
+    plain(member.url ?? ''),
+  ])
+  printLine(io, table(columns, rows))
+  printLine(io, `\n${describeSafety(body)}`)
+  if (body.keyAwaits?.length)
+    printLine(io, `The members' new key has not reached ${body.keyAwaits.join(', ')} yet.`)
+}
+
+export function registerMemberVerbs(program: Command, io: Io): void {
+  // The program that runs servers has registered the commands that work on a data folder.
+  const member = program.commands.find((one) => one.name() === 'member') ?? program.command('member')
+  member.description('add, list and remove the machines of a cluster')
+  const connect = async (options: TargetOptions) => {
+    const target = new Target(options, io)
+    return { api: apiOf(target.http(await target.requireManagingToken())), isJson: target.isJson }
+  }
+
+  withTargetOptions(
+    member.command('invite').description('print the command with which the next machine joins'),
+  )
+    .option('--expires <duration>', 'how long the invitation works, up to 7d (default: 1h)')
+    .addHelpText('after', '\nExample:\n  $ martillo member invite')
+    .action(async ({ expires, ...options }: TargetOptions & { readonly expires?: string }) => {
+      const body = expires === undefined ? {} : { ttlSeconds: Math.ceil(readDuration(expires) / 1_000) }
+      const { api, isJson } = await connect(options)
+      const made = await api.inviteMember({ body })
+      if (isJson) return printJson(io, made)
+      printLine(io, "Run this on the next machine, with that machine's address in place of HOST:\n")
+      printLine(io, `  ${plain(made.command)}\n`)
+      printLine(
+        io,
+        `It works once, until ${momentText(made.expiresAt)}. Keep it secret: it gives access to all data.`,
+      )
+    })
+
+  withTargetOptions(member.command('list').description('list the members, and say how many of them can fail'))
+    .addHelpText('after', '\nExample:\n  $ martillo member list')
+    .action(async (options: TargetOptions) => {
+      const { api, isJson } = await connect(options)
+      const body = await api.listMembers()
+      if (isJson) printJson(io, body)
+      else printMembers(io, body)
+    })
+
+  withTargetOptions(member.command('remove <name>').description('remove a member for good'))
+    .addHelpText(
+      'after',
+      '\nThis is final: the machine can return only as a new member, with an empty data folder.\n\nExample:\n  $ martillo member remove member-2',
+    )
+    .action(async (name: string, options: TargetOptions) => {
+      const { api, isJson } = await connect(options)
+      const body = await api.removeMember({ id: name })
+      if (isJson) return printJson(io, body)
+      printMembers(io, body)
+      printLine(io, `\n${plain(name)} is removed.\n${afterRemoval}`)
+    })
+}

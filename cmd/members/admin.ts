@@ -1,0 +1,149 @@
+/** What operators do with members: list, invite and remove. Source: docs/reference/spec.md MEMBERS2, MEMBERS6. */
+import { randomBytes } from 'node:crypto'
+import { parseAddress } from '../../lib/wire/stream.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
+import type { InvitationBody, MemberBody, MembersBody } from '../../protocol/members.ts'
+import { type MemberAdmin, MemberRefusal } from '../../server/index.ts'
+import { compact, MembershipError, type Survey } from '../../state-cluster/index.ts'
+import { formatInvitation } from './invitation.ts'
+import { deriveInvitationKey, nameKey } from './keys.ts'
+import { changeRaftMembers } from './link.ts'
+import type { KnownMember } from './member.ts'
+import { nameMember, parseMemberName, wasRemoved } from './member-file.ts'
+import {
+  dropMember,
+  findNewestKey,
+  listWithoutNewestKey,
+  type Roster,
+  rosterPart,
+  rosterSchema,
+} from './roster.ts'
+import type { RunningMember } from './running-member.ts'
+
+const ttlSecondsDefault = 3_600
+/** Invitations that the members remember. A further one ends the oldest. */
+const invitationsMax = 50
+
+/** `mayInvite` is false where operators may not download a backup, because a new member gets even more. */
+export function administerMembers(member: RunningMember, mayInvite: boolean): MemberAdmin {
+  return {
+    list: () => listMembers(member),
+    async invite(by, ttlSeconds = ttlSecondsDefault) {
+      if (mayInvite) return await invite(member, by, ttlSeconds)
+      throw new MemberRefusal(
+        'a new member gets all data, and MARTILLO_BACKUP_DOWNLOADS is off: invite through a member that has it on',
+      )
+    },
+    remove: (name, by) => remove(member, name, by),
+  }
+}
+
+async function listMembers(member: RunningMember): Promise<MembersBody> {
+  const survey = await member.cluster.survey()
+  const roster = member.share(rosterPart, rosterSchema).value
+  // The roster may be a moment ahead of the replica process's list.
+  const isListed = ({ nodeId }: KnownMember): boolean =>
+    roster === undefined || !wasRemoved({ ...member.file, ...roster }, nodeId)
+  const awaited = roster !== undefined && roster.keys.length > 1 ? listWithoutNewestKey(roster) : undefined
+
+  return compact({
+    isMember: true,
+    self: member.name,
+    ...describeMembers(member.list().filter(isListed), survey),
+    keyAwaits: awaited?.map(({ nodeId }) => nameMember(nodeId)),
+  })
+}
+
+export function describeMembers(
+  known: readonly KnownMember[],
+  { groupCount, reports }: Survey,
+): Pick<MembersBody, 'canLose' | 'members'> {
+  // Only a group's leader reports its members.
+  const leaders = Array.from({ length: groupCount }, (_, group) =>
+    [...reports]
+      .flatMap(([nodeId, { groups }]) => (groups[group]?.members ? [{ nodeId, ...groups[group] }] : []))
+      .sort((a, b) => b.term - a.term)
+      .at(0),
+  )
+  const votersByGroup = leaders.map((leader) => leader?.members?.filter(({ role }) => role === 'voter') ?? [])
+
+  const members = known.map(
+    ({ address, downSince, isServing, isUp, name, nodeId, url, version }): MemberBody => {
+      const responds = isUp && reports.has(nodeId)
+      const state = responds ? (isServing ? 'up' : 'starting') : 'down'
+      const votes = votersByGroup.every((voters) => voters.some((one) => one.nodeId === nodeId))
+      return compact({
+        name,
+        address,
+        url,
+        state,
+        votes,
+        isLeader: leaders[0]?.nodeId === nodeId,
+        version,
+        downSince,
+      })
+    },
+  )
+
+  const isUp = (nodeId: number): boolean =>
+    members.some(({ name, state }) => name === nameMember(nodeId) && state === 'up')
+  const spares = votersByGroup.map(
+    (voters) => voters.filter(({ nodeId }) => isUp(nodeId)).length - Math.floor(voters.length / 2) - 1,
+  )
+  return { canLose: Math.max(0, Math.min(...spares)), members }
+}
+
+async function invite(member: RunningMember, by: SubjectId, ttlSeconds: number): Promise<InvitationBody> {
+  const id = randomBytes(9).toString('base64url')
+  const createdAt = member.parts.timing.clock.nowMs()
+  const expiresAt = createdAt + ttlSeconds * 1_000
+  const roster = await member.share(rosterPart, rosterSchema).change((before) => {
+    const known = before as Roster
+    const invitation = { id, keyName: nameKey(findNewestKey(known)), by, createdAt, expiresAt }
+    const others = known.invitations.filter((one) => one.id !== id)
+    return { ...known, invitations: [...others, invitation].slice(-invitationsMax) }
+  })
+
+  const key = findNewestKey(roster as Roster)
+  const self = member.list().filter(({ name }) => name === member.name)
+  const others = member.list().filter(({ isUp, name }) => isUp && name !== member.name)
+  const addresses = [...self, ...others].map(({ address }) => address)
+  const psk = deriveInvitationKey(key, id)
+  const invitation = formatInvitation({
+    id,
+    cluster: member.file.cluster,
+    keyName: nameKey(key),
+    psk,
+    addresses,
+  })
+
+  const { port } = parseAddress(addresses[0] as string)
+  return {
+    invitation,
+    expiresAt,
+    command: `martillo start --member-address HOST:${port} --join ${invitation}`,
+  }
+}
+
+/** Raft goes first, because it may refuse. If the roster is not changed after that, repeating the request changes it. */
+async function remove(member: RunningMember, name: string, subject: SubjectId): Promise<MembersBody> {
+  const part = member.share(rosterPart, rosterSchema)
+  const roster = (await part.read()) as Roster
+  const nodeId = parseMemberName(name)
+  if (nodeId === undefined || nodeId >= roster.nextNodeId) {
+    const names = roster.members.map((one) => nameMember(one.nodeId)).join(', ')
+    throw new MemberRefusal(`there is no member of that name: the members are ${names}`, 'not_found')
+  }
+
+  const asked = { file: member.file, by: { subject } }
+  await changeRaftMembers(member.parts, asked, (client) => client.leave(nodeId)).catch((error: unknown) => {
+    if (!(error instanceof MembershipError)) throw error
+    const reason = error.message.replace(/^refused: /, '').replace(/\bnode (\d+)/g, 'member-$1')
+    throw new MemberRefusal(`${name} was not removed, because the cluster must keep a majority: ${reason}`)
+  })
+
+  // A member that removes itself is disconnected soon after the roster has changed.
+  const { canLose } = await listMembers(member)
+  await part.change((before) => before && dropMember(before, nodeId))
+  return { ...(await listMembers(member)), canLose }
+}

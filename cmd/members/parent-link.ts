@@ -1,0 +1,61 @@
+/** A replica process's view of its main process: where its log lines go, who responds to calls, and whether it serves. */
+import { systemClock } from '../../lib/runtime/clock.ts'
+import type { LogFacts, Logger } from '../../lib/runtime/logger.ts'
+import { CallError } from './calls.ts'
+import type { Failure, FromReplica, ToReplica } from './replica-messages.ts'
+
+/** Cloning would drop an error's code. */
+const flatten = (_: string, value: unknown): unknown =>
+  value instanceof Error ? { ...value, type: value.name, message: value.message, stack: value.stack } : value
+
+export class ParentLink {
+  readonly send: (message: FromReplica) => void
+  /** Where clients reach the server, while it takes requests. */
+  url: string | undefined
+  readonly #awaited = new Map<number, (outcome: Uint8Array | Failure) => void>()
+  #lastId = 0
+  #heardMs = 0
+
+  constructor(send: (message: FromReplica) => void) {
+    this.send = send
+  }
+
+  get silentMs(): number {
+    return systemClock.monotonicMs() - this.#heardMs
+  }
+
+  receive(message: Extract<ToReplica, { type: 'alive' | 'response' }>): void {
+    this.#heardMs = systemClock.monotonicMs()
+    if (message.type === 'alive') {
+      this.url = message.url
+      return
+    }
+    this.#awaited.get(message.id)?.(message.outcome)
+    this.#awaited.delete(message.id)
+  }
+
+  /** Rejects with CallError. */
+  async call(handler: string, body: Uint8Array, from: string): Promise<Uint8Array> {
+    const id = ++this.#lastId
+    const outcome = await new Promise<Uint8Array | Failure>((resolve) => {
+      this.#awaited.set(id, resolve)
+      this.send({ type: 'call', id, handler, body, from })
+    })
+    if (outcome instanceof Uint8Array) return outcome
+    throw new CallError(outcome.code, outcome.message)
+  }
+
+  createLogger(inherited: LogFacts): Logger {
+    const writeAt = (level: 'debug' | 'info' | 'warn' | 'error') => (event: string, own?: LogFacts) => {
+      const facts = JSON.parse(JSON.stringify({ ...inherited, ...own }, flatten))
+      this.send({ type: 'log', level, event, facts })
+    }
+    return {
+      debug: writeAt('debug'),
+      info: writeAt('info'),
+      warn: writeAt('warn'),
+      error: writeAt('error'),
+      child: (facts) => this.createLogger({ ...inherited, ...facts }),
+    }
+  }
+}

@@ -1,0 +1,51 @@
+/** Lists, invites and removes the members of a cluster. The process that runs the server does the work. */
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { InvitationBody, MembersBody } from '../../../protocol/members.ts'
+import { jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { identityOf } from '../http/call-parts.ts'
+import type { Handlers } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+
+/** Its message tells the operator why nothing was changed. */
+export class MemberRefusal extends Error {
+  readonly code: 'not_found' | 'state_changed'
+  readonly retryable = false
+
+  constructor(message: string, code: MemberRefusal['code'] = 'state_changed') {
+    super(message)
+    this.code = code
+  }
+}
+
+/** Changes reject with `MemberRefusal` or `ClusterError`. */
+export interface MemberAdmin {
+  list(): Promise<MembersBody>
+  invite(by: SubjectId, ttlSeconds: number | undefined): Promise<InvitationBody>
+  remove(name: string, by: SubjectId): Promise<MembersBody>
+}
+
+const noMembers: MembersBody = { isMember: false, canLose: 0, members: [] }
+
+export function memberHandlers({ members }: { readonly members?: MemberAdmin | undefined }) {
+  async function change(status: number, work: (admin: MemberAdmin) => Promise<object>): Promise<HttpAnswer> {
+    if (members === undefined)
+      return problemAnswer('state_changed', {
+        detail: 'this server is not a member: restart it with `martillo start --member-address HOST:PORT`',
+      })
+
+    try {
+      return jsonAnswer(status, await work(members))
+    } catch (error) {
+      if (error instanceof MemberRefusal) return problemAnswer(error.code, { detail: error.message })
+      throw error
+    }
+  }
+
+  return {
+    listMembers: async () => jsonAnswer(200, (await members?.list()) ?? noMembers),
+    inviteMember: (call, { ttlSeconds }) =>
+      change(201, (admin) => admin.invite(identityOf(call).subject, ttlSeconds)),
+    removeMember: (call) =>
+      change(200, (admin) => admin.remove(call.params['id'] ?? '', identityOf(call).subject)),
+  } satisfies Partial<Handlers>
+}
