@@ -44,6 +44,7 @@ import { UpgradeBackup } from './backup/upgrade-backup.ts'
 import { certificateService } from './domain/certificate-keeper.ts'
 import { domainSection } from './domain/settings.ts'
 import { administerMembers } from './members/admin.ts'
+import { startSigners } from './members/ledger-signers.ts'
 import { prepareAlone } from './members/prepare.ts'
 import type { RunningMember } from './members/running-member.ts'
 import { memberSection } from './members/settings.ts'
@@ -221,6 +222,7 @@ async function startServing(
   parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'>,
 ): Promise<RunningServer> {
   const serverId = member?.name ?? config.server.serverId
+  const listSigners = await startSigners(start, config.server.dataDir, member)
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,
@@ -235,6 +237,7 @@ async function startServing(
         logger: logger.child({ role: 'server' }),
         metrics: member?.addReplicaMetrics(metrics) ?? metrics,
         members: member && administerMembers(member, config.backup.backupDownloads),
+        listSigners,
         webDir,
         searchLogs: houseLogs(logs, () => config.process.healthToken),
       })

@@ -19,7 +19,7 @@ function describeRole({ isLeader, votes }: MemberBody, hasLeader: boolean): stri
 
 function describeSafety({ canLose, members }: MembersBody): string {
   if (!members.some(({ isLeader }) => isLeader))
-    return 'No bid is taken, because a majority of the members is missing. Start them again.'
+    return 'No bid is taken, because a majority of the members is missing. Start them again.\nIf they are lost for good, stop this one and run martillo member recover.'
   if (canLose > 0)
     return `Bidding goes on if any ${canLose === 1 ? 'one member fails' : `${canLose} members fail`}.`
   if (members.length < 3)

@@ -27,6 +27,7 @@ import { mergeBackup, readSavedSettings, type SavedSettings } from '../setup/sav
 import { listFeaturesOff } from '../wiring/features-off.ts'
 import { readVersion } from '../wiring/installation.ts'
 import { createMemberKey, nameKey } from './keys.ts'
+import { readSignersFile, signersPart } from './ledger-signers.ts'
 import { type MemberFile, nameInRaft, writeMemberFile } from './member-file.ts'
 import { listKeyFiles, type MemberOptions } from './options.ts'
 import { planListening } from './port.ts'
@@ -70,7 +71,12 @@ export async function foundCluster(
     const self = { nodeId, address, keyName: nameKey(key), hasJoined: true }
     const roster: Roster = { keys: [key], nextNodeId, members: [self], invitations: [] }
     const { version } = await node.read(reads.sharedRecord, { known: 0 })
-    await writeParts(node, version, { [rosterPart]: roster, [sharedKeysPart]: keys, [officePart]: office })
+    await writeParts(node, version, {
+      [rosterPart]: roster,
+      [sharedKeysPart]: keys,
+      [officePart]: office,
+      [signersPart]: await readSignersFile(dataDir),
+    })
 
     const file: MemberFile = {
       retiredKeys: [],

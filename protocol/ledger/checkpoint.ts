@@ -42,7 +42,20 @@ export interface Policy {
   readonly quorum: number
   /** The trusted ledger names. An empty list accepts any. */
   readonly origins: readonly string[]
+  /** Keys that signed before the cluster's members changed. */
+  readonly earlier?: readonly EarlierSigners<VerifierKey>[]
 }
+
+/** A quorum of these keys is trusted too, but only for this ledger, and only up to this size. */
+export interface EarlierSigners<Key = string> {
+  readonly origin: string
+  readonly size: number
+  readonly quorum: number
+  readonly keys: readonly Key[]
+}
+
+/** It begins like a comment, so that verifiers of older releases can still read the policy. */
+const earlierMark = '#earlier '
 
 export interface SignedCheckpoint extends Checkpoint {
   /** The trusted keys that signed it. */
@@ -88,23 +101,43 @@ function readKey(sha256: Sha256, text: string): VerifierKey {
 }
 
 /** The text that `readPolicy` reads. */
-export function writePolicy(policy: Omit<Policy, 'keys'> & { readonly keys: readonly string[] }): string {
+export function writePolicy(
+  policy: Pick<Policy, 'origins' | 'quorum'> & {
+    readonly keys: readonly string[]
+    readonly earlier?: readonly EarlierSigners[]
+  },
+): string {
+  const { earlier = [] } = policy
   return [
     ...policy.origins.map((origin) => `origin ${origin}`),
     ...policy.keys,
     `quorum ${policy.quorum}`,
+    ...earlier.map(
+      ({ keys, origin, quorum, size }) => earlierMark + [origin, size, quorum, ...keys].join(' '),
+    ),
   ].join('\n')
 }
 
+function readEarlier(sha256: Sha256, line: string): EarlierSigners<VerifierKey> {
+  const [origin = '', size = '', quorumText = '', ...texts] = line.slice(earlierMark.length).split(/\s+/)
+  const all = texts.map((text) => readKey(sha256, text))
+  const keys = [...new Map(all.map((key) => [base64(key.publicKey), key])).values()]
+  const quorum = fromDecimal(quorumText, 'the quorum of earlier keys')
+  if (quorum < 1 || quorum > keys.length) invalid(`the quorum of earlier keys must be 1 to ${keys.length}`)
+  return { origin, size: fromDecimal(size, 'the size for earlier keys'), quorum, keys }
+}
+
 /**
- * Reads lines that each hold a key, `origin NAME`, `quorum N` or a `#` comment. Without a quorum, a majority of the keys
- * must sign. Throws `ProofError`.
+ * Reads lines that each hold a key, `origin NAME`, `quorum N`, `#earlier ORIGIN SIZE QUORUM KEY…` or a `#` comment.
+ * Without a quorum, a majority of the keys must sign. Throws `ProofError`.
  */
 export function readPolicy(sha256: Sha256, text: string): Policy {
   const keys = new Map<string, VerifierKey>()
   const origins: string[] = []
+  const earlier: EarlierSigners<VerifierKey>[] = []
   let quorum: number | undefined
   for (const line of text.split('\n').map((one) => one.trim())) {
+    if (line.startsWith(earlierMark)) earlier.push(readEarlier(sha256, line))
     if (line === '' || line.startsWith('#')) continue
     if (line.startsWith('origin ')) origins.push(line.slice('origin '.length))
     else if (line.startsWith('quorum ')) quorum = fromDecimal(line.slice('quorum '.length), 'the quorum')
@@ -117,7 +150,7 @@ export function readPolicy(sha256: Sha256, text: string): Policy {
   if (keys.size === 0) invalid('no key is given')
   quorum ??= Math.floor(keys.size / 2) + 1
   if (quorum < 1 || quorum > keys.size) invalid(`the quorum must be 1 to ${keys.size}, the number of keys`)
-  return { keys: [...keys.values()], quorum, origins }
+  return { keys: [...keys.values()], quorum, origins, ...(earlier.length > 0 && { earlier }) }
 }
 
 /**
@@ -160,9 +193,31 @@ export async function verifyCheckpoint(
   policy: Policy,
   note: string,
 ): Promise<SignedCheckpoint> {
-  const { checkpoint, signatures, text } = readCheckpoint(note)
+  const read = readCheckpoint(note)
+  const { checkpoint } = read
+  const signers = await listSigners(crypto, policy.keys, read)
+  const isTrustedOrigin = policy.origins.length === 0 || policy.origins.includes(checkpoint.origin)
+  if (signers.length >= policy.quorum && isTrustedOrigin) return { ...checkpoint, signers }
+
+  for (const { keys, origin, quorum, size } of policy.earlier ?? []) {
+    if (origin !== checkpoint.origin || size < checkpoint.size) continue
+    const earlier = await listSigners(crypto, keys, read)
+    if (earlier.length >= quorum) return { ...checkpoint, signers: earlier }
+  }
+
+  if (signers.length < policy.quorum)
+    invalid(`the checkpoint is signed by ${signers.length} of the given keys, and needs ${policy.quorum}`)
+  return invalid(`the checkpoint is of another ledger: ${checkpoint.origin}`)
+}
+
+/** The keys that signed a note. Rejects with `ProofError` if the signature of one of them is wrong. */
+async function listSigners(
+  crypto: Primitives,
+  keys: readonly VerifierKey[],
+  { signatures, text }: ReturnType<typeof readCheckpoint>,
+): Promise<readonly VerifierKey[]> {
   const signers: VerifierKey[] = []
-  for (const key of policy.keys) {
+  for (const key of keys) {
     const id = keyIdOf(crypto.sha256, key)
     const own = signatures.find(
       ({ bytes, name }) => name === key.name && areEqual(bytes.subarray(0, keyIdBytes), id),
@@ -174,11 +229,7 @@ export async function verifyCheckpoint(
       invalid(`the signature of ${key.name} does not match the checkpoint`)
     signers.push(key)
   }
-  if (signers.length < policy.quorum)
-    invalid(`the checkpoint is signed by ${signers.length} of the given keys, and needs ${policy.quorum}`)
-  if (policy.origins.length > 0 && !policy.origins.includes(checkpoint.origin))
-    invalid(`the checkpoint is of another ledger: ${checkpoint.origin}`)
-  return { ...checkpoint, signers }
+  return signers
 }
 
 /**

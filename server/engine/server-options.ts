@@ -7,6 +7,7 @@ import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { Traces } from '../../lib/runtime/traces.ts'
 import type { BackupHealth } from '../../protocol/backup.ts'
 import type { GroupId } from '../../protocol/ids.ts'
+import type { EarlierSigners } from '../../protocol/ledger/checkpoint.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { ServerConfig } from './config.ts'
 import type { OpenBackup } from './deployment/backup-routes.ts'
@@ -38,6 +39,8 @@ export interface EngineOptions {
   readonly readBackupHealth?: () => Promise<BackupHealth>
   /** Runs before new features are switched on. If it rejects, they stay off, and the operator sees its message. */
   readonly beforeUpgrade?: () => Promise<void>
+  /** The sets of members that have signed the ledger. */
+  readonly listSigners?: () => readonly PastSigners[]
   /** Absent unless this server is a member. */
   readonly members?: MemberAdmin | undefined
   /** In drill mode, notifications stay in the outbox, and neither the mail server nor Stripe is called. */
@@ -45,6 +48,9 @@ export interface EngineOptions {
   /** The folder of the built web client. If it is unset or missing, no pages are served. */
   readonly webDir?: string
 }
+
+/** `size` is absent while they still sign. */
+export type PastSigners = Omit<EarlierSigners, 'size'> & { readonly size?: number | undefined }
 
 export interface RunningEngine {
   /** Where clients connect, as `http://127.0.0.1:8080`. */

@@ -9,7 +9,7 @@
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import { type AuctionId, type GroupId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
-import { writePolicy } from '../../../protocol/ledger/checkpoint.ts'
+import { type EarlierSigners, writePolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { type Entry, writeReceipt } from '../../../protocol/ledger/entry.ts'
 import { tileWidth } from '../../../protocol/ledger/merkle.ts'
 import { attachVersions } from '../../../protocol/ledger/promised.ts'
@@ -20,7 +20,7 @@ import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { PacedReads } from '../limits/paced-reads.ts'
-import type { FindOrderDesk } from '../server-options.ts'
+import type { FindOrderDesk, PastSigners } from '../server-options.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
 import { notFound, type Prover } from './prover.ts'
@@ -29,6 +29,7 @@ import { findBoundVersions, readConditions, readLotVersions } from './version-pa
 export interface LedgerContext {
   readonly cluster: Cluster
   readonly orderDesk?: FindOrderDesk
+  readonly listSigners?: () => readonly PastSigners[]
 }
 
 export function ledgerHandlers(
@@ -68,6 +69,7 @@ class LedgerRoutes {
       origins: all.map(({ origin }) => origin),
       keys: [...new Set(all.flatMap(({ keys }) => keys))],
       quorum: Math.min(...all.map(({ quorum }) => quorum)),
+      earlier: listEarlier(this.#context.listSigners?.() ?? [], all),
     })
     const groups = all.map(({ note: checkpoint, size }, group) => ({ group, size, checkpoint }))
     return jsonAnswer(200, { policy, groups, forks: all.flatMap(({ forks }) => forks) } satisfies LedgerBody)
@@ -222,6 +224,17 @@ class LedgerRoutes {
     const [entry, ...attached] = await this.#prover.prove(groupId, size, [placed, ...bound], disclose)
     return attachVersions(writeReceipt(entry as Entry, note), attached)
   }
+}
+
+/** Leaves out the sets of signers whose checkpoints the present keys cover anyway. */
+function listEarlier(past: readonly PastSigners[], present: readonly EarlierSigners[]): EarlierSigners[] {
+  return past.flatMap(({ keys, origin, quorum, size }) => {
+    const now = present.find((one) => one.origin === origin)
+    const isCovered = now !== undefined && quorum >= now.quorum && keys.every((key) => now.keys.includes(key))
+    if (isCovered || keys.length < quorum) return []
+    // Nobody noted where a ledger ended that a recovery has left behind.
+    return [{ origin, keys, quorum, size: size ?? now?.size ?? Number.MAX_SAFE_INTEGER }]
+  })
 }
 
 async function buyerData(cluster: Cluster, call: Call): Promise<HttpAnswer> {

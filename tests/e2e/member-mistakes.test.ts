@@ -1,0 +1,128 @@
+/** Starts and joins that go wrong, and the loss of a majority. Each refusal says what to do, and changes nothing. */
+import { randomBytes } from 'node:crypto'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, expect, test } from 'vitest'
+import { parseInvitation } from '../../cmd/members/invitation.ts'
+import { joinCluster } from '../../cmd/members/join.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { type Machine, Members, type StartOptions } from '../support/members.ts'
+import { call, freePort, martillo, succeeded, until } from '../support/processes.ts'
+
+let members: Members
+afterEach(() => members.close())
+
+async function expectRefusal(machine: Machine, options: StartOptions, text: string): Promise<void> {
+  const { code, stderr } = await machine.tryStart(options)
+  expect(stderr).toContain(text)
+  expect(code).not.toBe(0)
+}
+
+const hasData = ({ dataDir }: Machine): boolean =>
+  ['state', 'member.json', 'jwt.secret'].some((name) => existsSync(join(dataDir, name)))
+
+test('MEMBERS7: bad input is refused with its reason, and spends no invitation', async () => {
+  members = new Members()
+  const first = await members.found()
+  const guest = await members.create()
+  const invitation = await first.invite()
+  const args = ['--join', invitation]
+  const brief = (await first.ask('POST', '/members/invitations', { ttlSeconds: 1 })).body
+
+  await expectRefusal(guest, { args: ['--join', invitation.replace(/.{9}$/, 'x'.repeat(9))] }, 'mistyped')
+  await expectRefusal(guest, { args: [...args, '--after-sale'] }, 'embedded PostgreSQL')
+  const otherKey = { MARTILLO_JWT_SECRET: randomBytes(32).toString('base64url') }
+  await expectRefusal(
+    guest,
+    { args, env: otherKey },
+    "MARTILLO_JWT_SECRET on this machine is not the cluster's",
+  )
+  await until(() => Date.now() > (brief['expiresAt'] as number))
+  await expectRefusal(guest, { args: ['--join', brief['invitation'] as string] }, 'has expired')
+  expect(hasData(guest)).toBe(false)
+
+  const single = await members.create()
+  const { address } = single
+  single.address = undefined
+  await single.start()
+  const advice = (await single.run('member', 'invite')).stderr
+  expect(advice).toContain('restart it with `martillo start --member-address HOST:PORT`')
+  await single.stop()
+  single.address = address
+  await expectRefusal(single, { args }, 'holds the data of another server')
+  expect(existsSync(join(single.dataDir, 'member.json'))).toBe(false)
+  expect((await first.list()).members).toHaveLength(1)
+
+  await guest.start({ args })
+  await expectRefusal(await members.create(), { args }, 'already used, by member-2')
+
+  await guest.stop()
+  rmSync(join(guest.dataDir, 'state'), { recursive: true })
+  await expectRefusal(guest, {}, 'its data is gone')
+})
+
+test('MEMBERS2: a join that was interrupted can be repeated, even with an emptied folder', async () => {
+  members = new Members()
+  const first = await members.found()
+  const guest = await members.create()
+  const invitation = await first.invite()
+  const { address = '', dataDir } = guest
+  await joinCluster({
+    dataDir,
+    address,
+    invitation: parseInvitation(invitation),
+    fixedKeys: {},
+    clock: systemClock,
+  })
+  expect((await first.list()).members[1]).toMatchObject({ name: 'member-2', state: 'down' })
+
+  rmSync(dataDir, { recursive: true })
+  await guest.start({ args: ['--join', invitation] })
+  await until(async () => (await first.list()).members[1]?.state === 'up')
+  expect((await first.list()).members).toHaveLength(2)
+})
+
+test('MEMBERS5, MEMBERS8: all members move; then the last survivor goes on, closes their lots, and refuses them', async () => {
+  members = new Members()
+  const [first, second, third] = await members.startThree()
+  const recover = (...more: string[]) => martillo(['member', 'recover', '--data', third.dataDir, ...more])
+  expect((await recover('--accept-loss')).stderr).toContain('still responded')
+
+  await Promise.all([first, second, third].map((machine) => machine.stop('SIGKILL')))
+  for (const machine of [first, second, third]) machine.address = `127.0.0.1:${await freePort()}`
+  await first.start()
+  for (const machine of [second, third])
+    await machine.start({ args: ['--find-members', first.address as string] })
+  await until('all are up', async () => (await third.list()).canLose === 1)
+
+  const terms = { title: 'A clock', openingBid: 100, durationMs: 3_600_000 }
+  for (let lot = 0; lot < 6; lot++) expect((await third.ask('POST', '/auctions', terms)).status).toBe(201)
+  await Promise.all([first, second].map((machine) => machine.stop('SIGKILL')))
+  await until(async () => (await third.list()).members.every(({ isLeader }) => !isLeader))
+  expect((await third.ask('DELETE', '/members/member-1')).status).toBe(503)
+  expect((await third.run('member', 'list')).stdout).toContain('martillo member recover')
+  await third.stop('SIGKILL')
+
+  expect((await recover()).stderr).toContain('--accept-loss')
+  expect(succeeded(await recover('--accept-loss')).stdout).toContain(
+    'Never start member-1 and member-2 again',
+  )
+  const { address } = third
+  third.address = undefined
+  await third.start()
+  await until('it runs all lots', async () => {
+    const { servers } = (await third.ask('GET', '')).body
+    return JSON.stringify(servers) === JSON.stringify([{ id: 'server-1', status: 'up', auctions: 6 }])
+  })
+  await third.stop()
+
+  third.address = address
+  await third.start()
+  await expectRefusal(first, {}, 'member-1 was removed')
+  const fourth = await members.join(third)
+  expect(fourth.name).toBe('member-4')
+  expect(readFileSync(join(fourth.dataDir, 'jwt.secret'))).toEqual(
+    readFileSync(join(second.dataDir, 'jwt.secret')),
+  )
+  expect((await call(fourth.url, 'GET', '/auctions')).body['auctions']).toHaveLength(6)
+})
