@@ -44,6 +44,7 @@ import { UpgradeBackup } from './backup/upgrade-backup.ts'
 import { certificateService } from './domain/certificate-keeper.ts'
 import { domainSection } from './domain/settings.ts'
 import { administerMembers } from './members/admin.ts'
+import { findDirectUrl, followUrls } from './members/client-urls.ts'
 import { startSigners } from './members/ledger-signers.ts'
 import { prepareAlone } from './members/prepare.ts'
 import type { RunningMember } from './members/running-member.ts'
@@ -210,7 +211,8 @@ async function startHouse(
   })
   await start(officeService(office, server, notifier, backups.followOffice))
 
-  if (member !== undefined) await start(servingService(member, server.url))
+  const ownUrl = findDirectUrl(server.url, { ...config.member, ...config.server })
+  if (member !== undefined) await start(servingService(member, ownUrl))
   return { server, member, providers: orders?.providers, drill: drill.reason }
 }
 
@@ -237,6 +239,7 @@ async function startServing(
         logger: logger.child({ role: 'server' }),
         metrics: member?.addReplicaMetrics(metrics) ?? metrics,
         members: member && administerMembers(member, config.backup.backupDownloads),
+        ...(member && config.server.serverUrls.length === 0 && { readServerUrls: followUrls(member) }),
         listSigners,
         webDir,
         searchLogs: houseLogs(logs, () => config.process.healthToken),

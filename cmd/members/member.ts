@@ -15,7 +15,7 @@ export interface KnownMember {
   readonly nodeId: number
   /** `host:port` of its member port. */
   readonly address: string
-  /** Where clients reach this member alone. Absent until it has served once. */
+  /** Where clients reach this member alone. Absent until it has served once, and behind a balancer. */
   readonly url?: string
   /** The release that it ran when it last responded. */
   readonly version?: string

@@ -2,7 +2,7 @@
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { LogFacts, Logger } from '../../lib/runtime/logger.ts'
 import { CallError } from './calls.ts'
-import type { Failure, FromReplica, ToReplica } from './replica-messages.ts'
+import type { Failure, FromReplica, Serving, ToReplica } from './replica-messages.ts'
 
 /** Cloning would drop an error's code. */
 const flatten = (_: string, value: unknown): unknown =>
@@ -10,8 +10,7 @@ const flatten = (_: string, value: unknown): unknown =>
 
 export class ParentLink {
   readonly send: (message: FromReplica) => void
-  /** Where clients reach the server, while it takes requests. */
-  url: string | undefined
+  serving: Serving | undefined
   readonly #awaited = new Map<number, (outcome: Uint8Array | Failure) => void>()
   #lastId = 0
   #heardMs = 0
@@ -27,7 +26,7 @@ export class ParentLink {
   receive(message: Extract<ToReplica, { type: 'alive' | 'response' }>): void {
     this.#heardMs = systemClock.monotonicMs()
     if (message.type === 'alive') {
-      this.url = message.url
+      this.serving = message.serving
       return
     }
     this.#awaited.get(message.id)?.(message.outcome)

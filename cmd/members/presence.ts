@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { StartService } from '../../lib/runtime/services.ts'
 import { scaleTimeout } from '../../lib/wire/timing.ts'
-import { compact } from '../../state-cluster/index.ts'
 import { readVersion } from '../wiring/installation.ts'
 import { deadlines } from '../wiring/settings.ts'
 import { CallClient } from './calls.ts'
@@ -99,7 +98,7 @@ function createPresence({ parent, settings, timing }: ReplicaContext, file: Memb
   const client = new CallClient()
   const version = readVersion()
   const isServing = (): boolean =>
-    parent.url !== undefined && parent.silentMs < scaleTimeout(timing, parentSilenceMs)
+    parent.serving !== undefined && parent.silentMs < scaleTimeout(timing, parentSilenceMs)
   const parts = { directory, network, client, port, version }
   const greetings = new Greetings({ ...parts, timing, run, address, hints, isServing })
 
@@ -131,7 +130,8 @@ export async function keepRoster({
   const hasJoined = directory.read().stage !== 'joining'
   await directory.save()
 
-  const own = compact({ address: settings.address, url: parent.url, keyName, hasJoined })
+  const own = { address: settings.address, keyName, hasJoined, ...parent.serving }
   const update = (before: Roster): Roster => finishKeyChange(editMember(before, self.nodeId, own))
-  if (!isDeepStrictEqual(update(roster), roster)) await part.change((before) => before && update(before))
+  if (JSON.stringify(update(roster)) !== JSON.stringify(roster))
+    await part.change((before) => before && update(before))
 }

@@ -11,6 +11,7 @@ import {
   describeFailure,
   type FromReplica,
   type ReplicaSettings,
+  type Serving,
   type ToReplica,
   type Traced,
 } from './replica-messages.ts'
@@ -42,7 +43,7 @@ export class ReplicaChild {
   readonly #options: ChildOptions
   readonly #child: ChildProcess
   readonly #closed: Promise<unknown>
-  #url: string | undefined
+  #serving: Serving | undefined
   #actingUntilMs = 0
   #onStarted: () => void = () => undefined
   #onFailed: (error: Error) => void = () => undefined
@@ -76,9 +77,9 @@ export class ReplicaChild {
   }
 
   /** Says where clients reach the server, or that it takes no requests. */
-  serve(url: string | undefined): void {
-    this.#url = url
-    this.#send({ type: 'alive', url })
+  serve(serving: Serving | undefined): void {
+    this.#serving = serving
+    this.#send({ type: 'alive', serving })
   }
 
   /** Lets the replica hand over its leadership and close its data. */
@@ -115,7 +116,7 @@ export class ReplicaChild {
         break
       case 'pulse':
         this.#actingUntilMs = message.isActing ? message.atMs + pulseLifeMs * settings.timeoutScale : 0
-        this.#send({ type: 'alive', url: this.#url })
+        this.#send({ type: 'alive', serving: this.#serving })
         break
       case 'call':
         void this.#respond(message)

@@ -27,10 +27,15 @@ export function describeFailure(error: unknown): Failure {
 
 export type Traced = Parameters<NonNullable<StateNodeOptions['onTraces']>>
 
+/** The server takes requests. `url` is where clients reach this member alone, if they can. */
+export interface Serving {
+  readonly url: string | undefined
+}
+
 export type ToReplica =
   | { readonly type: 'start'; readonly settings: ReplicaSettings }
-  /** The response to a pulse. `url` is present while the server takes requests. */
-  | { readonly type: 'alive'; readonly url: string | undefined }
+  /** The response to a pulse. */
+  | { readonly type: 'alive'; readonly serving: Serving | undefined }
   | { readonly type: 'response'; readonly id: number; readonly outcome: Uint8Array | Failure }
   | { readonly type: 'stop' }
 

@@ -153,11 +153,11 @@ export function reportToMonitors(
 }
 
 /** Tells the other members that this one serves clients at `url`, until it stops. */
-export function servingService({ parts: { child } }: RunningMember, url: string): Service<void> {
+export function servingService({ parts: { child } }: RunningMember, url: string | undefined): Service<void> {
   return {
     ...deadlines,
     name: 'serving',
-    start: async () => child.serve(url),
+    start: async () => child.serve({ url }),
     stop: async () => child.serve(undefined),
   }
 }

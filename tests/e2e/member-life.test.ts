@@ -107,8 +107,10 @@ test("MEMBERS2: the last release's server grows to three while bidding goes on, 
     'Bidding goes on if any one member fails.',
   )
   expect(await readMetric(third.url, 'martillo_state_ready_ratio')).toBe(1)
-  const view = await third.ask('GET', '')
-  expect(view.body['nodes']).toMatchObject([first, second, third].map(({ address }) => ({ address })))
+  const view = await third.ask('GET', '/house/servers')
+  expect(view.body['cluster']).toMatchObject({
+    nodes: [first, second, third].map(({ address }) => ({ address })),
+  })
 })
 
 test('MEMBERS4: settings that are saved on one member are used by all, and no data file has them in the clear', async () => {

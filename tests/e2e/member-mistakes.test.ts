@@ -6,6 +6,7 @@ import { afterEach, expect, test } from 'vitest'
 import { parseInvitation } from '../../cmd/members/invitation.ts'
 import { joinCluster } from '../../cmd/members/join.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import type { ClusterView } from '../../protocol/cluster-view.ts'
 import { type Machine, Members, type StartOptions } from '../support/members.ts'
 import { call, freePort, martillo, succeeded, until } from '../support/processes.ts'
 
@@ -111,7 +112,7 @@ test('MEMBERS5, MEMBERS8: all members move; then the last survivor goes on, clos
   third.address = undefined
   await third.start()
   await until('it runs all lots', async () => {
-    const { servers } = (await third.ask('GET', '')).body
+    const { servers } = (await third.ask('GET', '/house/servers')).body['cluster'] as ClusterView
     return JSON.stringify(servers) === JSON.stringify([{ id: 'server-1', status: 'up', auctions: 6 }])
   })
   await third.stop()
