@@ -1,6 +1,7 @@
 # One image for every role. The target `queue` is a local queue for development and is no part of it.
 #   docker build -t martillo .
 #   docker run -p 8080:8080 -v martillo:/data martillo
+#   docker run -p 8080:8080 -p 7400:7400 -v martillo:/data martillo start --member-address HOST:7400 --join INVITATION
 # BASE needs glibc 2.38 (uWebSockets.js) and Node 24.6 (--max-old-space-size-percentage in k8s/). A release build gives its digest:
 #   docker build --build-arg BASE=node:24-trixie-slim@sha256:… .
 ARG BASE=node:24-trixie-slim

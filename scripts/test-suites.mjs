@@ -41,6 +41,7 @@ const peers = [
   'tests/chaos/linearizability/',
   'tests/e2e/compose.test.ts',
   'tests/e2e/install-from-git.test.ts',
+  'tests/e2e/member-mistakes.test.ts',
   'tests/e2e/order-services.test.ts',
   'tests/e2e/proxies.test.ts',
   'tests/e2e/quickfix-sessions.test.ts',

@@ -15,10 +15,10 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes, run } from '../../clients/cli/index.ts'
-import { loadConfig } from '../../lib/runtime/config.ts'
+import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
 import { domainSection, planDomain } from '../domain/settings.ts'
 import { formatInvitation, parseInvitation } from '../members/invitation.ts'
-import { memberSection } from '../members/settings.ts'
+import { joinNeedsAddress, memberSection } from '../members/settings.ts'
 import { downloadDir, packageDir, readVersion } from '../wiring/installation.ts'
 import { print, type Shell } from './shell.ts'
 
@@ -73,7 +73,7 @@ const readIfThere = (path: string): string | undefined =>
 export async function installService(options: ServiceOptions, shell: Shell): Promise<void> {
   const { domain, findMembers, join: invitation, memberAddress, root } = options
   const place = (path: string): string => join(resolve(root ?? '/'), path)
-  loadConfig({ domainSection }, { env: {}, overrides: { domain } })
+  loadConfig({ domainSection, memberSection }, { env: {}, overrides: { domain, findMembers, memberAddress } })
   if (root === undefined) checkMachine()
   if (readIfThere(place(paths.unit))?.startsWith(mark) === false)
     throw refuse(`${place(paths.unit)} was written by hand: keep using it, or move it away first`)
@@ -87,8 +87,7 @@ export async function installService(options: ServiceOptions, shell: Shell): Pro
   const env = Object.fromEntries(
     [...settings.matchAll(/^(\w+)=["']?([^"'\r\n]*)/gm)].map((found) => found.slice(1)),
   )
-  const member = { memberAddress: env['MARTILLO_MEMBER_ADDRESS'] || undefined, invitation, findMembers }
-  loadConfig({ memberSection }, { env: {}, overrides: member })
+  if (invitation !== undefined && !env['MARTILLO_MEMBER_ADDRESS']) throw new ConfigError([joinNeedsAddress])
   const url = planDomain({}, env)?.['publicUrl'] ?? `http://127.0.0.1:${env['MARTILLO_PORT'] || 8080}`
 
   // The service's user must be able to read the program, whatever root's own mask is.

@@ -5,6 +5,7 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { ConfigError } from '../../lib/runtime/config.ts'
 import { readFolderMembers } from '../../state-cluster/index.ts'
 import { wantsSimulation } from '../wiring/order-providers.ts'
 import { foundCluster } from './found.ts'
@@ -19,7 +20,7 @@ import {
   writeMemberFile,
 } from './member-file.ts'
 import { listKeyFiles, type MemberOptions } from './options.ts'
-import { MemberError } from './settings.ts'
+import { joinNeedsAddress, MemberError } from './settings.ts'
 import { fingerprintKeys } from './shared-keys.ts'
 
 /** Founds or joins a cluster, unless the folder is a member already. Rejects with MemberError. */
@@ -52,6 +53,7 @@ export async function prepareMember(options: MemberOptions, address: string): Pr
 export async function prepareAlone({ clock, config }: MemberOptions): Promise<number | undefined> {
   const { dataDir } = config.server
   const file = await readMemberFile(dataDir)
+  if (file === undefined && config.member.invitation !== undefined) throw new ConfigError([joinNeedsAddress])
   if (file === undefined || file.stage === 'alone') return file?.nodeId
   if (file.stage === 'removed') throw describeRemoval(file.nodeId, dataDir)
 

@@ -9,30 +9,23 @@ function isMemberAddress(value: string): boolean {
 
 const addressRule = 'must be host:port at which the other machines reach this one, such as 10.0.0.1:7400'
 
-export const memberSection = configSection(
-  'member',
-  {
-    memberAddress: {
-      is: text().refine(isMemberAddress, addressRule).optional(),
-      doc: 'Runs this server as a member of a cluster. The other members reach it at this host:port',
-    },
-    invitation: {
-      is: text().optional(),
-      secret: true,
-      doc: 'Invitation with which an empty data folder joins a cluster (`martillo member invite`). Later starts ignore it',
-    },
-    findMembers: {
-      is: list(isMemberAddress, 'must be host:port').default([]),
-      doc: 'New addresses of other members, separated by commas. Needed once, and only if all members have moved',
-    },
+export const memberSection = configSection('member', {
+  memberAddress: {
+    is: text().refine(isMemberAddress, addressRule).optional(),
+    doc: 'Runs this server as a member of a cluster. The other members reach it at this host:port',
   },
-  [
-    {
-      reason: "--join needs --member-address, this machine's address for the other members",
-      holds: ({ invitation, memberAddress }) => invitation === undefined || memberAddress !== undefined,
-    },
-  ],
-)
+  invitation: {
+    is: text().optional(),
+    secret: true,
+    doc: 'Invitation with which an empty data folder joins a cluster (`martillo member invite`). Later starts ignore it',
+  },
+  findMembers: {
+    is: list(isMemberAddress, 'must be host:port').default([]),
+    doc: 'New addresses of other members, separated by commas. Needed once, and only if all members have moved',
+  },
+})
+
+export const joinNeedsAddress = "--join needs --member-address, this machine's address for the other members"
 
 export type MemberConfig = ConfigOf<typeof memberSection.settings>
 

@@ -40,6 +40,18 @@ describe('promotion', () => {
     expect(promotionOf(statusWith(members, [], true), members, () => undefined)).toBeUndefined()
   })
 
+  it('MEMBERS2: in pairs, an odd number of voters grows only once two learners have caught up', () => {
+    const inPairs = (members: readonly MemberView[], lagging: readonly number[] = []) =>
+      promotionOf(statusWith(members, lagging), members, () => undefined, true)?.nodeId
+
+    expect(inPairs([voter(1), learner(2)])).toBeUndefined()
+    expect(inPairs([voter(1), learner(2), learner(3)], [3])).toBeUndefined()
+    expect(inPairs([voter(1), learner(2), learner(3, false)])).toBeUndefined()
+    expect(inPairs([voter(1), learner(2), learner(3)])).toBe(2)
+    expect(inPairs([voter(1), voter(2), learner(3)])).toBe(3)
+    expect(inPairs([voter(1), voter(2), voter(3), learner(4)])).toBeUndefined()
+  })
+
   it('MEMBER1: a silent learner stays a learner', () => {
     expect(promoted([voter(1), voter(2), voter(3), learner(4, false)])).toBeUndefined()
     expect(promoted([voter(1), voter(2, false), voter(3), learner(4, false)])).toBeUndefined()

@@ -1,4 +1,5 @@
 /** Starts and joins that go wrong, and the loss of a majority. Each refusal says what to do, and changes nothing. */
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,6 +8,8 @@ import { parseInvitation } from '../../cmd/members/invitation.ts'
 import { joinCluster } from '../../cmd/members/join.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
+import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { sellToHighestBidder } from '../support/competing-bids.ts'
 import { type Machine, Members, type StartOptions } from '../support/members.ts'
 import { call, freePort, martillo, succeeded, until } from '../support/processes.ts'
 
@@ -126,4 +129,58 @@ test('MEMBERS5, MEMBERS8: all members move; then the last survivor goes on, clos
     readFileSync(join(second.dataDir, 'jwt.secret')),
   )
   expect((await call(fourth.url, 'GET', '/auctions')).body['auctions']).toHaveLength(6)
+})
+
+test('MEMBERS1: neither process of a member outlives the other', async () => {
+  members = new Members()
+  const first = await members.found()
+  const findChild = (): number =>
+    Number(execFileSync('pgrep', ['-P', String(first.house.process.pid)], { encoding: 'utf8' }))
+
+  process.kill(findChild(), 'SIGKILL')
+  await until('the main process has ended', () => first.house.process.exitCode !== null)
+  expect(await first.stop()).toMatchObject({ code: 1, stderr: expect.stringContaining('ended with SIGKILL') })
+
+  // The child shares its parent's standard error, so `stop` resolves only when both are gone.
+  await first.start()
+  await first.stop('SIGKILL')
+  await first.start()
+  await until(async () => (await first.list()).members[0]?.isLeader === true)
+})
+
+test('service install takes the options of a member, and writes nothing for a mistyped invitation', async () => {
+  members = new Members()
+  const invitation = await (await members.found()).invite()
+  const root = join(members.folder, 'root')
+  const install = (...args: string[]) => martillo(['service', 'install', '--root', root, ...args])
+  const address = ['--member-address', '10.0.0.2:7400']
+
+  expect((await install(...address, '--join', invitation.slice(0, -3))).stderr).toContain('mistyped')
+  expect((await install('--join', invitation)).stderr).toContain('--join needs --member-address')
+  expect((await install('--member-address', '0.0.0.0:7400')).stderr).toContain('must be host:port')
+  expect(existsSync(root)).toBe(false)
+
+  succeeded(await install(...address, '--join', invitation))
+  succeeded(await install('--member-address', '10.0.0.9:7400'))
+  expect(readFileSync(join(root, 'etc/martillo.env'), 'utf8').match(/^M.*/gm)).toEqual([
+    `MARTILLO_INVITATION=${invitation}`,
+    'MARTILLO_MEMBER_ADDRESS=10.0.0.9:7400',
+  ])
+})
+
+test.runIf(hasPostgres)('with external databases, orders go on after the first member is lost', async () => {
+  const postgres = await testPostgres()
+  const env: NodeJS.ProcessEnv = { MARTILLO_AFTER_SALE: 'true' }
+  for (const name of ['orders', 'payments', 'distribution', 'delivery'])
+    env[`MARTILLO_${name.toUpperCase()}_DATABASE_URL`] = await postgres.urlOf(name)
+  members = new Members(env)
+  const [first, second, third] = await members.startThree()
+  const countOrders = async (machine: Machine): Promise<number> =>
+    (await machine.run('after-sale', 'orders', '--json')).stdout.match(/"auctionId"/g)?.length ?? 0
+
+  await sellToHighestBidder(first.house.operatorToken(), first.url, second.url)
+  await until('there is one order', async () => (await countOrders(third)) === 1)
+  await first.lose()
+  await sellToHighestBidder(second.house.operatorToken(), second.url, third.url)
+  await until('there are two orders', async () => (await countOrders(third)) === 2)
 })
