@@ -13,7 +13,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { choice, configSection, flag, integer, type LoadedConfig } from '../lib/runtime/config.ts'
-import type { DrillReason } from '../lib/runtime/drill.ts'
+import type { Drill, DrillReason } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { logLevels } from '../lib/runtime/logger.ts'
 import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
@@ -45,6 +45,8 @@ import { certificateService } from './domain/certificate-keeper.ts'
 import { domainSection } from './domain/settings.ts'
 import { administerMembers } from './members/admin.ts'
 import { startSigners } from './members/ledger-signers.ts'
+import { MemberNotifications } from './members/notifications.ts'
+import { startPictures } from './members/pictures.ts'
 import { prepareAlone } from './members/prepare.ts'
 import type { RunningMember } from './members/running-member.ts'
 import { memberSection } from './members/settings.ts'
@@ -168,8 +170,9 @@ async function startHouse(
   const { drill } = backups
 
   const pictures = config.server.pictures ?? join(dataDir, 'pictures')
-  const places = { config: { ...config.server, pictures }, webDir }
-  const notifier = await startNotifications(start, options, office, {
+  const pictureStores = member && (await startPictures(start, member, { ...config.server, pictures }))
+  const places = { config: { ...config.server, pictures }, pictureStores, webDir }
+  const { notifier, forServer } = await startNotifications(start, options, state, office, {
     hadBuyers,
     drill,
     buyers: () => buyersIn(cluster, places),
@@ -179,11 +182,9 @@ async function startHouse(
   let orders: { readonly desk: OrderDesk; readonly providers: Providers } | undefined
   const server = await startServing(start, options, state, {
     config: { ...places.config, ...office.mail, ...office.cards },
-    sink: notifier.sink,
+    ...forServer,
     mailer: notifier.mailer,
-    sitePoster: createSitePoster(config.notifier, clock, notifier.webhookSecretOf),
-    webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
-    notifications: { ...connectNotifications(notifier, options), drill },
+    pictureStores,
     setup: office,
     readRenewalProblem: () => certificate?.problem,
     ...backups.forServer,
@@ -255,27 +256,51 @@ async function startServing(
   return server
 }
 
-function startNotifications(
+/** Returns the notifier, and the server's options that concern it. */
+async function startNotifications(
   start: StartService,
-  { clock, config, logger, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
+  { clock, config, logger, metrics }: Options,
+  { member }: State,
   office: OfficeSettings,
-  parts: Pick<NotifierParts, 'buyers' | 'drill' | 'hadBuyers' | 'traces'>,
-): Promise<RunningNotifier> {
-  return start({
+  parts: Pick<NotifierParts, 'buyers' | 'hadBuyers' | 'traces'> & { readonly drill: Drill },
+) {
+  const dataFolder = config.server.dataDir
+  const shared = member && new MemberNotifications(member)
+  const notifier = await start({
     ...deadlines,
     name: 'notifier',
     start: () =>
       startNotifier({
         ...parts,
+        ...shared?.forNotifier,
         config: { ...config.notifier, ...office.mail },
-        dataFolder: config.server.dataDir,
+        dataFolder,
         clock,
         logger: logger.child({ role: 'notifier' }),
         metrics,
         random: Math.random,
       }),
-    stop: (notifier) => notifier.stop(),
+    stop: (started) => started.stop(),
   })
+
+  const byHand = { config: config.notifier, dataFolder, clock, sendMail: notifier.sendMail }
+  const notifications = {
+    pushKey: notifier.pushKey,
+    drill: parts.drill,
+    isUnlistedPush: (url: string) => isUnlistedPush(config.notifier, url),
+    eraseRemoved: () => notifier.eraseRemoved(),
+    visitDeadLetters: visitDeadLetters(byHand),
+    listRetriedMail: notifier.listRetriedMail,
+    countPutBackMail: notifier.countPutBackMail,
+  }
+  const forServer = {
+    sink: notifier.sink,
+    sitePoster: createSitePoster(config.notifier, clock, notifier.webhookSecretOf),
+    webhookSecretOf: notifier.webhookSecretOf,
+    notifications,
+    ...(await shared?.start(start, notifier, { notifications, byHand, config, drill: parts.drill })),
+  }
+  return { notifier, forServer }
 }
 
 /** Accepts changes from the office once every service runs, and no longer when the first stops. */
@@ -295,26 +320,6 @@ function officeService(
     name: 'office setup',
     start: async () => office.open({ backup, cards, mail }),
     stop: () => office.close(),
-  }
-}
-
-function connectNotifications(
-  notifier: RunningNotifier,
-  { clock, config }: RoleOptions<LoadedConfig<typeof sections>>,
-): NonNullable<ServerOptions['notifications']> {
-  const { dataDir } = config.server
-  return {
-    pushKey: notifier.pushKey,
-    isUnlistedPush: (url) => isUnlistedPush(config.notifier, url),
-    eraseRemoved: () => notifier.eraseRemoved(),
-    visitDeadLetters: visitDeadLetters({
-      config: config.notifier,
-      dataFolder: dataDir,
-      clock,
-      sendMail: notifier.sendMail,
-    }),
-    listRetriedMail: notifier.listRetriedMail,
-    countPutBackMail: notifier.countPutBackMail,
   }
 }
 

@@ -10,6 +10,7 @@ export { changeSecret, keepSecret, readSecrets, SecretFileError, secretFile } fr
 export { isStorageLocation, type ServerConfig, serverSection } from './engine/config.ts'
 export type { OpenBackup } from './engine/deployment/backup-routes.ts'
 export { type MemberAdmin, MemberRefusal } from './engine/deployment/member-routes.ts'
+export type { MailProgress } from './engine/jobs/notification-routes.ts'
 export type { NotificationSink } from './engine/jobs/publisher.ts'
 export type { ServerLoad } from './engine/server-options.ts'
 export { chooseCarrier } from './engine/transport/open-edge.ts'
@@ -40,7 +41,9 @@ export {
   voidAsSeller,
 } from './office/billing/resale.ts'
 export { readPartnerNames } from './office/directory/contacts.ts'
-export { fileNamed, matchesName } from './office/pictures/picture.ts'
+export { readMailProgress } from './office/mail/progress.ts'
+export { openScaledCopies, openStore, type PictureStores } from './office/pictures/open-store.ts'
+export { fileNamed, matchesName, type PictureFile, type PictureStore } from './office/pictures/picture.ts'
 export type { PicturePlaces } from './office/pictures/print-copies.ts'
 export type { SearchLogs } from './office/reports/routes.ts'
 export { checkClock, checkDiskSpace } from './office/setup/readiness.ts'

@@ -85,10 +85,11 @@ export function loopService(
   name: string,
   { logger, timing }: Omit<LinkParts, 'network'>,
   idleMs: number,
-  work: () => Promise<void>,
+  work: (stopping: AbortSignal) => Promise<void>,
 ): Service<Loop> {
+  const stopping = new AbortController()
   const turn = async (): Promise<boolean> => {
-    await work().catch((error: unknown) => {
+    await work(stopping.signal).catch((error: unknown) => {
       if (!(error instanceof ClusterError)) throw error
     })
     return false
@@ -98,6 +99,9 @@ export function loopService(
     ...deadlines,
     name,
     start: async () => new Loop({ clock: timing.clock, random: Math.random, idleMs, turn, onFault }),
-    stop: (loop) => loop.stop(),
+    stop(loop) {
+      stopping.abort()
+      return loop.stop()
+    },
   }
 }

@@ -1,5 +1,5 @@
 /** The settings that make `martillo start` a member. */
-import { type ConfigOf, configSection, list, text } from '../../lib/runtime/config.ts'
+import { type ConfigOf, configSection, integer, list, text } from '../../lib/runtime/config.ts'
 import { addressOf } from '../wiring/settings.ts'
 
 function isMemberAddress(value: string): boolean {
@@ -20,6 +20,10 @@ export const memberSection = configSection(
       is: text().optional(),
       secret: true,
       doc: 'Invitation with which an empty data folder joins a cluster (`martillo member invite`). Later starts ignore it',
+    },
+    memberDownMailMs: {
+      is: integer(0, 86_400_000).default(300_000),
+      doc: 'How long a member must be down before the operators get an e-mail. 0 turns the e-mail off',
     },
     findMembers: {
       is: list(isMemberAddress, 'must be host:port').default([]),

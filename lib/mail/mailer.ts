@@ -13,7 +13,7 @@ import { layOutMail, logoContentId, type MailContent, type MailLook, toOneLine }
 import { explainFailure, MailError } from './mail-error.ts'
 import { type MailRefusals, RefusalRecord } from './refusal-record.ts'
 import { type MailPriority, SendQueue } from './send-queue.ts'
-import { SentCount } from './sent-count.ts'
+import { SentCount, type SharedCount } from './sent-count.ts'
 import { type MailConfig, parseSender } from './settings.ts'
 import { parseSmtpUrl } from './smtp-url.ts'
 
@@ -70,6 +70,7 @@ interface MailerParts {
   readonly logger: Logger
   /** Holds the count for the daily quota. */
   readonly dataFolder: string
+  readonly sharedCount?: SharedCount | undefined
   readonly timeoutMs?: number
   /** If it rejects, the message is sent without logo and colour. */
   readonly readLook?: () => Promise<MailLook | undefined>

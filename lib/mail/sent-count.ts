@@ -9,22 +9,42 @@ const dayMs = 86_400_000
 /** Messages are counted as sent at the end of their period, so the count never falls before the provider's does. */
 const periodMs = 300_000
 /** Pairs of a period's end, in epoch ms, and its number of messages. */
-const stored = z.array(z.tuple([z.int(), z.int().positive()]))
+export const periodsSchema = z.array(z.tuple([z.int(), z.int().positive()]))
+type Periods = z.infer<typeof periodsSchema>
+
+/** The counts of other processes that send through the same account. */
+export interface SharedCount {
+  listOthers(): Periods
+  noteOwn(periods: Periods): void
+}
+
+/** A period far in the future was counted while the clock was wrong. */
+export const keepRecent = (periods: Periods, nowMs: number): Periods =>
+  periods.filter(([endMs]) => Math.abs(nowMs - endMs) < dayMs)
+
+interface CountParts {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly sharedCount?: SharedCount | undefined
+}
 
 export class SentCount {
   readonly #path: string
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #shared: SharedCount | undefined
   #periods = new Map<number, number>()
   #saved: Promise<void> = Promise.resolve()
   #isSaveDue = false
 
-  constructor(path: string, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(path: string, { clock, logger, sharedCount }: CountParts) {
     this.#path = path
     this.#clock = clock
     this.#logger = logger
+    this.#shared = sharedCount
     try {
-      this.#periods = new Map(stored.parse(JSON.parse(readFileSync(path, 'utf8'))))
+      this.#periods = new Map(periodsSchema.parse(JSON.parse(readFileSync(path, 'utf8'))))
+      sharedCount?.noteOwn([...this.#periods])
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
         logger.warn('mail_count_not_read', { path, error })
@@ -32,18 +52,17 @@ export class SentCount {
   }
 
   get total(): number {
-    const nowMs = this.#clock.nowMs()
-    let total = 0
-    // A period far in the future was counted while the clock was wrong.
-    for (const [endMs, count] of this.#periods)
-      if (Math.abs(nowMs - endMs) >= dayMs) this.#periods.delete(endMs)
-      else total += count
-    return total
+    const all = [...this.#periods, ...(this.#shared?.listOthers() ?? [])]
+    return keepRecent(all, this.#clock.nowMs()).reduce((total, [, count]) => total + count, 0)
   }
 
   add(): void {
-    const endMs = Math.ceil(this.#clock.nowMs() / periodMs) * periodMs
+    const nowMs = this.#clock.nowMs()
+    const endMs = Math.ceil(nowMs / periodMs) * periodMs
+    this.#periods = new Map(keepRecent([...this.#periods], nowMs))
     this.#periods.set(endMs, (this.#periods.get(endMs) ?? 0) + 1)
+    this.#shared?.noteOwn([...this.#periods])
+
     if (this.#isSaveDue) return
     this.#isSaveDue = true
     this.#saved = this.#saved.then(() => this.#save())

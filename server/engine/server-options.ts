@@ -26,6 +26,8 @@ export interface EngineOptions {
   readonly metrics: Metrics
   /** Without a sink, this server publishes no notifications, and they stay in the outbox. */
   readonly sink?: NotificationSink
+  /** While this returns true, the server publishes the entries of all servers, and otherwise none. Default: its own. */
+  readonly publishesForAll?: () => boolean
   /** If absent, web push and dead letters are unavailable. */
   readonly notifications?: Notifications | undefined
   /** Returns the secret that signs a buyer's notifications. If absent, registration returns no secret. */

@@ -390,6 +390,7 @@ class Server<O extends Office> {
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
       sink,
       drill: this.#options.drill,
+      publishesForAll: this.#options.publishesForAll,
       windowMax: config.publishWindow,
       mail: this.office.mail,
       ...(config.publicUrl !== undefined && { publicUrl: config.publicUrl }),

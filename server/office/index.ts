@@ -23,6 +23,7 @@ import { profileHandlers } from './people/buyers/profile-routes.ts'
 import { people } from './people/feature.ts'
 import { refuseEditBySeller } from './people/policy.ts'
 import { EmailSignIn } from './people/sign-in/email-sign-in.ts'
+import type { PictureStores } from './pictures/open-store.ts'
 import { pictureHandlers } from './pictures/routes.ts'
 import { platformHandlers } from './platforms/routes.ts'
 import { reportHandlers, type SearchLogs } from './reports/routes.ts'
@@ -47,6 +48,8 @@ export interface OfficeOptions {
   readonly setup?: OfficeSetup
   /** Says why the last attempt to renew the certificate failed, if it did. */
   readonly readRenewalProblem?: () => string | undefined
+  /** A member's stores, which reach the other members. Default: the folder or bucket of `config.pictures`. */
+  readonly pictureStores?: PictureStores | undefined
   /** Measures the disk for the readiness check and for picture uploads. Default: the real disk. */
   readonly readFreeBytes?: ReadFreeBytes
 }

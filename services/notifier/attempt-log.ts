@@ -40,6 +40,8 @@ export interface Attempt {
 
 export interface AttemptLog {
   add(id: string, message: ReceivedMessage, result: PostResult): void
+  /** Adds lines that another member has logged. */
+  copy(lines: readonly string[]): void
   readonly erase: EraseStep
   close(): Promise<void>
 }
@@ -48,6 +50,8 @@ interface AttemptLogParts {
   readonly dataFolder: string
   /** The log's size limit. 0 turns the log off. */
   readonly megabytesMax: number
+  /** Gets the line of each attempt that this process makes. */
+  readonly share?: ((line: string) => void) | undefined
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -65,8 +69,13 @@ export function openAttemptLog(parts: AttemptLogParts): AttemptLog {
   const file = new RollingFile({ folder, bytesMax: megabytesMax * megabyte, clock, onFault })
   return {
     add: (id, message, result) => {
-      if (megabytesMax === 0) return
-      if (result.ok || wasMade(result)) file.write(JSON.stringify(attemptOf(id, message, result, clock)))
+      if (megabytesMax === 0 || !(result.ok || wasMade(result))) return
+      const line = JSON.stringify(attemptOf(id, message, result, clock))
+      file.write(line)
+      parts.share?.(line)
+    },
+    copy(lines) {
+      if (megabytesMax > 0) for (const line of lines) file.write(line)
     },
     erase: (isRemoved) => file.drop(isRemovedLine(isRemoved)),
     close: () => file.close(),

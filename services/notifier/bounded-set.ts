@@ -22,6 +22,10 @@ export class BoundedSet {
     this.#members.delete(member)
   }
 
+  clear(): void {
+    this.#members.clear()
+  }
+
   has(member: string): boolean {
     return this.#members.has(member)
   }

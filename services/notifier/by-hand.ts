@@ -27,6 +27,8 @@ export interface ByHandParts {
   readonly clock: Clock
   /** Retries an e-mail from the dead-letter file. Only a running server can, because the address is in its state. */
   readonly sendMail?: (body: string) => Promise<PostResult>
+  /** Gives the other members the line that settles a dead letter. Without it, they fetch the line later. */
+  readonly shareSettled?: (line: string) => Promise<void>
 }
 
 export interface ByHand {
@@ -79,6 +81,7 @@ export async function openByHand(parts: ByHandParts): Promise<ByHand> {
               endpoint === mailEndpoint
                 ? sendMail(body)
                 : poster.post({ endpoint, id, body, secrets: signers.map(secretOf) }, never),
+            parts.shareSettled,
           )
         : queueBox(queue),
     async test(endpoint, buyerId) {

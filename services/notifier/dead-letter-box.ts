@@ -7,7 +7,8 @@
  * Source: docs/reference/spec.md NOTE25.
  */
 import { randomBytes } from 'node:crypto'
-import { appendFile, readFile } from 'node:fs/promises'
+import { appendFile } from 'node:fs/promises'
+import { parseLine, readLetterFiles } from './dead-letter-file.ts'
 import type { HeldLetter, OutgoingMessage, Queue } from './queue.ts'
 import type { PostResult } from './webhook.ts'
 
@@ -107,42 +108,17 @@ export function queueBox(queue: Queue): DeadLetterBox {
   }
 }
 
-/** A line of the file: a dead letter (dead-letter-file.ts), or `{at, settled: id}` to mark one as settled. */
-interface Line {
-  readonly at: number
-  readonly settled?: string
-  readonly reason?: string
-  readonly recipient?: string
-  readonly endpoint?: string
-  readonly signers?: readonly string[]
-  readonly body?: string
-}
-
-/** Returns `undefined` for a line that a full disk or a crash truncated. */
-function lineOf(text: string): Line | undefined {
-  try {
-    return JSON.parse(text) as Line
-  } catch {
-    return undefined
-  }
-}
-
 async function lettersIn(path: string): Promise<readonly DeadLetter[]> {
-  const texts = await Promise.all(
-    [`${path}.1`, path].map((file) =>
-      readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-        if (error.code === 'ENOENT') return ''
-        throw error
-      }),
-    ),
-  )
   const letters = new Map<string, DeadLetter>()
-  for (const text of texts.join('').split('\n')) {
-    const line = lineOf(text)
+  const settledAt = new Map<string, number>()
+  for (const text of (await readLetterFiles(path)).split('\n')) {
+    const line = parseLine(text)
     if (line === undefined) continue
     const { at, body = '', endpoint, reason = '', recipient = '', settled, signers } = line
-    if (settled !== undefined) letters.delete(settled)
-    else {
+    if (settled !== undefined) {
+      letters.delete(settled)
+      settledAt.set(settled, Math.max(at, settledAt.get(settled) ?? 0))
+    } else {
       const message = {
         ...{ body, groupId: recipient },
         ...(endpoint === undefined ? {} : { endpoint }),
@@ -152,20 +128,28 @@ async function lettersIn(path: string): Promise<readonly DeadLetter[]> {
       letters.set(letter.id, letter)
     }
   }
+
+  // A member gets the lines of the others in any order.
   return [...letters.values()]
+    .filter(({ atMs, id }) => atMs > (settledAt.get(id) ?? Number.NEGATIVE_INFINITY))
+    .sort((a, b) => a.atMs - b.atMs)
 }
 
 /**
- * The dead letters in the file of a single-machine deployment, which may be running. `post` retries one
- * immediately.
+ * The dead letters in the file of a server, which may be running. `post` retries one immediately, and
+ * `shareSettled` gives the other members the line that settles one.
  */
 export function fileBox(
   path: string,
   nowMs: () => number,
   post: (letter: DeadLetter & { readonly endpoint: string }) => Promise<PostResult>,
+  shareSettled?: (line: string) => Promise<void>,
 ): DeadLetterBox {
-  const settle = async ({ id }: DeadLetter): Promise<void> => {
-    await appendFile(path, `${JSON.stringify({ at: nowMs(), settled: id })}\n`, { mode: 0o600 })
+  const settle = async ({ atMs, id }: DeadLetter): Promise<void> => {
+    // The clock of the member that wrote the letter may be ahead of this one.
+    const line = JSON.stringify({ at: Math.max(atMs, nowMs()), settled: id })
+    await appendFile(path, `${line}\n`, { mode: 0o600, flush: shareSettled !== undefined })
+    await shareSettled?.(line)
   }
   return {
     async *visit(decide) {

@@ -46,6 +46,8 @@ interface Entry {
   readonly leave: (left: Left) => void
   /** Aborts when the entry's line must be released. Only the first entry of a line is recalled. */
   readonly recall: AbortController
+  /** If this returns false before an attempt, the line is released instead. */
+  readonly isOwned: () => boolean
 }
 
 interface Wait {
@@ -113,12 +115,12 @@ export class DeliveryQueues {
    * Adds a new message. `attempts` is the number of earlier attempts. Call `start` afterwards to begin
    * delivery.
    */
-  add(message: OutgoingMessage, attempts = 0): Promise<Left> {
+  add(message: OutgoingMessage, attempts = 0, isOwned = () => true): Promise<Left> {
     let leave: Entry['leave'] = () => undefined
     const left = new Promise<Left>((resolve) => {
       leave = resolve
     })
-    const entry: Entry = { message, attempts, left, leave, recall: new AbortController() }
+    const entry: Entry = { message, attempts, left, leave, isOwned, recall: new AbortController() }
     const { deduplicationId, groupId } = message
     this.#entries.set(deduplicationId, entry)
     const line = this.#lines.get(groupId)
@@ -135,6 +137,10 @@ export class DeliveryQueues {
     while (!this.#isClosed && this.#underWay < this.#parts.deliveriesMax) {
       const name = this.#ready.shift()
       if (name === undefined) break
+      if (this.#lines.get(name)?.[0]?.isOwned() === false) {
+        this.#leave(name, 0)
+        continue
+      }
       this.#underWay += 1
       void this.#attemptFirst(name)
     }
@@ -220,11 +226,14 @@ export class DeliveryQueues {
   }
 
   /** Resolves with `fault` if the attempt failed because of an error in this process. */
-  async #attempt({ message, attempts, recall }: Entry, onSlow: () => void): Promise<Left | 'fault'> {
+  async #attempt({ message, attempts, isOwned, recall }: Entry, onSlow: () => void): Promise<Left | 'fault'> {
     const { delivery, logger } = this.#parts
     try {
       const received = { ...message, receives: attempts }
-      const verdict = await delivery.deliver(received, this.#stopping.signal, onSlow, recall.signal)
+      const verdict = await delivery.deliver(received, this.#stopping.signal, onSlow, {
+        isOwned,
+        recall: recall.signal,
+      })
       return verdict.settled ? 'ended' : { retryInMs: verdict.retryInMs }
     } catch (error) {
       logger.error('notification_handling_failed', { error })

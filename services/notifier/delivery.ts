@@ -83,13 +83,13 @@ export interface DeliveryOptions {
 export interface Delivery {
   /**
    * `onSlow` is called at most once, if the attempt is slow or must wait, so that the caller can start
-   * another. `recall` ends an attempt that is still waiting for the mail server.
+   * another. `claim` can end an attempt that is still waiting for the mail server.
    */
   deliver(
     message: ReceivedMessage,
     stop: AbortSignal,
     onSlow?: () => void,
-    recall?: AbortSignal,
+    claim?: Pick<Passage, 'recall' | 'isOwned'>,
   ): Promise<Verdict>
   /** Whether this id is among the recently settled ones. */
   isSettled(id: string): boolean
@@ -170,7 +170,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
 
   return {
     isSettled: (id) => settled.has(id),
-    async deliver(message, stop, onSlow = () => undefined, recall = undefined) {
+    async deliver(message, stop, onSlow = () => undefined, claim = {}) {
       const event = eventOf(message.body)
       if (event === undefined) return giveUp(message, message.deduplicationId, 'not a CloudEvent')
       const id = message.retry === undefined ? event.id : `${event.id} ${message.retry}`
@@ -186,7 +186,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
       try {
         const current = await readdressed(message, options.buyers?.())
         if (current === undefined) return await defer(message, id, buyersUnreadable)
-        return await attempt(current.message, id, event, { stop, onSlow, recall, ...current.check })
+        return await attempt(current.message, id, event, { stop, onSlow, ...claim, ...current.check })
       } finally {
         underway.delete(id)
       }

@@ -1,5 +1,5 @@
 /**
- * The sink of a single-machine deployment, which delivers notifications in this process.
+ * The sink of a deployment without a queue, which delivers notifications in this process.
  *
  * Its queues are only in memory, so a message counts as published only once it is settled: delivered,
  * dead-lettered, or dropped because the buyer has no webhook.
@@ -9,9 +9,11 @@ import type { MailMessage } from '../../protocol/mail.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { DeliveryQueues, type DeliveryQueuesParts } from './delivery-queues.ts'
 import { outgoingMessage } from './message.ts'
-import { closedError, type NotificationSink } from './sink.ts'
+import { closedError, disownedError, type NotificationSink } from './sink.ts'
 
 export interface DirectSinkParts extends DeliveryQueuesParts {
+  /** Whether other members deliver from the same outbox, so that `isOwned` must be asked before each attempt. */
+  readonly hasPeers?: boolean
   readonly onTaken: (messages: number) => void
 }
 
@@ -27,18 +29,24 @@ export class DirectSink implements NotificationSink {
     this.#lines = new DeliveryQueues(parts)
   }
 
-  async publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void> {
+  async publish(
+    messages: readonly (NotificationMessage | MailMessage)[],
+    isOwned?: () => boolean,
+  ): Promise<void> {
     if (this.#isClosed) throw closedError()
-    const { delivery, onTaken } = this.#parts
+    const { delivery, hasPeers, onTaken } = this.#parts
     const lines = this.#lines
     const before = lines.size
     const leaving = messages
       .filter(({ endpoint, id }) => endpoint !== undefined && !delivery.isSettled(id))
-      .map((message) => lines.find(message.id) ?? lines.add(outgoingMessage(message)))
+      .map(
+        (message) =>
+          lines.find(message.id) ?? lines.add(outgoingMessage(message), 0, hasPeers ? isOwned : undefined),
+      )
     onTaken(lines.size - before)
     lines.start()
     const left = await Promise.all(leaving)
-    if (left.some((how) => how !== 'ended')) throw closedError()
+    if (left.some((how) => how !== 'ended')) throw this.#isClosed ? closedError() : disownedError()
   }
 
   /**

@@ -91,22 +91,27 @@ export class Erasure {
     const buyers = this.#parts.buyers?.()
     if (buyers === undefined || this.#parts.drill?.isOn === true) return
     const { signal } = this.#stopping
-    const known = new Map<string, boolean>()
-    const isRemoved: IsRemoved = async (record) => {
-      signal.throwIfAborted()
-      const { recipient, signers } = record
-      // A malformed queue message names no buyer, and is left for the operator.
-      if (!isId((signers?.[0] ?? recipient).split('/')[0])) return false
-      const removed = known.get(recipient) ?? (await currentEndpoint(buyers, record)) === undefined
-      known.set(recipient, removed)
-      return removed
-    }
+    const isRemoved = checkRemovals(buyers, signal)
     for (const step of steps) {
       if (signal.aborted) return
       await step(isRemoved).catch((error: unknown) => {
         if (!signal.aborted) logger.warn('erasure_incomplete', { error })
       })
     }
+  }
+}
+
+/** Returns a check that looks each recipient up once. It rejects after `signal` has aborted. */
+export function checkRemovals(buyers: BuyerSource | undefined, signal?: AbortSignal): IsRemoved {
+  const known = new Map<string, boolean>()
+  return async (record) => {
+    signal?.throwIfAborted()
+    const { recipient, signers } = record
+    // A malformed queue message names no buyer, and is left for the operator.
+    if (buyers === undefined || !isId((signers?.[0] ?? recipient).split('/')[0])) return false
+    const removed = known.get(recipient) ?? (await currentEndpoint(buyers, record)) === undefined
+    known.set(recipient, removed)
+    return removed
   }
 }
 

@@ -56,6 +56,8 @@ export interface Passage {
   readonly stop: AbortSignal
   /** Aborts when the message must go back to the queue. It ends a wait, but never a transmission. */
   readonly recall?: AbortSignal | undefined
+  /** Asked when an e-mail's turn has come. If false, another member delivers it now. */
+  readonly isOwned?: (() => boolean) | undefined
   /** Called at most once, when the post is slow or must wait. */
   readonly onSlow: () => void
   /** Asked again before a post that had to wait. If false, the post is not sent and counts as `stopped`. */

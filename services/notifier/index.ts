@@ -10,6 +10,7 @@
 
 import { join } from 'node:path'
 import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
+import type { SharedCount } from '../../lib/mail/sent-count.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Drill, noDrill } from '../../lib/runtime/drill.ts'
@@ -23,10 +24,10 @@ import { type AttemptLog, openAttemptLog } from './attempt-log.ts'
 import type { NotifierConfig } from './config.ts'
 import { type Counters, notifierCounters } from './counters.ts'
 import { queueBox } from './dead-letter-box.ts'
-import { type DeadLetterWriter, deadLetterFile } from './dead-letter-file.ts'
+import { type DeadLetterCopy, type DeadLetterWriter, deadLetterFile } from './dead-letter-file.ts'
 import { createDelivery, type Delivery } from './delivery.ts'
 import { DirectSink } from './direct-sink.ts'
-import { type EraseStep, Erasure, eraseLetters } from './erasure.ts'
+import { checkRemovals, type EraseStep, Erasure, eraseLetters } from './erasure.ts'
 import { Gate } from './gate.ts'
 import { deadLettersIn, hasQueue, type QueueConfig } from './homes.ts'
 import { MailChannel, type RetriedMail } from './mail/channel.ts'
@@ -38,15 +39,17 @@ import type { NotificationSink } from './sink.ts'
 import { type PostResult, timed, webhookPoster } from './webhook.ts'
 
 export { type Attempt, attemptsOf } from './attempt-log.ts'
-export { type ByHand, openByHand, visitDeadLetters } from './by-hand.ts'
+export { type ByHand, type ByHandParts, openByHand, visitDeadLetters } from './by-hand.ts'
 export { type NotifierConfig, notifierConfig } from './config.ts'
 export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
+export type { DeadLetterCopy } from './dead-letter-file.ts'
 export { Erasure, eraseLetters } from './erasure.ts'
 export type { MailSource } from './mail/source.ts'
 export { isUnlistedPush, pushKeyOf } from './push.ts'
 export type { BuyerSource } from './recipients.ts'
 export { loadWebhookKey, webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 export { createSitePoster } from './site-poster.ts'
+export type { PostResult } from './webhook.ts'
 
 /** Sockets open to webhooks. Further posts wait. */
 const webhookSocketsMax = 2_048
@@ -77,6 +80,14 @@ export interface NotifierParts {
   readonly traces?: Traces
   /** In drill mode, the queue is left alone and no mail is sent. */
   readonly drill?: Drill
+  /** Present on a member, whose records the other members keep too. */
+  readonly peers?: {
+    /** Resolves when a majority has this line of the dead-letter file. */
+    shareDeadLetter(line: string): Promise<void>
+    shareAttempt(line: string): void
+  }
+  /** Lets members count one daily quota of e-mail. */
+  readonly sharedCount?: SharedCount
 }
 
 export interface RunningNotifier {
@@ -96,6 +107,12 @@ export interface RunningNotifier {
   sendMail(body: string): Promise<PostResult>
   listRetriedMail(): readonly RetriedMail[]
   countPutBackMail(): number
+  /** Call when another member has taken over the delivery. */
+  forgetRetriedMail(): void
+  /** The dead-letter file. Absent with a queue. */
+  readonly deadLetters?: DeadLetterCopy | undefined
+  /** Logs the attempts of another member. */
+  copyAttempts(lines: readonly string[]): void
   /** The approximate length of the queue. Absent without a queue. */
   readonly countQueued?: (() => Promise<number>) | undefined
   /** Waits at most `notifierStopGraceMs` for deliveries in flight, then closes everything. Never rejects. */
@@ -128,32 +145,12 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
   }
   const key = parts.key ?? loadWebhookKey(path, made)
   const privateAllowed = config.webhookPrivateAddresses === 'allow'
-  const addresses = new HostAddresses(parts.clock)
-  const poster = webhookPoster({
-    timeoutMs: config.webhookTimeoutMs,
-    privateAllowed,
-    now: () => parts.clock.nowMs(),
-    socketsMax: webhookSocketsMax,
-    addresses,
+  const { gate, poster } = openGate(parts, key)
+  const attempts = openAttemptLog({
+    ...parts,
+    megabytesMax: config.webhookAttemptsMb,
+    share: parts.peers?.shareAttempt,
   })
-  const gate = new Gate({
-    poster: timed(
-      withPush(
-        poster,
-        config,
-        () => key,
-        () => parts.clock.nowMs(),
-      ),
-      parts.clock,
-    ),
-    isPush: (endpoint) => isPush(config, endpoint),
-    addresses,
-    clock: parts.clock,
-    privateAllowed,
-    mustRepeat: config.webhookChallenge === 'repeat',
-    slowMax: slowPostsMax,
-  })
-  const attempts = openAttemptLog({ ...parts, megabytesMax: config.webhookAttemptsMb })
   const mailerParts = { ...parts, readLook: async () => await parts.buyers?.()?.mail?.readLook() }
   let mailer = createMailer(config, mailerParts)
   const mail = new MailChannel({
@@ -186,6 +183,9 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     sendMail: (body) => mail.send(body, { stop: stopping.signal }, false),
     listRetriedMail: () => mail.listRetried(),
     countPutBackMail: () => mail.countPutBack(),
+    forgetRetriedMail: () => mail.forget(),
+    deadLetters: started.deadLetters,
+    copyAttempts: attempts.copy,
     countQueued: started.countQueued,
     pushKey: pushKeyOf(config, key),
     webhookSecretOf: (signer) => webhookSecretOf(key, signer),
@@ -200,6 +200,37 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
   }
 }
 
+/** Opens the connections to webhooks, behind their limits and challenges. */
+function openGate({ clock, config }: NotifierParts, key: WebhookKey) {
+  const privateAllowed = config.webhookPrivateAddresses === 'allow'
+  const addresses = new HostAddresses(clock)
+  const poster = webhookPoster({
+    timeoutMs: config.webhookTimeoutMs,
+    privateAllowed,
+    now: () => clock.nowMs(),
+    socketsMax: webhookSocketsMax,
+    addresses,
+  })
+  const gate = new Gate({
+    poster: timed(
+      withPush(
+        poster,
+        config,
+        () => key,
+        () => clock.nowMs(),
+      ),
+      clock,
+    ),
+    isPush: (endpoint) => isPush(config, endpoint),
+    addresses,
+    clock,
+    privateAllowed,
+    mustRepeat: config.webhookChallenge === 'repeat',
+    slowMax: slowPostsMax,
+  })
+  return { gate, poster }
+}
+
 interface DeliveringParts extends NotifierParts {
   readonly key: WebhookKey
   readonly gate: Gate
@@ -211,22 +242,30 @@ interface Started {
   readonly sink: NotificationSink
   readonly queueUrl?: string
   readonly countQueued?: () => Promise<number>
+  readonly deadLetters?: DeadLetterCopy
   readonly eraseLetters: EraseStep
   stop(): Promise<void>
 }
 
 function startDirect(parts: DeliveringParts): Started {
-  const { config, clock, logger } = parts
+  const { buyers, config, clock, logger, peers } = parts
   const counters = notifierCounters(parts.metrics)
-  const deadLetter = deadLetterFile(deadLettersIn(parts.dataFolder), () => clock.nowMs())
+  const sharing = peers && { share: peers.shareDeadLetter, checkRemovals: () => checkRemovals(buyers?.()) }
+  const deadLetter = deadLetterFile(deadLettersIn(parts.dataFolder), () => clock.nowMs(), undefined, sharing)
   const sink = new DirectSink({
     delivery: deliveryTo(deadLetter, counters, parts),
     clock,
     logger,
     deliveriesMax: config.notifierPollers,
+    hasPeers: peers !== undefined,
     onTaken: (messages) => counters.sent.add(messages),
   })
-  return { sink, eraseLetters: deadLetter.erase, stop: () => sink.stop(config.notifierStopGraceMs) }
+  return {
+    sink,
+    deadLetters: deadLetter.copy,
+    eraseLetters: deadLetter.erase,
+    stop: () => sink.stop(config.notifierStopGraceMs),
+  }
 }
 
 async function startOverQueue(

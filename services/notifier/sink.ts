@@ -20,7 +20,7 @@ export interface NotificationSink {
   readonly webhooksOnly: boolean
   /**
    * Publishes messages in order. Rejects with `QueueError` only if the sink is closed, or if `isOwned` returned
-   * false when the messages were about to be sent to the queue.
+   * false when the messages were about to be sent to the queue, or delivered by a member.
    */
   publish(messages: readonly (NotificationMessage | MailMessage)[], isOwned?: () => boolean): Promise<void>
 }

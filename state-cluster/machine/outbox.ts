@@ -116,25 +116,25 @@ function encodeRecord(record: OutboxRecord): readonly Plain[] {
   return record.trace === undefined ? tuple : [...tuple, record.trace]
 }
 
-/** Outbox entries that a server must publish, those after a position, in order. */
+/** Outbox entries that a server must publish, those after a position, in order. Without a server: those of all. */
 export function outboxPage(
   { outbox }: { readonly outbox: Outbox },
-  serverId: ServerId,
+  serverId: ServerId | undefined,
   after: number,
   limit: number,
 ): readonly OutboxEntry[] {
-  return outbox
-    .page(serverId, after, limit)
-    .map(({ number: position, kind, atMs, auctionId, seq, recipient, price, trace }) => ({
-      position,
-      kind,
-      atMs,
-      ...(auctionId === undefined ? {} : { auctionId }),
-      ...(seq === undefined ? {} : { seq }),
-      ...(recipient === undefined ? {} : { recipient }),
-      ...(price === undefined ? {} : { price }),
-      ...(trace === undefined ? {} : { trace }),
-    }))
+  const records =
+    serverId === undefined ? outbox.pageOfAll(after, limit) : outbox.page(serverId, after, limit)
+  return records.map(({ number: position, kind, atMs, auctionId, seq, recipient, price, trace }) => ({
+    position,
+    kind,
+    atMs,
+    ...(auctionId === undefined ? {} : { auctionId }),
+    ...(seq === undefined ? {} : { seq }),
+    ...(recipient === undefined ? {} : { recipient }),
+    ...(price === undefined ? {} : { price }),
+    ...(trace === undefined ? {} : { trace }),
+  }))
 }
 
 /** Adds `follows` to the entries of a page, so that their owner can keep the order with other owners. */
@@ -313,6 +313,19 @@ export class Outbox implements OutboxPort {
       if (!record.isGone) page.push(record)
     }
     return page
+  }
+
+  /** Like `page`, for the entries of all owners. */
+  pageOfAll(after: number, limit: number): readonly OutboxRecord[] {
+    return this.listOwners()
+      .flatMap((owner) => this.page(owner, after, limit))
+      .sort((x, y) => x.number - y.number)
+      .slice(0, limit)
+  }
+
+  /** The servers that have waiting entries, in order of id. */
+  listOwners(): readonly ServerId[] {
+    return [...this.queues.keys()].sort()
   }
 
   isReplaceable(kind: OutboxKind): boolean {

@@ -12,6 +12,7 @@ import {
   count,
   id,
   list,
+  mark,
   message,
   optional,
   record,
@@ -39,12 +40,14 @@ const outbox = readOfGroup({
     serverId: id<ServerId>(),
     after: count,
     limit: readLimit,
+    /** Asks for the entries of all servers. Only members do, whose state nodes all know the field. */
+    ofAll: added(mark),
   }),
   answer: list(outboxEntry),
   scope: ({ groupId }) => ({ groupId }),
-  run({ state }, { after, limit, serverId }) {
+  run({ state }, { after, limit, ofAll, serverId }) {
     const { outbox } = state as State
-    return linkOutboxPage(outbox, outboxPage({ outbox }, serverId, after, limit))
+    return linkOutboxPage(outbox, outboxPage({ outbox }, ofAll ? undefined : serverId, after, limit))
   },
 })
 

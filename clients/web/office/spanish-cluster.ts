@@ -4,6 +4,42 @@ export const spanish: Readonly<Record<string, string>> = {
   'This view is not current.': 'Esta vista no está al día.',
   'This view appears once all state nodes are upgraded.':
     'Esta vista aparecerá cuando todos los nodos de estado estén actualizados.',
+  Machines: 'Máquinas',
+  Machine: 'Máquina',
+  Release: 'Versión',
+  'Add a machine': 'Añadir una máquina',
+  'Create invitation': 'Crear invitación',
+  Command: 'Comando',
+  'Serving bidders': 'Atiende a los postores',
+  'Starting up': 'Iniciándose',
+  'Not responding': 'No responde',
+  'Not responding since {0}': 'No responde desde el {0}',
+  'You are using this one': 'Estás usando esta',
+  'Does not vote yet': 'Aún no vota',
+  'This list is not current.': 'Esta lista no está al día.',
+  'With three machines, bidding continues when any one of them fails.':
+    'Con tres máquinas, las pujas continúan aunque falle cualquiera de ellas.',
+  'Machines that can fail while bidding continues: {0}.':
+    'Máquinas que pueden fallar sin que se detengan las pujas: {0}.',
+  'No machine is spare now. Start or replace the one that is not serving bidders.':
+    'Ahora no hay ninguna máquina de reserva. Inicia o sustituye la que no atiende a los postores.',
+  'First restart this server with the option below, then return here. Replace HOST with the address at which the other machines reach it.':
+    'Primero reinicia este servidor con la opción de abajo y vuelve aquí. Sustituye HOST por la dirección con la que lo alcanzan las demás máquinas.',
+  'Option for martillo start': 'Opción de martillo start',
+  'Your data stays as it is.': 'Tus datos se conservan tal como están.',
+  'Install the same release of Martillo on the new machine. An invitation lets one machine join, and gives it all data and keys.':
+    'Instala la misma versión de Martillo en la máquina nueva. Una invitación permite que se una una sola máquina, y le da todos los datos y las claves.',
+  'Run this on the new machine, with its address in place of HOST. It works once, until {0}. Keep it private.':
+    'Ejecuta esto en la máquina nueva, con su dirección en lugar de HOST. Sirve una sola vez, hasta el {0}. No lo compartas.',
+  'Remove {0}? This is final: it can return only as a new, empty machine. Its disk keeps a copy of all data and keys.':
+    '¿Eliminar {0}? Es definitivo: solo podrá volver como una máquina nueva y vacía. Su disco conserva una copia de todos los datos y las claves.',
+  'With fewer than three machines, one failure can stop the bidding.':
+    'Con menos de tres máquinas, un solo fallo puede detener las pujas.',
+  'This page is served by that machine, so you may have to continue on another one.':
+    'Esta página la sirve esa máquina, así que quizá tengas que continuar en otra.',
+  '{0} was removed.': 'Se ha eliminado {0}.',
+  '{0} was not removed, because too few of the other machines are running. Start them first.':
+    'No se ha eliminado {0}, porque hay muy pocas de las demás máquinas en servicio. Inícialas primero.',
   'Recent failovers': 'Relevos recientes',
   'Everything is running': 'Todo funciona',
   'Bidding continues without {0}': 'Las pujas continúan sin {0}',

@@ -20,12 +20,14 @@ const confirmedForMs = 2_500
 
 export interface GroupDutiesOptions
   extends ConductorContext,
-    Omit<PublisherContext, 'sink' | 'epoch' | 'isConfirmed'> {
+    Omit<PublisherContext, 'sink' | 'epoch' | 'isConfirmed' | 'ofAll'> {
   readonly metrics: ConductorContext['metrics'] & PublisherContext['metrics']
   /** Without a sink, outbox entries are not published. */
   readonly sink: NotificationSink | undefined
   /** In drill mode, outbox entries wait. */
   readonly drill?: Drill | undefined
+  /** See `EngineOptions`. */
+  readonly publishesForAll?: (() => boolean) | undefined
 }
 
 export class GroupDuties {
@@ -33,7 +35,7 @@ export class GroupDuties {
   readonly #options: GroupDutiesOptions
   readonly #conductor: Conductor
   #publisher: Publisher | undefined
-  /** The epoch of the last accepted heartbeat, and when that was sent on the monotonic clock. */
+  /** The epoch to publish under, as of the last accepted heartbeat, and when that was sent on the monotonic clock. */
   #confirmed: { readonly epoch: number | undefined; readonly sentMs: number } | undefined
   #isReleased = false
 
@@ -89,20 +91,27 @@ export class GroupDuties {
   }
 
   #confirmEpoch(sentMs: number): void {
-    const { clock, drill, sink } = this.#options
-    const { epoch } = this.#conductor
+    const { publishesForAll, sink } = this.#options
+    const epoch = publishesForAll?.() === false ? undefined : this.#conductor.epoch
     const isNew = epoch !== this.#confirmed?.epoch
     this.#confirmed = { epoch, sentMs }
     if (!isNew || sink === undefined || this.#isReleased) return
 
-    const isCurrent = (): boolean => this.#conductor.epoch === epoch
     void this.#publisher?.stop()
-    this.#publisher = new Publisher({
+    this.#publisher = epoch === undefined ? undefined : this.#createPublisher(epoch, sink)
+    this.#publisher?.start()
+  }
+
+  #createPublisher(epoch: number, sink: NotificationSink): Publisher {
+    const { clock, drill, publishesForAll } = this.#options
+    const isCurrent = (): boolean => this.#conductor.epoch === epoch
+    const isRecent = (): boolean => clock.monotonicMs() - (this.#confirmed?.sentMs ?? 0) < confirmedForMs
+    return new Publisher({
       ...this.#options,
+      ...(publishesForAll && { ofAll: true }),
       sink,
       epoch: () => (isCurrent() && drill?.isOn !== true ? epoch : undefined),
-      isConfirmed: () => isCurrent() && clock.monotonicMs() - (this.#confirmed?.sentMs ?? 0) < confirmedForMs,
+      isConfirmed: () => isCurrent() && isRecent() && publishesForAll?.() !== false,
     })
-    this.#publisher.start()
   }
 }

@@ -4,6 +4,8 @@
  * Invariant: one visit of the dead letters runs at a time, so two clicks do not deliver a letter twice.
  * Source: docs/reference/spec.md OFFICE4, PUSH1.
  */
+import type { MailRefusals } from '../../../lib/mail/refusal-record.ts'
+import type { MailPause } from '../../../lib/mail/send-queue.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { DeadLetterSettledBody, DeadLettersBody } from '../../../protocol/page-answers.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
@@ -19,6 +21,16 @@ type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & {
   readonly signers?: readonly string[]
 }
 
+/** How the delivery of e-mail is going. */
+export interface MailProgress {
+  readonly waiting: number
+  /** E-mail whose last attempt failed. */
+  readonly retried: readonly Letter[]
+  readonly pause: MailPause | undefined
+  readonly problem: string | undefined
+  readonly refusals: MailRefusals | undefined
+}
+
 /** The notifier's functions that a server uses. */
 export interface Notifications {
   readonly pushKey: string | undefined
@@ -32,6 +44,8 @@ export interface Notifications {
   listRetriedMail?(): readonly Letter[]
   /** Counts the e-mail that waits outside the mailer's queue, because that is full. */
   countPutBackMail?(): number
+  /** Returns `undefined` unless another member delivers the e-mail. */
+  readMailElsewhere?(): MailProgress | undefined
   visitDeadLetters(decide: (letter: Letter) => 'keep' | 'drop' | 'retry'): AsyncIterable<{
     readonly letter: Letter
     readonly became: DeadLetterSettledBody['outcome'] | 'kept'

@@ -41,6 +41,8 @@ export interface OutboxContext {
   readonly groupId: GroupId
   /** This server's ownership epoch, or `undefined` while it has none. */
   readonly epoch: () => number | undefined
+  /** This server publishes the entries of all servers. */
+  readonly ofAll?: true
   readonly fault: (error: unknown, where: string) => void
 }
 
@@ -159,9 +161,15 @@ export class PublishedEntries {
   }
 
   async #acknowledge(epoch: number): Promise<void> {
-    const { clock, cluster, groupId, logger, serverId } = this.#context
+    const { clock, cluster, groupId, logger, ofAll, serverId } = this.#context
     const positions = this.#done.slice(0, acknowledgedPerCommandMax).sort((x, y) => x - y)
-    const command = { type: 'acknowledge_positions', serverId, epoch, positions } as const
+    const command = {
+      type: 'acknowledge_positions',
+      serverId,
+      epoch,
+      positions,
+      ...(ofAll && { ofAll }),
+    } as const
     const reply = await cluster.propose(groupId, command)
     if (!reply.ok) {
       logger.warn('publisher_fenced', { serverId, groupId, epoch, code: reply.code })

@@ -289,7 +289,7 @@ export class Publisher {
    * capacity.
    */
   async #readPage(timeline: number): Promise<boolean> {
-    const { cluster, groupId, serverId, windowMax } = this.#context
+    const { cluster, groupId, ofAll, serverId, windowMax } = this.#context
     const entries = this.#entries
     if (entries.size >= readAheadFactor * windowMax) return false
     if (entries.size === 0 || this.#hasGained) this.#readPosition = 0
@@ -300,6 +300,7 @@ export class Publisher {
       serverId,
       after: this.#readPosition,
       limit: outboxPageMax,
+      ...(ofAll && { ofAll }),
     })
     const fresh = this.#selectReady(page)
     const facts = new OutboxFacts(cluster, [...fresh])

@@ -19,6 +19,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import type { MailLinks } from './mail-links.ts'
+import { readMailProgress } from './progress.ts'
 import type { RetryAllMail } from './retry-all.ts'
 
 const failuresListed = 100
@@ -62,7 +63,7 @@ const firstGroup = (cluster: Cluster): GroupId => cluster.groups[0] as GroupId
 const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
 
 export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
-  const { cluster, config, mailLinks } = context
+  const { cluster, config } = context
   let status: Promise<MailStatus['failures']> | undefined
   return {
     async inviteBuyer(call, { saleId }, sale) {
@@ -103,11 +104,12 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
       const retry = retryAll.latest && { ...retryAll.latest }
       try {
         const failures = await status
-        const { pause, quota } = mailer.queue
+        const { quota } = mailer.queue
+        const { pause, waiting } = readMailProgress(mailer, context.notifications)
         return jsonAnswer(200, {
           configured: true,
           from: mailer.from,
-          waiting: mailer.queue.countWaiting() + (context.notifications?.countPutBackMail?.() ?? 0),
+          waiting,
           ...(pause && { paused: { cause: pause.problem, reason: pause.reason, since: pause.sinceMs } }),
           ...(quota && { quota }),
           ...(retry && { retry }),
@@ -130,41 +132,48 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
         : jsonAnswer(200, run)
     },
 
-    async sendTestMail(call, { to, language }) {
-      const { mailer } = context
-      if (mailer === undefined) return jsonAnswer(200, { sent: false, reason: mailNotSetUp })
-      const { settings } = await call.cluster.read(reads.house, { groupId: firstGroup(cluster) })
-      const { organisationName: organisation } = settings
-      const { test: subject, works, open } = words[language]
-      const blocks = [works, mailLinks.baseUrl, { button: open, url: `${mailLinks.baseUrl}/` }]
-      try {
-        await mailer.sendInTurn('test', async () => ({
-          ...layOutMail({ language, organisation, subject, blocks }),
-          to,
-          fromName: organisation,
-        }))
-        return jsonAnswer(200, { sent: true })
-      } catch (error) {
-        if (!(error instanceof MailError)) throw error
-        return jsonAnswer(200, { sent: false, reason: error.message })
-      }
-    },
+    sendTestMail: (call, { to, language }) => sendTestMail(context, call, to, language),
 
     showUnsubscribe: (call) => unsubscribe(context, call, false),
     unsubscribe: (call) => unsubscribe(context, call, true),
   } satisfies Partial<Handlers>
 }
 
-function showSending({ mailer, mailLinks: { baseUrl } }: MailContext): HttpAnswer {
+async function sendTestMail(
+  { cluster, mailer, mailLinks }: MailContext,
+  call: Call,
+  to: string,
+  language: keyof typeof words,
+): Promise<HttpAnswer> {
+  if (mailer === undefined) return jsonAnswer(200, { sent: false, reason: mailNotSetUp })
+  const { settings } = await call.cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  const { organisationName: organisation } = settings
+  const { test: subject, works, open } = words[language]
+  const blocks = [works, mailLinks.baseUrl, { button: open, url: `${mailLinks.baseUrl}/` }]
+  try {
+    await mailer.sendInTurn('test', async () => ({
+      ...layOutMail({ language, organisation, subject, blocks }),
+      to,
+      fromName: organisation,
+    }))
+    return jsonAnswer(200, { sent: true })
+  } catch (error) {
+    if (!(error instanceof MailError)) throw error
+    return jsonAnswer(200, { sent: false, reason: error.message })
+  }
+}
+
+function showSending({ mailer, mailLinks: { baseUrl }, notifications }: MailContext): HttpAnswer {
   const localUrl = mailer && judgeReach(baseUrl) !== 'internet' ? baseUrl : undefined
-  return jsonAnswer(200, { localUrl, pausedBy: mailer?.queue.pause?.problem, quota: mailer?.queue.quota })
+  const { pause } = readMailProgress(mailer, notifications)
+  return jsonAnswer(200, { localUrl, pausedBy: pause?.problem, quota: mailer?.queue.quota })
 }
 
 async function listFailures(
-  { cluster, emailSignIn, notifications }: MailContext,
+  { cluster, emailSignIn, mailer, notifications }: MailContext,
   withDeadLetters: boolean,
 ): Promise<MailStatus['failures']> {
-  const found = (notifications?.listRetriedMail?.() ?? []).map((mail) => ({ ...mail, retrying: true }))
+  const found = readMailProgress(mailer, notifications).retried.map((mail) => ({ ...mail, retrying: true }))
   const visit = withDeadLetters ? notifications?.visitDeadLetters(() => 'keep') : undefined
   for await (const { letter } of visit ?? [])
     if (letter.endpoint === mailEndpoint)

@@ -9,11 +9,13 @@ import { LRUCache } from 'lru-cache'
 import pLimit from 'p-limit'
 import type { Picture } from '../../../lib/pdf/index.ts'
 import { picturePixelsMax } from '../../../protocol/limits.ts'
-import { openStore, type StoreConfig } from './open-store.ts'
+import { openStore, type PictureStores, type StoreConfig } from './open-store.ts'
 import { fileNamed, type PictureStore } from './picture.ts'
 
 export interface PicturePlaces {
   readonly config?: StoreConfig
+  /** Used instead of the store that `config` names. */
+  readonly pictureStores?: PictureStores | undefined
   /** The built pages, which have the sample pictures. */
   readonly webDir?: string | undefined
 }
@@ -27,12 +29,14 @@ const stores = new LRUCache<string, Promise<PictureStore>>({ max: 4 })
 const copies = new LRUCache<string, Promise<Picture | undefined>>({ max: 300, ttl: 60_000 })
 
 async function readOriginal(
-  { config, webDir }: PicturePlaces,
+  { config, pictureStores, webDir }: PicturePlaces,
   address: string,
 ): Promise<Uint8Array | undefined> {
   if (!address.startsWith(uploads)) return webDir === undefined ? undefined : readFile(join(webDir, address))
   const file = fileNamed(address.slice(uploads.length))
   if (file === undefined || config?.pictures === undefined) return undefined
+  if (pictureStores !== undefined) return pictureStores.originals.get(file)
+
   const store = stores.get(config.pictures) ?? openStore(config.pictures, config)
   stores.set(config.pictures, store)
   return (await store).get(file)

@@ -20,9 +20,9 @@ import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { bytesOnDisk } from './folder-store.ts'
-import { openStore } from './open-store.ts'
+import { openScaledCopies, openStore, type PictureStores } from './open-store.ts'
 import { fileNamed, inspect, type PictureStore } from './picture.ts'
-import { ScaledCopies } from './scaled-copies.ts'
+import type { ScaledCopies } from './scaled-copies.ts'
 
 interface PictureContext {
   readonly config: ServerConfig
@@ -31,6 +31,7 @@ interface PictureContext {
   readonly logger: Logger
   readonly drill?: Drill | undefined
   readonly readFreeBytes?: ReadFreeBytes | undefined
+  readonly pictureStores?: PictureStores | undefined
 }
 
 export function pictureHandlers(context: PictureContext) {
@@ -38,15 +39,12 @@ export function pictureHandlers(context: PictureContext) {
   const burst = config.pictureBytesPerDay
   const uploads = new KeyedBuckets({ perSecond: burst / 86_400, burst }, config.ratedKeysMax)
   const warnings = new TokenBucket({ perSecond: 0.1, burst: 1 }, 0)
-  let opened: Promise<readonly [PictureStore, ScaledCopies]> | undefined
+  let opened: Promise<PictureStores> | undefined
 
-  async function openStores(location: string): Promise<readonly [PictureStore, ScaledCopies]> {
+  async function openStores(location: string): Promise<PictureStores> {
+    if (context.pictureStores !== undefined) return context.pictureStores
     const originals = await openStore(location, config, readFreeBytes)
-    const scaled = await openStore(`${location}/scaled`, config, readFreeBytes)
-    const copies = new ScaledCopies(originals, scaled, (error) => {
-      if (warnings.take(clock.monotonicMs()) === 0) logger.warn('picture_not_scaled', { error })
-    })
-    return [originals, copies]
+    return { originals, copies: await openScaledCopies(location, originals, context) }
   }
 
   async function withStore(
@@ -56,7 +54,8 @@ export function pictureHandlers(context: PictureContext) {
       return problemAnswer('not_found', { detail: 'picture uploads are not enabled: set MARTILLO_PICTURES' })
     opened ??= openStores(config.pictures)
     try {
-      return await use(...(await opened))
+      const { copies, originals } = await opened
+      return await use(originals, copies)
     } catch (error) {
       if (warnings.take(clock.monotonicMs()) === 0) logger.warn('picture_store_failed', { error })
       return problemAnswer('unavailable', { detail: 'the picture store failed: try again later' })

@@ -11,6 +11,7 @@ import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import type { Handlers } from '../../engine/http/route.ts'
 import type { Notifications } from '../../engine/jobs/notification-routes.ts'
+import { readMailProgress } from '../mail/progress.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import { createSameDiskCheck } from './same-disk.ts'
 import type { OfficeSetup } from './setup-routes.ts'
@@ -159,11 +160,10 @@ function checkCertificate({ clock, config, readRenewalProblem }: ReadinessContex
 
 function checkMail({ emailSignIn, mailer, notifications }: ReadinessContext): ReadinessCheck {
   if (mailer === undefined) return report('mail_off')
-  if (mailer.problem !== undefined) return report('mail_failing', mailer.problem)
-  const { refusals } = mailer
+  const { problem, refusals, retried } = readMailProgress(mailer, notifications)
+  if (problem !== undefined) return report('mail_failing', problem)
   if (refusals?.isEveryone) return report('mail_refused', refusals.reason)
-  const delayed =
-    notifications?.listRetriedMail?.().at(-1) ?? emailSignIn.listFailures().find(({ retrying }) => retrying)
+  const delayed = retried.at(-1) ?? emailSignIn.listFailures().find(({ retrying }) => retrying)
   if (delayed !== undefined) return report('mail_delayed', delayed.reason)
   return refusals === undefined
     ? report('mail_on', mailer.from)

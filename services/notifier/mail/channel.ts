@@ -54,7 +54,7 @@ const unconfirmed = fail('gone', 'The e-mail address is not confirmed. Confirm i
 const donor: Reader = { name: '', email: '', emailStatus: 'vouched', mailOptOut: false }
 const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
 
-type Signals = Pick<Passage, 'stop' | 'recall'>
+type Signals = Pick<Passage, 'stop' | 'recall' | 'isOwned'>
 
 interface Written {
   readonly mail: Mail
@@ -79,6 +79,12 @@ export class MailChannel {
 
   countPutBack(): number {
     return this.#putBack.size
+  }
+
+  /** Call when another member has taken over the delivery. */
+  forget(): void {
+    this.#retried.clear()
+    this.#putBack.clear()
   }
 
   /** The message was delivered, dropped or dead-lettered. */
@@ -122,7 +128,7 @@ export class MailChannel {
     priority: 'billing' | 'notice',
     source: MailSource,
     { id, data: notice }: Pick<MailMessage['event'], 'id' | 'data'>,
-    { recall, stop }: Signals,
+    { isOwned, recall, stop }: Signals,
   ): Promise<PostResult> {
     const { clock } = this.#parts
     let written = obsolete as Written | PostResult
@@ -132,6 +138,7 @@ export class MailChannel {
       hasTurn = true
       startedMs = clock.monotonicMs()
       written = await this.#write(source, id, notice)
+      if (isOwned?.() === false) written = fail('deferred', 'Another member may be sending this message.')
       return 'mail' in written ? written.mail : undefined
     }
     const timed = (result: PostResult): PostResult => ({

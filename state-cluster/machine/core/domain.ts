@@ -133,6 +133,7 @@ export interface OutboxFacts {
 /** What domains need of the outbox (outbox.ts). */
 export interface OutboxPort {
   lengthOf(owner: ServerId): number
+  listOwners(): readonly ServerId[]
   /** The timestamp of the oldest waiting entry, or `Infinity` if there is none. */
   oldestMs(): number
   /** Whether a newer entry of this kind replaces one for the same recipient and auction. */

@@ -4,8 +4,9 @@ import { type ClusterTier, describeCluster } from '../../../../protocol/cluster-
 import type { ClusterView } from '../../../../protocol/cluster-view.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { PageHead, Panel } from '../../staff/parts.tsx'
+import { PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
 import { usePolled } from '../use-polled.ts'
+import { MachinesPanel } from './machines.tsx'
 import './cluster.css'
 
 export function ClusterPage(): JSX.Element {
@@ -27,12 +28,14 @@ export function ClusterPage(): JSX.Element {
 
 function Picture({ view }: { readonly view: ClusterView }): JSX.Element {
   const { failovers, headline, summary, tiers } = describeCluster(view, t)
+  const isOperator = useIsOperator()
   return (
     <>
       <div class="cluster-verdict" data-status={view.status} role="status">
         <h2>{headline}</h2>
         <p>{summary}</p>
       </div>
+      {isOperator && <MachinesPanel isOneProcess={view.isOneProcess === true} />}
       <div class="cluster-picture">
         {tiers.map((tier) => (
           <Tier key={tier.kind} {...tier} />

@@ -17,6 +17,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
+import type { PictureStores } from '../../pictures/open-store.ts'
 import { readHistory, withCustomer } from '../customers/account.ts'
 import { readPurchases } from '../find-book.ts'
 import { composePaper, locateSale } from '../giving/papers.ts'
@@ -39,6 +40,7 @@ interface DocumentContext extends Pick<DebtSources, 'orderDesk'> {
   readonly config: ServerConfig
   readonly clock: Clock
   readonly webDir?: string | undefined
+  readonly pictureStores?: PictureStores | undefined
   readonly logger: Logger
   readonly mailLinks: Pick<MailLinks, 'baseUrl'>
   /** Undefined if no mail server is configured. */
@@ -155,7 +157,7 @@ async function printPickUpList(
 
 /** Unless the request names a language, the document is in that of its addressee, `bidderId`. */
 async function respond(
-  { clock, config, logger, webDir }: DocumentContext,
+  { clock, config, logger, pictureStores, webDir }: DocumentContext,
   { cluster, params, query }: PrintCall,
   {
     bidderId,
@@ -176,7 +178,7 @@ async function respond(
       fonts: config.pdfFonts,
       logger,
       cluster,
-      places: { config, webDir },
+      places: { config, pictureStores, webDir },
     },
     params['id'],
   )

@@ -23,16 +23,15 @@ import { readPaddleHolders, readPeople } from '../../directory/contacts.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import { entriesPerRead } from '../../directory/directory.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
-import { readPrintCopy } from '../../pictures/print-copies.ts'
+import { type PicturePlaces, readPrintCopy } from '../../pictures/print-copies.ts'
 import type { Printable } from '../documents/print.ts'
 import type { Stationery } from '../documents/stationery.ts'
 import { readDonorCredit } from '../letters/donor-credit.ts'
 import { readStatements } from '../statements.ts'
 import { type PaddleHolder, type PaperLot, readDetails, SalePapers } from './paper-sheets.ts'
 
-interface Context extends Pick<DebtSources, 'orderDesk'> {
+interface Context extends Pick<DebtSources, 'orderDesk'>, PicturePlaces {
   readonly config: ServerConfig
-  readonly webDir?: string | undefined
   readonly mailLinks: Pick<MailLinks, 'baseUrl'>
 }
 

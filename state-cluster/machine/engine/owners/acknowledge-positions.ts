@@ -6,10 +6,10 @@
  * Only the listed positions are removed; entries between them stay. Unknown positions are ignored, so the
  * command is safe to repeat.
  *
- * Source: docs/reference/spec.md OWNER1, OUTBOX3, OUTBOX5.
+ * Source: docs/reference/spec.md OWNER1, OUTBOX3, OUTBOX5, OUTBOX12.
  */
 
-import { count, list } from '../../../../lib/wire/codec.ts'
+import { added, count, list, mark } from '../../../../lib/wire/codec.ts'
 import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import { enlisted } from './commands.ts'
@@ -19,13 +19,17 @@ export const acknowledgePositionsCommand = declareCommand('acknowledge_positions
   ...enlisted,
   /** Rising; at most 1,000. */
   positions: list(count),
+  /** The server is the member that delivers, so the entries may be those of any server. */
+  ofAll: added(mark),
 }).as({
+  feature: ({ ofAll }) => ofAll && 'members',
   mayRepeat: true,
   run(context, command) {
     const { outbox, servers } = context.state
     const server = servers.get(command.serverId)
     if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
-    outbox.acknowledge(server.id, command.positions)
+    for (const owner of command.ofAll ? outbox.listOwners() : [server.id])
+      outbox.acknowledge(owner, command.positions)
     return { ok: true, type: 'done' }
   },
 })
