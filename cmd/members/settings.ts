@@ -1,5 +1,5 @@
 /** The settings that make `martillo start` a member. */
-import { type ConfigOf, configSection, list, text } from '../../lib/runtime/config.ts'
+import { type ConfigOf, configSection, integer, list, text } from '../../lib/runtime/config.ts'
 import { addressOf } from '../wiring/settings.ts'
 
 function isMemberAddress(value: string): boolean {
@@ -22,6 +22,10 @@ export const memberSection = configSection('member', {
   findMembers: {
     is: list(isMemberAddress, 'must be host:port').default([]),
     doc: 'New addresses of other members, separated by commas. Needed once, and only if all members have moved',
+  },
+  memberDownMailMs: {
+    is: integer(0, 86_400_000).default(300_000),
+    doc: 'How long a member must be down before the operators get an e-mail. 0 turns the e-mail off',
   },
 })
 

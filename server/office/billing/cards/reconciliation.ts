@@ -111,9 +111,10 @@ export class Reconciliation {
     }
   }
 
-  /** The live server with the first name is in charge. */
+  /** The live server with the first name is in charge. One that reaches no majority may have been removed, so it is not. */
   async #isFirstServer(): Promise<boolean> {
     const { cluster, parts } = this.#link
+    if ((await cluster.confirmReads?.([firstGroup(cluster)])) === false) return false
     if (!(await areCardsOn(cluster))) return false
     const { atMs, servers } = await cluster.read(reads.owners, { groupId: firstGroup(cluster) })
     return !servers.some(
