@@ -11,7 +11,7 @@ import { ConfigError, configSection, integer, type LoadedConfig, text } from '..
 import { type StartService, startServices } from '../lib/runtime/services.ts'
 import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
 import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
-import { connectCluster } from '../state-cluster/index.ts'
+import { connectCluster, ordersPrincipal } from '../state-cluster/index.ts'
 import { followClusterDrill } from './backup/cluster-drill.ts'
 import { stopWhenReplaced } from './backup/drill-mode.ts'
 import { drillSection } from './backup/settings.ts'
@@ -148,7 +148,7 @@ async function openLink(start: StartService, options: RoleOptions<LoadedConfig<t
         dial: tcpDial(tcp),
         timing: createTiming(clock, config.process),
         instance: `orders.${randomBytes(4).toString('hex')}`,
-        principal: 'server:orders',
+        principal: ordersPrincipal,
         limits: { startTimeoutMs: config.link.stateWaitMs },
         fault: linkFault(logger, clock),
       }),

@@ -139,6 +139,7 @@ const curable: ReadonlySet<string> = new Set([
   'data_lost',
   'data_damaged',
   'old_copy',
+  'cluster_exists',
 ])
 
 /** An error that says why this node exited and what the operator should do. */
@@ -164,7 +165,10 @@ function withAdvice(
     return error instanceof Error ? error : new Error(String(error))
   }
   const nodes = others.map(([, address]) => formatAddress(address)).join(',')
-  const cure = `martillo state rebuild ${nodeId} --data ${dataDir} --state ${nodes}`
+  // A recovered cluster has forgotten the node's address.
+  const own = code === 'cluster_exists' ? new Map(membersOf(members)).get(nodeId) : undefined
+  const at = own === undefined ? '' : ` --at ${formatAddress(own)}`
+  const cure = `martillo state rebuild ${nodeId} --data ${dataDir} --state ${nodes}${at}`
   const text = `${message}; nothing is served from ${dataDir}. Rebuild the node from the others: ${cure}`
   return new NodeEndError(code, text, { cause: error })
 }

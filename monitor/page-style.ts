@@ -7,6 +7,8 @@ body { font: 15px/1.45 system-ui, sans-serif; max-width: 68rem; margin: 1.5rem a
   background: light-dark(#f6f3ee, #151412); overflow-wrap: anywhere }
 h1 { font-size: 1.4rem } h2 { font-size: 1.15rem; margin: 2rem 0 .5rem } h3 { font-size: 1rem }
 .quiet, small, .link { color: var(--soft) } section p { font-size: .85rem } .bad { color: var(--bad); font-weight: 600 }
+/* A page whose reload hangs stays on the screen, and then shows this line. */
+.old { visibility: hidden; margin: 0; animation: old 0s 5s forwards } @keyframes old { to { visibility: visible } }
 ol, ul { list-style: none; margin: 0; padding: 0 } ol li { display: grid; grid-template-columns: 6rem 1fr }
 header { --tone: var(--good); padding: .8rem 1rem; border-left: 5px solid var(--tone); border-radius: 9px;
   background: color-mix(in srgb, var(--tone) 10%, transparent) }

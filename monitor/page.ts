@@ -63,7 +63,8 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
   })
   return `<!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="1">
 <meta name="viewport" content="width=device-width"><title>Martillo monitor</title><style>${style}</style>
-<h1>Martillo cluster</h1>${status.view === undefined ? '' : drawCluster(status.view)}
+<h1>Martillo cluster</h1><p class="old bad">This view is not current: the monitor does not respond.</p>
+${status.view === undefined ? '' : drawCluster(status.view)}
 <h2>Monitor ${text(status.monitorId)}</h2><p>${acting} <span class="quiet">${held.join(' · ')}</span></p>
 <h3>Owners</h3>${table(['server', 'group', 'status', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last heartbeat'], owners)}
 <h3>Groups</h3>${table(['group', 'state', 'term', 'committed', 'lag', 'open', 'auctions', 'outbox'], state)}

@@ -70,7 +70,9 @@ export function listClusterLines(view: ClusterView): string[] {
   ]
 }
 
-function summarize({ groups, isOneProcess, nodes, spare }: ClusterView, t: Tag): string {
+function summarize(view: ClusterView, t: Tag): string {
+  const { commits, groups, isOneProcess, nodes, spare } = view
+  if (isOneProcess && commits === false) return t`Nothing can be saved. Check the disk and the log.`
   if (isOneProcess) return t`One process does all the work. If it stops, bidding waits until it is restarted.`
   const voters = nodes.filter(({ status }) => status !== 'learner')
   const up = voters.filter(({ status }) => status !== 'down').length
@@ -80,14 +82,27 @@ function summarize({ groups, isOneProcess, nodes, spare }: ClusterView, t: Tag):
     return `${t`There is no leader.`} ${count} ${t`An election needs ${Math.floor(voters.length / 2) + 1}.`}`
   const ids = leaders.map(({ id }) => id).join(', ')
   const who = leaders.length === 1 ? t`Node ${ids} leads.` : t`Nodes ${ids} lead.`
+  if (view.status === 'stopped') return `${who} ${count} ${explainStop(view, t)}`
   const margin =
     spare.nodes === 0 ? t`If one more fails, bidding stops.` : t`The cluster can lose ${spare.nodes} more.`
   return `${who} ${count} ${margin}`
 }
 
+/** Says why bidding has stopped although every group has a leader. */
+function explainStop({ commits, nodes, servers }: ClusterView, t: Tag): string {
+  if (nodes.some(({ isStalled, status }) => isStalled && status === 'leader'))
+    return t`The leader cannot apply an entry: run martillo state set-aside.`
+  if (commits === false) return t`Nothing commits. Check the disks and the network of the state nodes.`
+  return servers.some(({ status }) => status === 'up')
+    ? t`No server reaches the leader.`
+    : t`No server is up.`
+}
+
 function describeServers(view: ClusterView, t: Tag): ClusterTier {
-  const cards = view.servers.map(({ auctions, downSince, id, status }): MemberCard => {
+  const cards = view.servers.map(({ auctions, downSince, id, route, status }): MemberCard => {
     const facts = [t`auctions: ${auctions}`]
+    if (route === 'none') return { name: id, tone: 'down', status: t`cut off from the leader`, facts }
+    if (route === 'forwarded') facts.push(t`reaches the leader through a follower`)
     return status === 'down'
       ? { ...describeDown(id, downSince, view, t), facts }
       : { name: id, tone: 'up', status: t`up`, facts }
@@ -104,12 +119,16 @@ function describeServers(view: ClusterView, t: Tag): ClusterTier {
 
 function describeNodes(view: ClusterView, t: Tag): ClusterTier {
   const statuses = { leader: t`leader`, follower: t`follower`, learner: t`joining` }
-  const cards = view.nodes.map(({ address, downSince, id, lag, leads, status }): MemberCard => {
+  const cards = view.nodes.map((node): MemberCard => {
+    const { address, downSince, id, isStalled, lag, leads, status, unapplied } = node
     const name = t`node ${id}`
     const facts = address === undefined ? [] : [address]
     if (status === 'down') return { ...describeDown(name, downSince, view, t), facts }
     if (view.groups > 1 && leads.length > 0) facts.push(t`groups: ${leads.join(', ')}`)
-    if (lag !== undefined) facts.push(lag === 0 ? t`up to date` : t`entries behind: ${lag}`)
+    const behind = (lag ?? 0) + (unapplied ?? 0)
+    if (behind > 0) facts.push(t`entries behind: ${behind}`)
+    else if (lag !== undefined) facts.push(t`up to date`)
+    if (isStalled) return { name, tone: 'down', status: t`stalled`, facts }
     return { name, tone: status === 'leader' ? 'leading' : 'up', status: statuses[status], facts }
   })
   return {

@@ -16,6 +16,11 @@ const node = z.strictObject({
   lag: count
     .exactOptional()
     .describe('Committed log entries that it lacks. Absent if down or without a leader'),
+  unapplied: count.exactOptional().describe('Committed log entries that it has, but has not applied'),
+  isStalled: z
+    .boolean()
+    .exactOptional()
+    .describe('It runs, but cannot get past an entry without an operator'),
   downSince,
 })
 
@@ -23,6 +28,10 @@ const server = z.strictObject({
   id: z.string(),
   status: z.enum(['up', 'down']),
   auctions: count.describe('Auctions that have not ended, and whose timers it runs'),
+  route: z
+    .enum(['forwarded', 'none'])
+    .exactOptional()
+    .describe('Present if it is not connected to a leader. `forwarded`: a follower passes its bids on'),
   downSince,
 })
 
@@ -42,7 +51,13 @@ export const clusterView = z.strictObject({
   at: instantMs,
   status: z
     .enum(['healthy', 'degraded', 'stopped'])
-    .describe('`degraded`: a member is down. `stopped`: a group has no leader, or no server is up'),
+    .describe('`degraded`: a member is down, stalled or cut off. `stopped`: a bid would not commit'),
+  commits: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      'Whether every group committed and applied an entry just now. Absent if a leader is too old to tell',
+    ),
   isOneProcess: z.boolean().describe('Everything runs in one process, as with `martillo start`'),
   groups: count,
   spare: z

@@ -29,7 +29,7 @@ async function viewOf(rosters: Record<number, Roster>, nowMs: number): Promise<C
     const group = { term: 2, commitIndex: 10, owners, ...(at === 0 && ids.length > 1 && { members: rows }) }
     return [ids[at] as number, { groups: [group], ...roster.report(['server:a', 'monitor:m.1']) }] as const
   })
-  const survey: Survey = { groupCount: 1, members, reports: new Map(reports) }
+  const survey: Survey = { groupCount: 1, members, reports: new Map(reports), commits: ids.length > 1 }
   return clusterView.parse(await readClusterView({ survey: async () => survey } as Cluster, nowMs))
 }
 
@@ -72,4 +72,66 @@ test('WATCH12 three nodes can lose one, and a single survivor still reports', as
   expect(`${headline}. ${summary}`).toBe(
     'Bidding has stopped. There is no leader. State nodes up: 1 of 3. An election needs 2.',
   )
+})
+
+interface NodeState {
+  readonly clients?: readonly string[]
+  readonly leaderId?: number
+  readonly appliedIndex?: number
+  readonly isStalled?: boolean
+}
+
+/** The view of three running nodes, of which the first leads. By default the server is connected to each. */
+async function judge(commits: boolean | undefined, states: readonly NodeState[]) {
+  const rows = members.map((member) => ({
+    ...member,
+    role: 'voter' as const,
+    isActive: true,
+    matchIndex: 10,
+  }))
+  const reports = members.map(({ nodeId }, at) => {
+    const { appliedIndex = 10, clients = ['server:a'], isStalled = false, leaderId = 1 } = states[at] ?? {}
+    const group = {
+      term: 2,
+      commitIndex: 10,
+      owners: isStalled ? { atMs: 0, servers: [] } : owners,
+      progress: { leaderId, appliedIndex, isStalled },
+      ...(nodeId === 1 && !isStalled && { members: rows }),
+    }
+    return [nodeId, { groups: [group], ...new Roster(new ManualClock()).report(clients) }] as const
+  })
+  const survey: Survey = { groupCount: 1, members, reports: new Map(reports), commits }
+  const view = clusterView.parse(await readClusterView({ survey: async () => survey } as Cluster, 0))
+  const { headline, summary } = describeCluster(view)
+  return { view, text: `${headline}. ${summary}` }
+}
+
+test('WATCH13 running processes are not healthy while nothing commits', async () => {
+  expect((await judge(false, [])).text).toBe(
+    'Bidding has stopped. Node 1 leads. State nodes up: 3 of 3. Nothing commits. Check the disks and the network of the state nodes.',
+  )
+  expect((await judge(true, [])).view.status).toBe('healthy')
+  expect((await judge(undefined, [])).view.status, 'an older leader cannot tell').toBe('healthy')
+})
+
+test('WATCH13 a stalled node is neither down nor spare', async () => {
+  const stalled = { isStalled: true, appliedIndex: 4 }
+  const follower = await judge(true, [{}, { ...stalled, leaderId: 0 }])
+  expect(follower.view).toMatchObject({ status: 'degraded', spare: { nodes: 0 } })
+  expect(follower.view.nodes[1]).toMatchObject({ status: 'follower', isStalled: true, unapplied: 6 })
+
+  const all = await judge(false, [stalled, stalled, stalled])
+  expect(all.text).toBe(
+    'Bidding has stopped. Node 1 leads. State nodes up: 3 of 3. The leader cannot apply an entry: run martillo state set-aside.',
+  )
+  expect(all.view.servers).toMatchObject([{ id: 'a', status: 'up' }])
+})
+
+test('WATCH13 a server counts only while it has a route to the leader', async () => {
+  const forwarded = await judge(true, [{ clients: [] }])
+  expect(forwarded.view).toMatchObject({ status: 'healthy', servers: [{ route: 'forwarded' }] })
+
+  const cutOff = await judge(true, [{ clients: [] }, { clients: [] }, { leaderId: 0 }])
+  expect(cutOff.view).toMatchObject({ status: 'stopped', servers: [{ status: 'up', route: 'none' }] })
+  expect(cutOff.text).toContain('No server reaches the leader.')
 })

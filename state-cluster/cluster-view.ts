@@ -2,20 +2,28 @@
  * Builds the view of the cluster from the reports of all reachable state nodes. It needs no leader.
  *
  * A node is up if the leaders hear from it or, without a leader, if it reported. A server or monitor is up if it is
- * connected to any node.
+ * connected to any node. Being up is not enough: bidding counts as stopped unless an entry has just been committed and
+ * applied, and some server has a route to the leaders.
  *
- * Source: docs/reference/spec.md WATCH12.
+ * Source: docs/reference/spec.md WATCH12, WATCH13.
  */
 import { groupBy, maxBy, sumBy, uniq, uniqBy } from 'es-toolkit'
 import { formatAddress } from '../lib/wire/stream.ts'
 import type { ClusterView, Failover } from '../protocol/cluster-view.ts'
 import { type Cluster, ClusterError, type Survey } from './cluster.ts'
 import type { NodeReport } from './link/survey-wire.ts'
-import { reads } from './machine/index.ts'
+import { readOwnersIfAble } from './owners-read.ts'
 
 const failoversShownMax = 10
 /** A notifier authenticates as a server. */
 export const notifierPrincipal = 'server:notifier'
+/** So does the order service. */
+export const ordersPrincipal = 'server:orders'
+
+/** Whether a link client is a server that takes bids. */
+export function isServerPrincipal(name: string): boolean {
+  return name.startsWith('server:') && name !== notifierPrincipal && name !== ordersPrincipal
+}
 
 type GroupReport = NodeReport['groups'][number] & { readonly reporter: number }
 
@@ -30,7 +38,7 @@ export const findMonitorName = (monitorId: string): string => monitorId.replace(
 
 /** Resolves with `undefined` while a state node runs a version that cannot report. */
 export async function readClusterView(
-  cluster: Pick<Cluster, 'read' | 'status' | 'survey'>,
+  cluster: Pick<Cluster, 'probe' | 'read' | 'status' | 'survey'>,
   nowMs: number,
 ): Promise<ClusterView | undefined> {
   try {
@@ -42,12 +50,13 @@ export async function readClusterView(
   }
 }
 
-async function surveyOneProcess(cluster: Pick<Cluster, 'read' | 'status'>): Promise<Survey> {
+async function surveyOneProcess(cluster: Pick<Cluster, 'probe' | 'read' | 'status'>): Promise<Survey> {
+  const commits = await cluster.probe?.()
   const address = { host: '', port: 0 }
   const groups = await Promise.all(
     cluster.status().groups.map(async ({ commitIndex, groupId, ready, term }) => {
       const self = { nodeId: 1, role: 'voter', isActive: true, matchIndex: commitIndex, address } as const
-      const owners = await cluster.read(reads.owners, { groupId })
+      const owners = await readOwnersIfAble(cluster, groupId)
       return { term, commitIndex, owners, ...(ready && { members: [self] }) }
     }),
   )
@@ -55,7 +64,12 @@ async function surveyOneProcess(cluster: Pick<Cluster, 'read' | 'status'>): Prom
   const names = [notifierPrincipal, ...servers.map(({ serverId }) => `server:${serverId}`)]
   const clients = names.map((name) => ({ name, hasFailed: false }))
   const report = { groups, clients, lostPeers: [], failovers: [] }
-  return { groupCount: groups.length, members: [{ nodeId: 1, address }], reports: new Map([[1, report]]) }
+  return {
+    groupCount: groups.length,
+    members: [{ nodeId: 1, address }],
+    reports: new Map([[1, report]]),
+    commits,
+  }
 }
 
 function buildClusterView(survey: Survey, nowMs: number, isOneProcess: boolean): ClusterView {
@@ -63,20 +77,22 @@ function buildClusterView(survey: Survey, nowMs: number, isOneProcess: boolean):
   const groups = pickGroupReports(survey)
   const clients = mergeClients(reports)
   const nodes = listNodes(survey, groups)
-  const servers = listServers(groups, clients)
+  const servers = listServers(survey, groups, clients)
   const monitors = listMonitors(groups, clients)
   const notifier = clients.get(notifierPrincipal)
   const waiting = reports.find(({ queued }) => queued !== undefined)?.queued
-  const countUp = (members: readonly { readonly status: string }[]): number =>
-    members.filter(({ status }) => status !== 'down').length
+
   const voters = nodes.filter(({ id }) => !isLearner(id, groups))
   const isLed = groups.filter(({ members }) => members !== undefined).length === survey.groupCount
   const all = [...nodes, ...servers, ...monitors]
   const isWhole = countUp(all) === all.length && notifier?.isUp !== false
   const running = isWhole ? 'healthy' : 'degraded'
+  const { commits } = survey
+
   return {
     at: nowMs,
-    status: isLed && countUp(servers) > 0 ? running : 'stopped',
+    status: isLed && commits !== false && countUp(servers) > 0 ? running : 'stopped',
+    ...(commits !== undefined && { commits }),
     isOneProcess,
     groups: survey.groupCount,
     spare: {
@@ -99,13 +115,23 @@ function buildClusterView(survey: Survey, nowMs: number, isOneProcess: boolean):
   }
 }
 
+/** Counts the members that do their work. */
+function countUp(members: readonly { status: string; isStalled?: boolean; route?: string }[]): number {
+  return members.filter(({ isStalled, route, status }) => status !== 'down' && !isStalled && route !== 'none')
+    .length
+}
+
+/** A leader lists no members while it is stalled or still catching up. */
+const isOfLeader = ({ members, progress, reporter }: GroupReport): boolean =>
+  members !== undefined || progress?.leaderId === reporter
+
 /** For each group, the report of its leader in the latest term, or else the most advanced one. */
 function pickGroupReports({ groupCount, reports }: Survey): GroupReport[] {
   return Array.from({ length: groupCount }).flatMap((_, group) => {
     const all = [...reports].flatMap(([reporter, { groups }]) =>
       groups[group] === undefined ? [] : [{ ...groups[group], reporter }],
     )
-    const leaders = all.filter(({ members }) => members !== undefined)
+    const leaders = all.filter(isOfLeader)
     return maxBy(leaders, ({ term }) => term) ?? maxBy(all, ({ commitIndex }) => commitIndex) ?? []
   })
 }
@@ -123,7 +149,7 @@ function listNodes({ members, reports }: Survey, groups: readonly GroupReport[])
     .sort((a, b) => a.nodeId - b.nodeId)
     .map(({ address, nodeId: id }) => {
       const own = rows.filter(({ nodeId }) => nodeId === id)
-      const leads = groups.flatMap((one, group) => (one.members && one.reporter === id ? [group] : []))
+      const leads = groups.flatMap((one, group) => (isOfLeader(one) && one.reporter === id ? [group] : []))
       const node = { id, ...(address.port > 0 && { address: formatAddress(address) }), leads }
       if (leads.length === 0 && !(own.length > 0 ? own.some(({ isActive }) => isActive) : reports.has(id))) {
         const times = lostPeers.filter(([nodeId]) => nodeId === id).map(([, atMs]) => atMs)
@@ -131,8 +157,48 @@ function listNodes({ members, reports }: Survey, groups: readonly GroupReport[])
       }
       const role = isLearner(id, groups) ? 'learner' : 'follower'
       const lag = own.length > 0 && { lag: sumBy(own, (row) => row.lag) }
-      return { ...node, status: leads.length > 0 ? 'leader' : role, ...lag }
+      return {
+        ...node,
+        status: leads.length > 0 ? 'leader' : role,
+        ...lag,
+        ...judgeProgress(reports.get(id)),
+      }
     })
+}
+
+function judgeProgress(
+  report: NodeReport | undefined,
+): Pick<ClusterView['nodes'][number], 'isStalled' | 'unapplied'> {
+  const groups = report?.groups ?? []
+  const unapplied = sumBy(groups, ({ commitIndex, progress }) =>
+    Math.max(0, commitIndex - (progress?.appliedIndex ?? commitIndex)),
+  )
+  const isStalled = groups.some(({ progress }) => progress?.isStalled)
+  return { ...(unapplied > 0 && { unapplied }), ...(isStalled && { isStalled }) }
+}
+
+/** How a running server reaches the leaders: the worst over all groups. `undefined`: directly, or it is not known. */
+function findRoute(
+  { reports }: Survey,
+  groups: readonly GroupReport[],
+  serverId: string,
+): ClusterView['servers'][number]['route'] {
+  const connected = [...reports].filter(([, { clients }]) =>
+    clients.some(({ lostAt, name }) => name === `server:${serverId}` && lostAt === undefined),
+  )
+
+  const routes = groups.map(({ members, owners, progress, reporter: leaderId }, group) => {
+    if (members === undefined || connected.some(([nodeId]) => nodeId === leaderId)) return undefined
+
+    // Only versions that report their progress forward. An older server does not ask them to, and is declared dead.
+    const hasForwarder = connected.some(([, report]) => report.groups[group]?.progress?.leaderId === leaderId)
+    const isDead = owners.servers.some((one) => one.serverId === serverId && one.standing === 'dead')
+    if (progress !== undefined && hasForwarder && !isDead) return 'forwarded'
+
+    // A node that did not report may be the one that forwards.
+    return members.every(({ isActive, nodeId }) => !isActive || reports.has(nodeId)) ? 'none' : undefined
+  })
+  return routes.includes('none') ? 'none' : routes.find((route) => route !== undefined)
 }
 
 function mergeClients(reports: readonly NodeReport[]): ReadonlyMap<string, Sighting> {
@@ -156,18 +222,27 @@ function listIds(clients: ReadonlyMap<string, Sighting>, role: 'server:' | 'moni
 
 /** A server that stopped in an orderly way has left, and is not listed. */
 function listServers(
+  survey: Survey,
   groups: readonly GroupReport[],
   clients: ReadonlyMap<string, Sighting>,
 ): ClusterView['servers'] {
   const owners = groups.flatMap((group) => group.owners.servers)
   const present = owners.filter(({ standing }) => standing !== 'left').map(({ serverId }) => serverId)
   const failed = listIds(clients, 'server:').filter((id) => clients.get(`server:${id}`)?.hasFailed)
-  return uniq([...present, ...failed])
+  // Stalled nodes cannot read the owners, but they know who is connected.
+  const isUnread = groups.some(({ progress }) => progress?.isStalled)
+  const connected = listIds(clients, 'server:').filter(
+    (id) => isUnread && isServerPrincipal(`server:${id}`) && clients.get(`server:${id}`)?.isUp,
+  )
+  return uniq([...present, ...failed, ...connected])
     .sort()
     .map((id) => {
       const seen = clients.get(`server:${id}`)
       const auctions = sumBy(owners, (owner) => (owner.serverId === id ? owner.auctions : 0))
-      return { id, status: seen?.isUp ? 'up' : 'down', auctions, ...seen?.down }
+      if (!seen?.isUp) return { id, status: 'down', auctions, ...seen?.down }
+
+      const route = findRoute(survey, groups, id)
+      return { id, status: 'up', auctions, ...(route && { route }) }
     })
 }
 

@@ -85,6 +85,8 @@ export interface Survey {
   readonly members: readonly { readonly nodeId: number; readonly address: Address }[]
   /** By node id, for each node that responded. */
   readonly reports: ReadonlyMap<number, NodeReport>
+  /** Whether every group committed and applied an entry just now. `undefined`: a leader's version cannot tell. */
+  readonly commits: boolean | undefined
 }
 
 /** How far a reader of one auction has read. */
@@ -185,6 +187,8 @@ export interface Cluster {
    * resolves with false if no leader confirms in time: later reads may then be stale. Absent where reads are always current.
    */
   confirmReads?(this: object, groups?: readonly GroupId[]): Promise<boolean>
+  /** Whether every group commits and applies entries now. Absent where `survey` tells that. */
+  readonly probe?: () => Promise<boolean>
   /** Absent where the replicas are in this process. */
   readonly presence?: Presence
   /** The state nodes, and the servers, monitors and tools that are connected to them. Rejects with `ClusterError`. */
@@ -200,7 +204,7 @@ export interface Cluster {
 
 export interface GroupStatus {
   readonly groupId: GroupId
-  /** Whether a leader is reachable, so that proposals can succeed. */
+  /** Whether a leader is reachable and not known to be stuck, so that proposals can succeed. */
   readonly ready: boolean
   readonly term: number
   readonly commitIndex: number

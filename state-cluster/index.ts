@@ -8,7 +8,7 @@
  */
 
 export * from './cluster.ts'
-export { findMonitorName, notifierPrincipal, readClusterView } from './cluster-view.ts'
+export { findMonitorName, notifierPrincipal, ordersPrincipal, readClusterView } from './cluster-view.ts'
 export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from './link/client/remote.ts'
 export type { CountLink } from './link/client/retry-queue.ts'
 export { heirsMax, type RecordedFailover } from './link/survey-wire.ts'
@@ -73,7 +73,12 @@ export { type DroppedEntry, dropEntry } from './node/drop-entry.ts'
 export { readFolderIdentity } from './node/folder-identity.ts'
 export type { HostLoad, NodeRareEvent, StartProgress } from './node/host.ts'
 export { decodeLogBatches, encodeLogBatches, endInCut, type LogBatch, listStamps } from './node/log-batch.ts'
-export { type MembersByGroup, MembershipClient, type NewMember } from './node/membership-client.ts'
+export {
+  type MembersByGroup,
+  MembershipClient,
+  MembershipError,
+  type NewMember,
+} from './node/membership-client.ts'
 export {
   clusterIdOf,
   type NodeGroupStatus,
@@ -86,6 +91,7 @@ export { type Recovered, recoverFolder } from './node/recover.ts'
 export { setAsideInFolder } from './node/set-aside.ts'
 export { openSingleNode, type SingleNode, type SingleNodeOptions } from './node/single-node.ts'
 export { stallKinds } from './node/stall-watch.ts'
+export { readOwnersIfAble } from './owners-read.ts'
 export { EntryError, isDiskFault, StateHashError } from './replica/applied-state.ts'
 export type { FailingCommand } from './replica/containment.ts'
 export type { Standstill } from './replica/failed-entries.ts'

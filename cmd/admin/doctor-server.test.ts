@@ -54,3 +54,16 @@ test('the log warns of low disk space within a minute, and then every hour', () 
   clock.advance(3_600_000)
   expect(warn).toHaveBeenCalledTimes(2)
 })
+
+test('WATCH13 doctor fails when a ready server cannot report on its cluster', async () => {
+  leaveMebibytes(2_048)
+  vi.stubGlobal('fetch', async (url: string) =>
+    Response.json({}, { status: url.endsWith('/readyz') ? 200 : 503 }),
+  )
+  let output = ''
+  const io = { env: { MARTILLO_TOKEN: 'token' }, stdout: { write: (text: string) => (output += text) } }
+
+  await expect(examine({ data: tmpdir() }, { io } as unknown as Shell)).rejects.toThrow('checks failed')
+
+  expect(output).toMatch(/^FAIL +cluster +the server cannot report/m)
+})

@@ -19,6 +19,8 @@ import { checkClock } from '../../server/index.ts'
 import type { Finding } from './doctor-stripe.ts'
 
 const responseWaitMs = 5_000
+/** The server first waits for a leader and for a commit, both of which may time out. */
+const clusterWaitMs = 20_000
 /** The search for unsent refunds reads every book. */
 const searchWaitMs = 60_000
 
@@ -28,15 +30,27 @@ const notSignedIn: Finding = {
   text: "mail, cards, the backup and auction time were not checked: give the server's folder with --data, or an operator's token in MARTILLO_TOKEN",
 }
 
+const clusterUnknown: Finding = {
+  name: 'cluster',
+  state: 'fault',
+  text: 'the server cannot report on its state nodes, so bids probably fail too: read its log, or run martillo state members',
+}
+
 /** Leaves a check out if the server does not respond or is too old to have its route. */
 export async function checkServer(url: string, data: string, io: Io): Promise<readonly Finding[]> {
   let isRefused = false
+  /** The paths for which a running server gave an error of its own, or nothing in time. */
+  const failed = new Set<string>()
   async function read<Body>(path: string, waitMs = responseWaitMs): Promise<Body | undefined> {
     const token = new Target({ url, data }, io).managingToken
     const response = await fetch(url + path, {
       headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
       signal: AbortSignal.timeout(waitMs),
+    }).catch((error: Error) => {
+      if (error.name === 'TimeoutError') failed.add(path)
+      throw error
     })
+    if (response.status >= 500) failed.add(path)
     isRefused ||= response.status === 401 || response.status === 403
     return response.ok ? ((await response.json()) as Body) : undefined
   }
@@ -45,7 +59,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     read<BackupStatusBody>('/house/backup').catch(() => undefined),
     read<IncidentsBody>('/incidents').catch(() => undefined),
     read<UnfinishedWorkBody>('/unfinished-work').catch(() => undefined),
-    read<ServersBody>('/house/servers').catch(() => undefined),
+    read<ServersBody>('/house/servers', clusterWaitMs).catch(() => undefined),
     read<ClearingBody>('/clearing-account').catch(() => undefined),
   ])
   const unsent =
@@ -55,7 +69,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...checks,
     ...judgeDrill(backup?.drill),
     ...judgeClearing(clearing),
-    ...judgeCluster(servers?.cluster),
+    ...(failed.has('/house/servers') ? [clusterUnknown] : judgeCluster(servers?.cluster)),
     ...(open?.incidents ?? []).map(judgeIncident),
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
@@ -78,7 +92,7 @@ function judgeClearing(clearing: ClearingBody | undefined): readonly Finding[] {
 }
 
 function judgeCluster(view: ClusterView | undefined): readonly Finding[] {
-  if (view === undefined || view.isOneProcess) return []
+  if (view === undefined || (view.isOneProcess && view.commits !== false)) return []
   const { failovers, headline, summary, tiers } = describeCluster(view)
   const states = { healthy: 'well', degraded: 'warning', stopped: 'fault' } as const
   const findings: Finding[] = [

@@ -8,7 +8,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { hostname, userInfo } from 'node:os'
-import { systemClock } from '../../lib/runtime/clock.ts'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, type LoadedConfig } from '../../lib/runtime/config.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
 import { listClusterLines } from '../../protocol/cluster-picture.ts'
@@ -18,6 +18,7 @@ import {
   connectCluster,
   type MembersByGroup,
   MembershipClient,
+  MembershipError,
   type NewMember,
   type RemoteCluster,
   readClusterView,
@@ -63,6 +64,8 @@ const toolPrincipal = 'tool:members'
  * A starting or stopping node refuses connections briefly. A longer refusal needs the operator's attention.
  */
 const refusedMsMax = 2_000
+/** By then the command is connected to every running node. */
+const stallCheckAfterMs = 2_000
 
 /** Rejects with ConfigError or ClusterError. */
 export async function connectAsTool(config: LoadedConfig<typeof memberSections>): Promise<RemoteCluster> {
@@ -96,7 +99,7 @@ export async function runMemberVerb(
     }
     if (verb.verb === 'leave' || verb.verb === 'replace') await client.leave(nodeIdOf(verb.nodeId))
     if (verb.verb === 'rebuild') await rebuild(client, verb, say)
-    const groups = await client.members().catch(async (error: unknown) => {
+    const groups = await listUnlessStalled(client, cluster).catch(async (error: unknown) => {
       // Without a leader, the operator needs most of all to know which nodes are missing.
       const view = await readClusterView(cluster, systemClock.nowMs())
       if (view !== undefined) say(listClusterLines(view).join('\n'))
@@ -106,6 +109,21 @@ export async function runMemberVerb(
   } finally {
     await cluster.close()
   }
+}
+
+/** A stalled leader never lists its members, so waiting for it would only delay the news. */
+async function listUnlessStalled(client: MembershipClient, cluster: RemoteCluster): Promise<MembersByGroup> {
+  const listed = new AbortController()
+  const listing = client.members().finally(() => listed.abort())
+
+  async function watchForStall(): Promise<MembersByGroup> {
+    await sleep(systemClock, stallCheckAfterMs, listed.signal)
+    const view = listed.signal.aborted ? undefined : await readClusterView(cluster, systemClock.nowMs())
+    if (view?.nodes.some(({ isStalled, status }) => isStalled && status === 'leader'))
+      throw new MembershipError('the leader cannot apply an entry: run martillo state set-aside')
+    return await listing
+  }
+  return await Promise.race([listing, watchForStall()])
 }
 
 /** The actor for audit events: `user@machine`, as a valid id. */

@@ -7,8 +7,10 @@
  * Source: docs/reference/protocol.md, "Command line".
  */
 import type { Command } from 'commander'
+import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { listClusterLines } from '../../protocol/cluster-picture.ts'
+import type { ClusterView } from '../../protocol/cluster-view.ts'
 import { knownVariables } from '../wiring/table.ts'
 import type { MemberVerb } from './members.ts'
 import { asFailures, print, type Shell } from './shell.ts'
@@ -82,18 +84,26 @@ async function changeMembers(verb: MemberVerb, options: MemberOptions, shell: Sh
     for (const { nodeId, role, isActive, matchIndex, address } of members) {
       const { host, port } = address
       const reach = isActive ? 'reachable' : 'silent'
-      const { downSince, lag, leads } = view?.nodes.find(({ id }) => id === nodeId) ?? {}
+      const { downSince, isStalled, lag, leads, unapplied } =
+        view?.nodes.find(({ id }) => id === nodeId) ?? {}
       const isLeader = leads?.includes(groupId)
-      const health = { isLeader, lag, downSince, spareNodes: view?.spare.nodes }
+      const health = { isLeader, lag, unapplied, isStalled, downSince, spareNodes: view?.spare.nodes }
       print(shell, options, {
         text: `group ${groupId}  node ${nodeId}  ${role}  ${reach}  ${host}:${port}${isLeader ? '  leader' : ''}`,
         facts: { event: 'member', groupId, nodeId, role, isActive, matchIndex, host, port, ...health },
       })
     }
   }
+  if (verb.verb !== 'members' || view === undefined) return
+
   // Standard output keeps to one line per member, which scripts may count.
-  if (verb.verb === 'members' && view !== undefined && options.json !== true)
-    io.stderr.write(`\n${listClusterLines(view).join('\n')}\n`)
+  if (options.json !== true) io.stderr.write(`\n${listClusterLines(view).join('\n')}\n`)
+  if (failsBids(view)) throw new CliFailure(exitCodes.refused, 'a bid would not commit')
+}
+
+/** State nodes without any server are not at fault: they are listed like that while a deployment is set up. */
+function failsBids({ commits, servers, status }: ClusterView): boolean {
+  return commits === false || (status === 'stopped' && servers.some(({ route }) => route === 'none'))
 }
 
 function registerMemberVerbs(state: Command, shell: Shell): void {
@@ -107,9 +117,10 @@ function registerMemberVerbs(state: Command, shell: Shell): void {
       .option('--json', 'print machine-readable lines')
   const verb = (usage: string, description: string): Command =>
     look(usage, description).option('--reason <text>', 'reason to record in the audit log')
-  look('members', 'list the state nodes and their leader, and show what is down').action(
-    (options: MemberOptions) => change({ verb: 'members' }, options),
-  )
+  look(
+    'members',
+    'list the state nodes and their leader, show what is down, and fail if a bid would not commit',
+  ).action((options: MemberOptions) => change({ verb: 'members' }, options))
   verb('join <member>', 'add a node that runs with --join: 4=host:port').action(
     (member: string, options: MemberOptions) => change({ verb: 'join', member }, options),
   )

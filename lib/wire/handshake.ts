@@ -2,7 +2,8 @@
  * The handshake's messages, and the checks that decide whether to refuse the other side.
  *
  *     greeting: [magic, versionMin, version, nonce, has a secret]
- *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features]
+ *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features,
+ *                servesCalls]
  *     refusal:  [code, reason]
  *
  * greeting.ts defines their order. The magic and the versions come first in every version, so that an
@@ -76,6 +77,8 @@ export interface Hello {
   readonly memberAsOf?: readonly number[]
   /** The feature numbers that a state node's or link client's version knows. Absent means none. */
   readonly features?: readonly number[]
+  /** Whether a state node's version serves requests that other nodes forward. */
+  readonly servesCalls?: boolean
 }
 
 /** The identity that a side claims, as certificates name it: `state:1`, `server:NAME`, `monitor:NAME` or `tool:NAME`. */
@@ -171,6 +174,7 @@ const helloCodec: Codec<Hello> = message('hello', {
   principal: optional(text(160)),
   memberAsOf: optional(list(count)),
   features: added(list(count)),
+  servesCalls: added(flag),
 })
 
 export function encodeHello(hello: Hello): Uint8Array {

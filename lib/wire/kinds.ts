@@ -55,6 +55,9 @@ export const frameKinds = {
   linkGap: 36,
   /** Who leads a group, as the state node knows it. */
   linkLeader: 37,
+  /** Between nodes: a link request that is passed on, and its reply. */
+  peerCall: 38,
+  peerResponse: 39,
 
   /** From a server to a monitor: a sign of life, with the server's load. */
   heartbeat: 48,

@@ -40,6 +40,10 @@ export interface LinkBackend extends Pick<Cluster, 'read'> {
    * leader. Returns `undefined` if it is not the leader or was not confirmed.
    */
   readIndex(groupId: GroupId): Promise<number | undefined>
+  /** Whether the group commits and applies entries now. `undefined`: this node is not its leader. */
+  probe(groupId: GroupId): Promise<boolean | undefined>
+  /** Whether the replica cannot get past an entry without an operator. */
+  isStalled(groupId: GroupId): boolean
   appliedIndex(groupId: GroupId): number
   leader(groupId: GroupId): LeaderView
   /** Calls the watcher from now on. Returns the function that ends the watch. */

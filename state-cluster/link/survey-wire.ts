@@ -3,7 +3,18 @@
  *
  * Source: docs/reference/spec.md WATCH12.
  */
-import { count, flag, list, message, optional, pair, text, type ValueOf, word } from '../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  list,
+  message,
+  optional,
+  pair,
+  text,
+  type ValueOf,
+  word,
+} from '../../lib/wire/codec.ts'
 import { ownersViewCodec } from '../machine/index.ts'
 import { memberRows } from './member-wire.ts'
 
@@ -32,14 +43,25 @@ export const announcement = message('announcement', {
 })
 export type Announcement = ValueOf<typeof announcement>
 
+/** How far a node has come in one group. */
+const progress = message('progress', {
+  /** The leader that it knows, or 0. */
+  leaderId: count,
+  appliedIndex: count,
+  /** It cannot get past an entry without an operator. */
+  isStalled: flag,
+})
+
 export const nodeReport = message('node report', {
   groups: list(
     message('group report', {
       term: count,
       commitIndex: count,
+      /** Empty while the node cannot read its state. */
       owners: ownersViewCodec,
       /** Present only in the leader's report. */
       members: optional(memberRows),
+      progress: added(progress),
     }),
   ),
   /** Each peer whose connection was lost, and when (epoch ms). */

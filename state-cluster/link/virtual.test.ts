@@ -81,6 +81,7 @@ async function play(seed: number): Promise<History> {
   const view = await world.settled(watcher.read(reads.auction, { auctionId: lot }))
   const accepted = settled.filter(({ reply }) => !(reply instanceof ClusterError) && reply.ok).length
   const log = cluster.node(1).appliedIndex(zero)
+  while (!bidder.status().ready) await world.run(10)
   await world.settled(bidder.propose(zero, createAuction('end')))
   while (batches.at(-1)?.events.filter(isPublic).at(-1)?.auctionId !== 'end') await world.run(10)
   expect(view?.bidCount).toBeGreaterThanOrEqual(accepted)

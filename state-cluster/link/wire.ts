@@ -73,8 +73,10 @@ const batch = message('batch', {
 })
 
 const ofGroup = { id: count, groupId }
+/** Asks the receiver to pass the request on to that node. Sent only to a node that has offered this. */
+const forwardTo = added(integer(1))
 /** The batches have at most `batchCommandsMax` commands and `batchBytesMax` bytes together. */
-const propose = variant('propose', 1, { ...ofGroup, batches: list(batch, batchCommandsMax) })
+const propose = variant('propose', 1, { ...ofGroup, batches: list(batch, batchCommandsMax), forwardTo })
 const read = variant('read', 2, {
   id: count,
   /** The response must reflect at least these indexes. */
@@ -86,18 +88,20 @@ const read = variant('read', 2, {
 const subscribe = variant('subscribe', 3, { ...ofGroup, after: optional(count) })
 const unsubscribe = variant('unsubscribe', 4, ofGroup)
 const status = variant('status', 5, { id: count })
-const readIndex = variant('readIndex', 6, ofGroup)
-const members = variant('members', 7, ofGroup)
-const change = variant('change', 8, { ...ofGroup, change: memberChange })
+const readIndex = variant('readIndex', 6, { ...ofGroup, forwardTo })
+const members = variant('members', 7, { ...ofGroup, forwardTo })
+const change = variant('change', 8, { ...ofGroup, change: memberChange, forwardTo })
 const clients = variant('clients', 9, { id: count })
 const reportWatchers = variant('reportWatchers', 10, {
   id: count,
   counts: list(pair(id<AuctionId>(), integer(0, 2 ** 32)), presenceAuctionsMax),
 })
 const countWatchers = variant('countWatchers', 11, { id: count, auctionId: id<AuctionId>() })
-const report = variant('report', 12, { id: count })
+const report = variant('report', 12, { id: count, forwardTo })
 const announce = variant('announce', 13, { id: count, announcement })
-const setAside = variant('setAside', 14, { ...ofGroup, isAccepted: flag })
+const setAside = variant('setAside', 14, { ...ofGroup, isAccepted: flag, forwardTo })
+/** Asks the leader whether it commits and applies entries. The answer is a flag. */
+const probe = variant('probe', 15, { ...ofGroup, forwardTo })
 
 export type Request =
   | VariantOf<typeof propose>
@@ -114,6 +118,7 @@ export type Request =
   | VariantOf<typeof report>
   | VariantOf<typeof announce>
   | VariantOf<typeof setAside>
+  | VariantOf<typeof probe>
 
 const requests: UnionCodec<Request> = union<Request>('link request', [
   propose,
@@ -130,7 +135,17 @@ const requests: UnionCodec<Request> = union<Request>('link request', [
   report,
   announce,
   setAside,
+  probe,
 ])
+
+const forwardableTypes = ['propose', 'readIndex', 'members', 'change', 'report', 'setAside', 'probe'] as const
+
+/** A request whose reply does not depend on the client's connection. */
+export type ForwardableRequest = Extract<Request, { type: (typeof forwardableTypes)[number] }>
+
+export function isForwardable(request: Request | StrangeRequest): request is ForwardableRequest {
+  return (forwardableTypes as readonly string[]).includes(request.type)
+}
 
 export function encodeRequest(request: Request): Uint8Array {
   return packed(requests, request)
@@ -269,10 +284,15 @@ export const encodeWelcome = (value: Welcome): Uint8Array => packed(welcome, val
 /** This decoder and those below throw `malformed` on invalid input. */
 export const decodeWelcome = (body: Uint8Array): Welcome => unpacked(welcome, body)
 
-const groupLeader = message('link leader', { groupId, view: leaderView })
+const groupLeader = message('link leader', {
+  groupId,
+  view: leaderView,
+  /** The sender offers to forward requests to that leader. */
+  forwards: added(flag),
+})
 
-export const encodeLeader = (groupId: GroupId, view: LeaderView): Uint8Array =>
-  packed(groupLeader, { groupId, view })
+export const encodeLeader = (groupId: GroupId, view: LeaderView, forwards = false): Uint8Array =>
+  packed(groupLeader, { groupId, view, ...(forwards && { forwards }) })
 export const decodeLeader = (body: Uint8Array): ValueOf<typeof groupLeader> => unpacked(groupLeader, body)
 
 export const encodeGap = (groupId: GroupId, index: number): Uint8Array =>

@@ -150,8 +150,7 @@ export async function openHost(options: HostOptions, kind: HostKind): Promise<Re
     kind.check(meta)
     for (const groupId of groupsOf(meta.groupCount)) {
       await finishInstall(store, groupId)
-      const isAlone = readMembers(store, groupId).size === 0 && hasVoters(store, groupId)
-      if (kind.members !== undefined && isAlone) await store.commit([writeOfMembers(groupId, kind.members)])
+      if (kind.members !== undefined) await recordAddresses(store, groupId, kind.members)
     }
     return await ReplicaHost.open({
       meta,
@@ -169,9 +168,16 @@ export async function openHost(options: HostOptions, kind: HostKind): Promise<Re
   }
 }
 
-/** False for a node that is still waiting to join. */
-function hasVoters(store: Store, groupId: GroupId): boolean {
-  return (readCheckpoint(store, groupId)?.confState.voters.length ?? 0) > 0
+/**
+ * Gives a folder without addresses those of its voters. The list may name further nodes, as it does after a recovery.
+ * Recording those would vouch for them as founders, and they would start a cluster of their own.
+ */
+async function recordAddresses(store: Store, groupId: GroupId, listed: Members): Promise<void> {
+  if (readMembers(store, groupId).size > 0) return
+
+  const voters = readCheckpoint(store, groupId)?.confState.voters ?? []
+  const members = new Map([...listed].filter(([nodeId]) => voters.includes(nodeId)))
+  if (members.size > 0) await store.commit([writeOfMembers(groupId, members)])
 }
 
 /** Initializes an empty store. */
@@ -452,6 +458,9 @@ export class ReplicaHost implements Cluster {
       for (const source of sources) source.isArchiveOpen = true
     }
   }
+
+  readonly probe = async (): Promise<boolean> =>
+    (await Promise.all(this.replicas.map((replica) => replica.probe()))).every(Boolean)
 
   /** Lists only this node, because a local `Cluster` knows no other processes. */
   async processes(): Promise<readonly ClusterProcess[]> {

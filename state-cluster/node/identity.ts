@@ -45,6 +45,20 @@ export class LostDataError extends Error {
   readonly retryable = false
 }
 
+/** This empty node was about to found a cluster whose name a recovered or restored cluster already has. */
+export class ClusterExistsError extends Error {
+  override readonly name = 'ClusterExistsError'
+  readonly code = 'cluster_exists'
+  readonly retryable = false
+
+  constructor(self: number, other: number) {
+    super(
+      `node ${other} belongs to a recovered or restored cluster of this name, so node ${self} must join that ` +
+        'cluster instead of founding another',
+    )
+  }
+}
+
 export class Identities {
   readonly #options: IdentitiesOptions
   #isFounding: boolean

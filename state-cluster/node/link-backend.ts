@@ -1,7 +1,7 @@
 /**
  * Adapts this process's replicas to the cluster link's `LinkBackend`.
  *
- * Commands are never forwarded to another node, and a reply is returned only after it is applied here.
+ * Only a leader proposes commands, and a reply is returned only after it is applied here.
  *
  * Source: link/backend.ts.
  */
@@ -20,6 +20,12 @@ export function linkBackend(host: ReplicaHost, members: () => readonly Member[])
       return { kind: 'done', index: replica.applied.appliedIndex, outcomes }
     },
     readIndex: (groupId) => host.replica(groupId).readIndex(),
+    async probe(groupId) {
+      const replica = host.replica(groupId)
+      const commits = await replica.probe()
+      return replica.isLeader ? commits : undefined
+    },
+    isStalled: (groupId) => host.replica(groupId).status().isStalled,
     appliedIndex: (groupId) => host.replica(groupId).applied.appliedIndex,
     leader: (groupId) => host.replica(groupId).leader,
     watch: (groupId, watcher) => host.replica(groupId).watch(watcher),

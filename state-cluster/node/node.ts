@@ -21,6 +21,7 @@ import {
   isDecided,
   isOfBirth,
   nameIdOf,
+  timelineIn,
   toBeBorn,
   undecided,
 } from '../../lib/wire/cluster-id.ts'
@@ -52,9 +53,10 @@ import { StoreError } from '../storage/store.ts'
 import { BackupSource } from './backup-source.ts'
 import type { ClockEvent } from './clock-watch.ts'
 import { type HostLoad, type HostOptions, type HostTransport, openHost, type ReplicaHost } from './host.ts'
-import { Identities } from './identity.ts'
+import { ClusterExistsError, Identities } from './identity.ts'
 import { linkBackend } from './link-backend.ts'
 import { membershipAdmin } from './membership-admin.ts'
+import { ServerWatch } from './server-watch.ts'
 
 export interface StateNodeOptions extends HostOptions {
   /** From 1 to 2^31 − 1, and unique within the cluster. */
@@ -182,6 +184,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
       return node?.identities.memberAsOf ?? []
     },
     features: knownFeatures,
+    servesCalls: true,
   })
   const openNetwork = (meta: StoreMeta, timing: Timing): PeerNetwork =>
     new PeerNetwork({
@@ -201,6 +204,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
         needed: (nodeId, groupId, index) => node?.needed(nodeId, groupId, index),
         failure: (nodeId, groupId, report) => node?.failure(nodeId, groupId, report),
         cosigned: (nodeId, groupId, signed) => node?.cosigned(nodeId, groupId, signed),
+        called: (nodeId, body) => node?.called(nodeId, body),
         snapshot: (groupId, message) => node?.receiveSnapshot(groupId, message),
         fault: (nodeId, cause) => node?.peerFault(nodeId, cause),
       },
@@ -293,6 +297,7 @@ export class OpenNode implements StateNode {
   readonly #network: PeerNetwork
   readonly #options: StateNodeOptions
   readonly #link: LinkService
+  readonly #serverWatch: ServerWatch
   readonly identities: Identities
   readonly backupSource: BackupSource
   /** Limits fault logging by source, code and refusal. */
@@ -334,7 +339,15 @@ export class OpenNode implements StateNode {
         replicaOf: (groupId) => host.replica(groupId),
         incarnationOf: (other) => network.helloOf(other)?.incarnation,
       }),
+      peers: network,
       fault: (remote, cause) => this.#noteLinkFault(remote, cause),
+    })
+    this.#serverWatch = new ServerWatch({
+      nodeId,
+      timing: host.timing,
+      replicas: host.replicas,
+      listClients: () => this.#link.listClients(),
+      requestReport: (other) => this.#link.requestReport(other),
     })
   }
 
@@ -376,6 +389,7 @@ export class OpenNode implements StateNode {
     const { nodeId, incarnation } = this.#host.meta
     this.identities.met(nodeId, incarnation)
     this.keepPeers()
+    this.#serverWatch.run().catch(this.#options.onFatal)
     if (this.identities.isFounding) {
       this.#host.tellFatal()
       note('founding', { awaits: this.identities.awaited })
@@ -423,9 +437,19 @@ export class OpenNode implements StateNode {
   // ── Messages from peers ──────────────────────────────────────────────────────────────────────────────
 
   judge(theirs: Hello): Refusal | undefined {
-    const refusal = this.identities.judge(theirs, this.#isReplayed)
+    const refusal = this.#refuseFounding(theirs) ?? this.identities.judge(theirs, this.#isReplayed)
     if (refusal === undefined) this.#learnCluster(theirs)
     return refusal
+  }
+
+  /** An empty founder that meets a recovered or restored namesake is a replacement, and exits with advice (IDENT9). */
+  #refuseFounding({ clusterId, nodeId }: Hello): Refusal | undefined {
+    if (this.clusterId !== toBeBorn(this.clusterId) || timelineIn(clusterId) === undefined) return undefined
+
+    const end = new ClusterExistsError(this.nodeId, nodeId)
+    if (!this.#wasCounted && this.#closing === undefined) this.#options.onFatal(end)
+    this.#wasCounted = true
+    return { code: 'wrong_cluster', reason: end.message }
   }
 
   /** A joining node permanently adopts the full cluster id of the first member that it meets. */
@@ -468,9 +492,15 @@ export class OpenNode implements StateNode {
     if (this.identities.isTaken(nodeId)) this.#host.clocks.received(nodeId, body)
   }
 
+  /** A forwarded request names its own client, so only a member may send one. */
+  called(nodeId: number, body: Uint8Array): Promise<Uint8Array | undefined> | undefined {
+    const isTrusted = this.identities.isMember(nodeId) && this.identities.isTaken(nodeId)
+    return this.#link.serveForwarded(nodeId, body, isTrusted)
+  }
+
   up(nodeId: number, incarnation = ''): void {
     this.#options.note('peer_up', { nodeId })
-    this.#link.roster.notePeer(nodeId, true)
+    this.#link.notePeer(nodeId, true)
     this.#peerFeatures.set(nodeId, this.#network.helloOf(nodeId)?.features ?? [])
     this.#host.clocks.greet(nodeId)
     this.identities.met(nodeId, incarnation)
@@ -478,7 +508,7 @@ export class OpenNode implements StateNode {
 
   down(nodeId: number, cause: TransportError): void {
     this.#options.note('peer_down', { nodeId, reason: cause.message })
-    this.#link.roster.notePeer(nodeId, false)
+    this.#link.notePeer(nodeId, false)
     if (this.identities.isFounding) return
     for (const replica of this.#host.replicas) replica.peerGone(nodeId)
   }
@@ -572,7 +602,7 @@ export class OpenNode implements StateNode {
 
   /** Updates the peer connections to match the current members (see `#addresses`). */
   keepPeers(): void {
-    const wanted = this.#addresses()
+    const wanted = new Map([...this.#formerMembers(), ...this.#addresses()])
     for (const { nodeId } of this.#network.stats()) {
       if (!wanted.has(nodeId)) this.#network.removePeer(nodeId)
     }
@@ -584,12 +614,22 @@ export class OpenNode implements StateNode {
     }
   }
 
+  /**
+   * A recovered node keeps dialling the other nodes of its startup list until it has a second member. An empty node
+   * at one of those addresses then learns that the cluster exists (IDENT6, IDENT9).
+   */
+  #formerMembers(): Members {
+    const isSurvivor = timelineIn(this.clusterId) !== undefined && this.#addresses().size === 1
+    return isSurvivor ? this.#options.members : new Map()
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
   }
 
   async #close(): Promise<void> {
+    this.#serverWatch.stop()
     await this.#handOver()
     this.#link.close()
     await this.#acceptor?.close()

@@ -2,13 +2,21 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { nameIdOf, timelineIn } from '../../lib/wire/cluster-id.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { type AuctionId, type GroupId, timelineOf } from '../../protocol/ids.ts'
 import { freePort } from '../../tests/support/ports.ts'
 import { until } from '../../tests/support/until.ts'
-import { clusterIdOf, openSingleNode, recoverFolder, restoreBackup, type StateNode } from '../index.ts'
+import {
+  clusterIdOf,
+  MembershipClient,
+  openSingleNode,
+  recoverFolder,
+  restoreBackup,
+  type StateNode,
+} from '../index.ts'
 import { reads } from '../machine/index.ts'
 import { auctionIdOf, createAuction, enlistServer, placeBid } from '../replica/testing/workload.ts'
-import { NodeBench, type TestMembers } from './testing/nodes.ts'
+import { hashesOf, NodeBench, type TestMembers } from './testing/nodes.ts'
 
 const first = 0 as GroupId
 const lot = auctionIdOf(0)
@@ -126,6 +134,50 @@ describe('timelines', () => {
       timelineOf((await remote.read(reads.auction, { auctionId: lot }))?.epoch ?? 0),
       'it begins once',
     ).toBe(timeline)
+  })
+
+  it.each(['before', 'after'])(
+    'IDENT9: empty nodes that start %s the survivor found nothing, and can be rebuilt',
+    async (order) => {
+      const members = new Map([...(await bench.membersOf(3)), ...(await madeHouse(5))])
+      await recover(bench.dataDirOf(1))
+      const options = { ...one, cluster: 'rescued' }
+      const ends = new Map<number, Error>()
+      const openEmpty = (nodeId: number) =>
+        bench.open(nodeId, members, { ...options, onFatal: (end) => ends.set(nodeId, end) })
+
+      const early = order === 'before' ? await Promise.all([2, 3].map(openEmpty)) : undefined
+      const survivor = await bench.open(1, members, options)
+      const empty = early ?? (await Promise.all([2, 3].map(openEmpty)))
+      await until(() => ends.size === 2)
+      expect([...ends.values()]).toMatchObject([{ code: 'cluster_exists' }, { code: 'cluster_exists' }])
+      expect(empty.map((node) => node.groups()[0]?.lastIndex)).toEqual([1, 1])
+      for (const node of empty) await node.close()
+
+      const cluster = await bench.link(members)
+      const client = new MembershipClient({ cluster, timing: systemTiming, say: () => undefined })
+      for (const [nodeId, address] of [...members].slice(1)) {
+        await client.rebuild({ nodeId, address, dataDir: bench.dataDirOf(nodeId) })
+        const node = await bench.open(nodeId, members, options)
+        await client.join({ nodeId, address })
+        await until(() => hashesOf(node) === hashesOf(survivor))
+      }
+      expect(await cluster.read(reads.auction, { auctionId: lot })).toMatchObject({ bidCount: 5 })
+    },
+  )
+
+  it('IDENT9: an empty node that lists only itself exits when the survivor dials it', async () => {
+    const members = new Map([...(await bench.membersOf(2)), ...(await madeHouse(1))])
+    await recover(bench.dataDirOf(1))
+    const options = { ...one, cluster: 'rescued' }
+    await bench.open(1, members, options)
+
+    let end: Error | undefined
+    const own = new Map([...members].slice(1))
+    await bench.open(2, own, { ...options, birthWaitMs: 60_000, onFatal: (error) => (end ??= error) })
+
+    await until(() => end !== undefined)
+    expect(end).toMatchObject({ code: 'data_lost' })
   })
 
   it('STREAM3: a recovered house of several groups has one act of it', async () => {

@@ -37,6 +37,7 @@ import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/types.ts'
 import { type Cosignature, cosignature } from './cosignature.ts'
 import { type FailureReport, failureReport } from './failure-report.ts'
+import { type CallOutcome, PeerCalls, serveCall } from './peer-calls.ts'
 import type { PeerHandlers, PeerStats, PeerTransport, SnapshotSource } from './peer-transport.ts'
 import { decodeRaftMessage, encodeRaftMessage, type GroupMessage, groupIdMax } from './raft-codec.ts'
 import { type SnapshotLimits, snapshotLimits } from './snapshot-limits.ts'
@@ -76,6 +77,8 @@ interface Peer {
   theirs: Hello | undefined
   /** Set while the dialled connection is open. */
   senders: SnapshotSenders | undefined
+  /** Set while the dialled connection is open, if the peer's version serves calls. */
+  calls: PeerCalls | undefined
   sentMessages: number
   receivedMessages: number
   droppedMessages: number
@@ -133,6 +136,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
       }),
       theirs: undefined,
       senders: undefined,
+      calls: undefined,
       sentMessages: 0,
       receivedMessages: 0,
       droppedMessages: 0,
@@ -207,6 +211,15 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     const peer = this.#peers.get(nodeId)
     const connection = peer === undefined ? this.#wayBack(nodeId) : peer.dialer.connection
     connection?.send(frameKinds.clocks, [body])
+  }
+
+  canCall(nodeId: number): boolean {
+    return this.#peers.get(nodeId)?.calls !== undefined
+  }
+
+  /** Sends a request to a node, and resolves with its response. Never rejects. */
+  async call(nodeId: number, body: Uint8Array): Promise<CallOutcome> {
+    return (await this.#peers.get(nodeId)?.calls?.call(body)) ?? 'unreachable'
   }
 
   /** Informs a connected node that its incarnation is noted permanently. */
@@ -293,6 +306,8 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
         else if (kind === frameKinds.cosignature) this.#cosigned(from, body)
         else if (kind === frameKinds.acquainted) this.#acquainted(from, body)
         else if (kind === frameKinds.clocks) handlers.clocks?.(from, body)
+        else if (kind === frameKinds.peerCall)
+          serveCall(connection, body, (one) => handlers.called?.(from, one))
         else throw malformed(`frame kind ${kind} from a peer`)
       },
       writable: () => undefined,
@@ -310,6 +325,8 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     peer.theirs = theirs
     const senders = new SnapshotSenders(connection, timing, this.#options.snapshots ?? snapshotLimits)
     peer.senders = senders
+    const calls = new PeerCalls(connection)
+    if (theirs.servesCalls === true) peer.calls = calls
     timing.afterTurn(() => {
       if (connection.isOpen) handlers.up(peer.nodeId, theirs.incarnation)
     })
@@ -318,6 +335,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
       frame: (kind, body) => {
         if (kind === frameKinds.raft) return this.#receive(decodeRaftMessage(body), peer.nodeId)
         if (kind === frameKinds.clocks) return handlers.clocks?.(peer.nodeId, body)
+        if (kind === frameKinds.peerResponse) return calls.receive(body)
         const isAnswer =
           kind === frameKinds.snapshotAnswer || (isOfSnapshot(kind) && kind >= frameKinds.snapshotCredit)
         if (!isAnswer) throw malformed(`frame kind ${kind} from a node that was dialled`)
@@ -327,6 +345,8 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
       closed: (cause) => {
         peer.senders = undefined
         senders.close(cause)
+        peer.calls = undefined
+        calls.close()
         this.#report(peer.nodeId, cause)
         timing.afterTurn(() => {
           if (!this.#closed) handlers.down(peer.nodeId, cause)

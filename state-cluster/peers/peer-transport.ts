@@ -63,6 +63,8 @@ export interface PeerHandlers {
   clocks?(nodeId: number, body: Uint8Array): void
   /** A node reports that it has durably recorded this node's incarnation. */
   acquainted?(nodeId: number): void
+  /** Serves a node's call (peer-calls.ts). Never rejects; `undefined` rejects the call. */
+  called?(nodeId: number, body: Uint8Array): Promise<Uint8Array | undefined> | undefined
   /**
    * A problem for the operator, such as a refusal or a corrupt frame. `nodeId` is 0 if the node is unknown.
    */

@@ -45,6 +45,7 @@ import type { Members } from '../storage/member-record.ts'
 import { AppliedState, EntryError, isDiskFault } from './applied-state.ts'
 import { Checkpointing, slowdownMsOf } from './checkpointing.ts'
 import type { CommandBatch } from './command-batch.ts'
+import { CommitProbe } from './commit-probe.ts'
 import type { Contained } from './containment.ts'
 import { isDecision } from './decisions.ts'
 import { Divergence, DivergenceError, isCompared } from './divergence.ts'
@@ -107,6 +108,7 @@ export class Replica {
   readonly #earlyChanges = new Map<number, ReturnType<GroupMembers['apply']>>()
   readonly #feed = new Feed()
   readonly #reads = new ReadIndex()
+  readonly #probe: CommitProbe
   readonly #transfers: SnapshotTransfer
   readonly #arrival: SnapshotArrival
   readonly #members: GroupMembers
@@ -168,6 +170,7 @@ export class Replica {
       random: (bound) => Math.floor(timing.random() * bound),
       applied: appliedState.appliedIndex,
     })
+    this.#probe = new CommitProbe(this.#raft, settings, appliedState.appliedIndex)
     this.#members = this.#newMembers()
     this.#transfers = this.#newTransfers()
     this.#arrival = new SnapshotArrival({ store, groupId, pause: this.#pause, failed: this.#failed })
@@ -195,21 +198,7 @@ export class Replica {
       sentTo: (member) => this.#transfers.sentTo(member),
     })
     this.#removal = new HistoryRemoval(store, groupId, applied)
-    this.#checkpointing = new Checkpointing({
-      store,
-      log: this.#log,
-      removal: this.#removal,
-      settings,
-      timing,
-      applied,
-      keepAfter: () => this.#keepAfter(),
-      began: () => this.#compareStates(),
-      again: () => this.#deferTurn(),
-      done: () => {
-        if (this.#heldSnapshot !== undefined) this.#deferTurn()
-      },
-      failed: this.#failed,
-    })
+    this.#checkpointing = this.#newCheckpointing()
     const run = (work: () => void): void => this.#guardedTurn(work)
     this.#fastElection = new FastElection({ nodeId, raft: this.#raft, timing, run })
     this.#replayUpTo = this.#log.lastIndex()
@@ -228,6 +217,25 @@ export class Replica {
   /** Whether history that the last checkpoint counts as removed is still on disk. */
   get isRemoving(): boolean {
     return this.#removal.isDue
+  }
+
+  #newCheckpointing(): Checkpointing {
+    const { store, timing } = this.#ports
+    return new Checkpointing({
+      store,
+      log: this.#log,
+      removal: this.#removal,
+      settings: this.#settings,
+      timing,
+      applied: () => this.#applied,
+      keepAfter: () => this.#keepAfter(),
+      began: () => this.#compareStates(),
+      again: () => this.#deferTurn(),
+      done: () => {
+        if (this.#heldSnapshot !== undefined) this.#deferTurn()
+      },
+      failed: this.#failed,
+    })
   }
 
   #newMembers(): GroupMembers {
@@ -419,6 +427,14 @@ export class Replica {
     return index
   }
 
+  /** Whether this replica leads, and a command would be committed and applied now. */
+  probe(): Promise<boolean> {
+    if (!this.#leading.isLeader || this.#failedEntries.isStalled) return Promise.resolve(false)
+    return this.#probe.ask(this.#tick)
+  }
+
+  readonly #takesCommands = (): boolean => !this.#recovery && this.#leading.canStamp
+
   /** Handles a node's announcement that members need the log after this index. Only the leader's counts. */
   logNeeded(nodeId: number, index: number): void {
     if (nodeId === this.#raft.basicStatus().lead) this.#logKeeping.noteNeeded(index, this.#tick)
@@ -531,11 +547,16 @@ export class Replica {
     return outcome
   }
 
-  /** Transfers leadership to another voter, if there is one. */
-  handOver(): void {
+  /** Transfers leadership to another voter, if there is one. `successors` limits the choice. */
+  handOver(successors?: readonly number[]): void {
     if (!this.#leading.isLeader) return
+    // A successor with a wrong clock would only hand leadership back.
+    const mayLead = (nodeId: number): boolean =>
+      successors === undefined ||
+      (successors.includes(nodeId) &&
+        Math.abs(this.#wallClocks.offsetOf(nodeId, this.voters) ?? 0) <= clockBoundMs)
     this.#guard(() => {
-      this.#members.handOver(this.#tick)
+      this.#members.handOver(this.#tick, mayLead)
       this.#deferTurn()
     })
   }
@@ -737,6 +758,7 @@ export class Replica {
         this.#leading.correctTime()
         this.#leading.expire(this.#tick)
         this.#reads.expire(this.#tick)
+        this.#probe.advance(this.#tick, this.#applied.appliedIndex, this.#takesCommands)
         this.#noteUnknown()
         this.#transfers.expire(this.#tick)
         this.#tellNeeded()
@@ -1057,6 +1079,7 @@ export class Replica {
     this.#leading.end(end.code)
     this.#noteUnknown()
     this.#reads.drop()
+    this.#probe.drop()
     this.#members.drop(refused('stopped', end.message))
     for (const { reject } of this.#readyWaiters.splice(0)) reject(end)
   }

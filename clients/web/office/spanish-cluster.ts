@@ -19,6 +19,20 @@ export const spanish: Readonly<Record<string, string>> = {
   'Nodes {0} lead.': 'Los nodos {0} son los líderes.',
   'If one more fails, bidding stops.': 'Si falla uno más, las pujas se detienen.',
   'The cluster can lose {0} more.': 'El clúster puede perder {0} más.',
+  'Nothing can be saved. Check the disk and the log.':
+    'No se puede guardar nada. Revise el disco y el registro.',
+  'The leader cannot apply an entry: run martillo state set-aside.':
+    'El líder no puede aplicar una entrada: ejecute martillo state set-aside.',
+  'Nothing commits. Check the disks and the network of the state nodes.':
+    'No se confirma nada. Revise los discos y la red de los nodos de estado.',
+  'No server reaches the leader.': 'Ningún servidor llega al líder.',
+  'No server is up.': 'No hay ningún servidor en servicio.',
+  'cut off from the leader': 'sin conexión con el líder',
+  'reaches the leader through a follower': 'llega al líder a través de un seguidor',
+  stalled: 'atascado',
+  'The state of the cluster is unknown': 'Se desconoce el estado del clúster',
+  'The server does not respond.': 'El servidor no responde.',
+  'Last seen: {0}': 'Último estado: {0}',
   'auctions: {0}': 'subastas: {0}',
   up: 'en servicio',
   Servers: 'Servidores',

@@ -69,10 +69,11 @@ export class ReadQueue {
    */
   clusterOf(client?: string): Cluster {
     const cluster = this.#cluster
-    const { groups, presence, survey } = cluster
+    const { groups, presence, probe, survey } = cluster
     return {
       groups,
       ...(presence && { presence }),
+      ...(probe && { probe }),
       ...(survey && { survey }),
       ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
       ...(cluster.confirmReads && { confirmReads: cluster.confirmReads.bind(cluster) }),

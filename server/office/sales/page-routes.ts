@@ -8,7 +8,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../../protocol/page-answers.ts'
-import { readClusterView, reads } from '../../../state-cluster/index.ts'
+import { readClusterView, readOwnersIfAble, reads } from '../../../state-cluster/index.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
 import { browsingHandlers } from '../../engine/catalogue/routes.ts'
@@ -63,7 +63,7 @@ export function pageHandlers({ admission, catalogues, clock, config, watchersOf 
     },
     listServers: async ({ cluster }) => {
       const groups = cluster.status().groups.map(async ({ groupId, ready }) => {
-        const known = ready ? (await cluster.read(reads.owners, { groupId })).servers : []
+        const known = ready ? (await readOwnersIfAble(cluster, groupId)).servers : []
         const servers = known.map(({ auctions, serverId, standing }) => ({
           id: serverId,
           status: standing,

@@ -36,7 +36,7 @@ export interface NodeLinkOwner {
   /** Empty until it is known. */
   readonly clusterId: string
   opened(node: NodeLink, welcome: Welcome, theirs: Hello): void
-  leader(node: NodeLink, groupId: GroupId, view: LeaderView): void
+  leader(node: NodeLink, groupId: GroupId, view: LeaderView, forwards: boolean): void
   feed(node: NodeLink, batch: FeedBatch): void
   gap(node: NodeLink, gap: GroupIndex): void
   /** The connection can accept requests again. */
@@ -147,8 +147,8 @@ export class NodeLink {
         this.#owner.gap(this, decodeGap(body))
         return
       case frameKinds.linkLeader: {
-        const { groupId, view } = decodeLeader(body)
-        this.#owner.leader(this, groupId, view)
+        const { groupId, view, forwards = false } = decodeLeader(body)
+        this.#owner.leader(this, groupId, view, forwards)
         return
       }
       default:

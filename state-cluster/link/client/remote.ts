@@ -1,12 +1,12 @@
 /**
  * Implements `Cluster` over the network, for processes that have no replica.
  *
- * It connects to every known state node. Proposals go to each group's leader. Reads and feeds use one
+ * It connects to every known state node. Proposals go to each group's leader, through a follower if need be. Reads and feeds use one
  * preferred node for as long as it is connected and knows the leaders. Reads are monotonic: no response is
  * older than an earlier response or feed batch. A feed continues across nodes without duplicates, or reports
  * a gap. Listeners are called before the promises of later replies resolve.
  *
- * Source: docs/reference/spec.md LINK1 to LINK14; `Cluster` in cluster.ts.
+ * Source: docs/reference/spec.md LINK1 to LINK14, LINK18; `Cluster` in cluster.ts.
  */
 
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
@@ -49,12 +49,13 @@ import {
   statusAnswer,
   type Welcome,
 } from '../wire.ts'
+import { CommitWatch } from './commit-watch.ts'
 import { Feeds } from './feeds.ts'
 import { Leaders } from './leaders.ts'
 import { NodeLink, type NodeLinkOwner } from './node-link.ts'
 import { ReadBarrier } from './read-barrier.ts'
 import { type ReadRequest, type ReadRequestLimits, ReadRequests } from './read-requests.ts'
-import { collectReports } from './reports.ts'
+import { collectReports, type Reporter } from './reports.ts'
 import { type CountLink, type ProposalLimits, RetryQueue } from './retry-queue.ts'
 
 export interface RemoteClusterOptions {
@@ -106,6 +107,12 @@ const remoteLimits: RemoteLimits = {
   refusedMsMax: Number.POSITIVE_INFINITY,
   statusMs: 1_000,
 }
+
+/**
+ * How long a group is without a connected leader before its requests are forwarded. By then the followers know whether
+ * the leader has died, and a client that has just started has connected to it.
+ */
+const forwardAfterMs = 300
 
 /** Stretches the timeouts of requests by `timeoutScale`. Connections stretch their own. */
 function scaleLimits(limits: RemoteLimits, timing: Timing): RemoteLimits {
@@ -167,6 +174,9 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   readonly #proposals: RetryQueue
   readonly #reads: ReadRequests
   readonly #feeds: Feeds
+  readonly #commits: CommitWatch
+  /** Has an entry for each group whose leader is not connected. */
+  readonly #cancelForwarding = new Map<GroupId, CancelTimer>()
   readonly #barriers = new Map<GroupId, ReadBarrier>()
   /** For each group, the newest index that an answer or a feed has shown to this process. */
   readonly #shown = new Map<GroupId, number>()
@@ -191,8 +201,12 @@ class Remote implements RemoteCluster, NodeLinkOwner {
       limits: this.#limits,
       leaders: this.#leaders,
       noteIndex: note,
-      count: (what, count) => options.count?.(what, count),
+      count: (what, count) => {
+        this.#commits.doubt()
+        options.count?.(what, count)
+      },
     })
+    this.#commits = new CommitWatch(timing, this.#limits, this.#leaders)
     this.#reads = new ReadRequests(timing, this.#limits)
     this.#feeds = new Feeds(note, (groupId) => this.#shown.get(groupId))
     // A random order spreads the clients over the nodes.
@@ -298,11 +312,23 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     ]
   }
 
-  readonly survey = async (): Promise<Survey> => ({
-    groupCount: this.groups.length,
-    members: this.#members,
-    reports: await collectReports(this.#nodes),
-  })
+  readonly survey = async (): Promise<Survey> => {
+    // The probe goes first, so that the reports show the cluster as the probe left it.
+    const commits = await this.#commits.probe(this.groups)
+    const reports = await collectReports(this.#listReporters())
+    return { groupCount: this.groups.length, members: this.#members, reports, commits }
+  }
+
+  /** Every known node, and once more each leader that only a follower reaches. */
+  #listReporters(): Reporter[] {
+    const forwarded = new Map<number, Reporter>()
+    for (const groupId of this.groups) {
+      const node = this.#leaders.of(groupId)
+      const { forwardTo } = this.#leaders.forwardingOf(groupId)
+      if (node !== undefined && forwardTo !== undefined) forwarded.set(forwardTo, { node, forwardTo })
+    }
+    return [...this.#nodes.map((node) => ({ node })), ...forwarded.values()]
+  }
 
   announce(announcement: Announcement): void {
     for (const node of this.#nodes)
@@ -331,7 +357,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   status(): ClusterStatus {
     const groups = this.#status.groups.map((group) => ({
       ...group,
-      ready: this.#leaders.of(group.groupId) !== undefined,
+      ready: this.#leaders.of(group.groupId) !== undefined && !this.#commits.isStuck(group.groupId),
     }))
     return { ready: groups.length > 0 && groups.every((group) => group.ready), groups }
   }
@@ -339,7 +365,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   async readBarrier(groupId: GroupId): Promise<void> {
     const index = await this.#reads.request({
       target: () => this.#leaders.of(groupId),
-      encode: (id) => encodeRequest({ type: 'readIndex', id, groupId }),
+      encode: (id) =>
+        encodeRequest({ type: 'readIndex', id, groupId, ...this.#leaders.forwardingOf(groupId) }),
       decode: count.decode,
     })
     this.#note(groupId, index)
@@ -365,7 +392,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   members(groupId: GroupId): Promise<readonly MemberRow[]> {
     return this.#reads.request({
       target: () => this.#leaders.of(groupId),
-      encode: (id) => encodeRequest({ type: 'members', id, groupId }),
+      encode: (id) => encodeRequest({ type: 'members', id, groupId, ...this.#leaders.forwardingOf(groupId) }),
       decode: memberRows.decode,
     })
   }
@@ -373,7 +400,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   changeMembers(groupId: GroupId, change: MemberChange): Promise<ChangeOutcome> {
     return this.#reads.request({
       target: () => this.#leaders.of(groupId),
-      encode: (id) => encodeRequest({ type: 'change', id, groupId, change }),
+      encode: (id) =>
+        encodeRequest({ type: 'change', id, groupId, change, ...this.#leaders.forwardingOf(groupId) }),
       decode: changeOutcome.decode,
     })
   }
@@ -381,7 +409,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   setAside(groupId: GroupId, isAccepted: boolean): Promise<Standstill | undefined> {
     return this.#reads.request({
       target: () => this.#leaders.of(groupId),
-      encode: (id) => encodeRequest({ type: 'setAside', id, groupId, isAccepted }),
+      encode: (id) =>
+        encodeRequest({ type: 'setAside', id, groupId, isAccepted, ...this.#leaders.forwardingOf(groupId) }),
       decode: standstillAnswer.decode,
     })
   }
@@ -390,6 +419,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     if (this.#closed) return
     this.#closed = true
     this.#cancelCheck?.()
+    for (const cancel of this.#cancelForwarding.values()) cancel()
+    this.#commits.close()
     this.#proposals.close()
     this.#reads.close()
     this.#startRequests?.close()
@@ -410,12 +441,35 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     if (node.isOpen) this.#sendWaiting()
   }
 
-  leader(node: NodeLink, groupId: GroupId, view: LeaderView): void {
+  leader(node: NodeLink, groupId: GroupId, view: LeaderView, forwards: boolean): void {
     this.#leaders.set(node, groupId, view)
+    this.#leaders.setOffer(node, groupId, forwards ? view : undefined)
+    this.#planForwarding(groupId)
+    this.#routeChanged(groupId)
+  }
+
+  #routeChanged(groupId: GroupId): void {
     this.#choosePreferred()
     this.#proposals.leaderChanged(groupId)
     this.#barriers.get(groupId)?.leaderChanged()
     this.#reads.flush()
+    this.#commits.flush()
+  }
+
+  /** Allows forwarding once the leader has been out of reach for a moment, and ends it when the leader is back. */
+  #planForwarding(groupId: GroupId): void {
+    const cancel = this.#cancelForwarding.get(groupId)
+    if (this.#leaders.isLeaderConnected(groupId)) {
+      cancel?.()
+      this.#cancelForwarding.delete(groupId)
+      this.#leaders.allowForwarding(groupId, false)
+    } else if (cancel === undefined) {
+      const allow = (): void => {
+        this.#leaders.allowForwarding(groupId, true)
+        this.#routeChanged(groupId)
+      }
+      this.#cancelForwarding.set(groupId, this.#options.timing.clock.setTimer(forwardAfterMs, allow))
+    }
   }
 
   feed(node: NodeLink, batch: FeedBatch): void {
@@ -434,7 +488,10 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     this.#leaders.drop(node)
     if (this.#closed) return
     if (node === this.#preferred) this.#choosePreferred()
-    for (const groupId of this.groups) this.#proposals.leaderChanged(groupId)
+    for (const groupId of this.groups) {
+      this.#planForwarding(groupId)
+      this.#proposals.leaderChanged(groupId)
+    }
   }
 
   fault(node: NodeLink, cause: TransportError): void {
@@ -597,6 +654,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     if (this.#closed) return
     this.#cancelCheck = this.#options.timing.clock.setTimer(this.#limits.statusMs, () => {
       this.#choosePreferred()
+      this.#commits.check(this.#status.groups)
       this.#reads.request(this.#statusRequest()).then(
         () => this.#checkLater(),
         (error) => {

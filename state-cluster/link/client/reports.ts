@@ -6,22 +6,30 @@ import { type NodeReport, nodeReport } from '../survey-wire.ts'
 import { encodeRequest } from '../wire.ts'
 import type { NodeLink } from './node-link.ts'
 
+/** A connected node, or one that is reached through it. */
+export interface Reporter {
+  readonly node: NodeLink
+  readonly forwardTo?: number
+}
+
 /** Resolves with the reports by node id. Rejects with ClusterError `unsupported`. */
-export async function collectReports(nodes: readonly NodeLink[]): Promise<ReadonlyMap<number, NodeReport>> {
+export async function collectReports(
+  reporters: readonly Reporter[],
+): Promise<ReadonlyMap<number, NodeReport>> {
   const reports = new Map<number, NodeReport>()
   await Promise.all(
-    nodes.map(async (node) => {
-      const report = await requestReport(node)
-      if (report !== undefined) reports.set(node.nodeId, report)
+    reporters.map(async (reporter) => {
+      const report = await requestReport(reporter)
+      if (report !== undefined) reports.set(reporter.forwardTo ?? reporter.node.nodeId, report)
     }),
   )
   return reports
 }
 
-function requestReport(node: NodeLink): Promise<NodeReport | undefined> {
+function requestReport({ node, ...forwarding }: Reporter): Promise<NodeReport | undefined> {
   return new Promise((resolve, reject) => {
     const isSent = node.request(
-      (id) => encodeRequest({ type: 'report', id }),
+      (id) => encodeRequest({ type: 'report', id, ...forwarding }),
       (outcome) => {
         if (outcome instanceof TransportError) resolve(undefined)
         else if (outcome.type === 'done') resolve(understood(() => nodeReport.decode(outcome.answer)))

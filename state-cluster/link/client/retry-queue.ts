@@ -93,6 +93,7 @@ interface Attempt {
   readonly queue: GroupQueue
   readonly node: NodeLink
   readonly term: number
+  readonly isForwarded: boolean
   readonly sentMs: number
   readonly batches: readonly Pending[]
 }
@@ -286,14 +287,16 @@ export class RetryQueue {
   #send(queue: GroupQueue, node: NodeLink, batches: readonly Pending[]): Attempt | undefined {
     const { groupId, term } = queue
     const sentMs = this.#timing.clock.monotonicMs()
-    const attempt: Attempt = { queue, node, term, sentMs, batches }
+    const forwarding = this.#leaders.forwardingOf(groupId)
+    const isForwarded = forwarding.forwardTo !== undefined
+    const attempt: Attempt = { queue, node, term, isForwarded, sentMs, batches }
     const sent = batches.map((pending) => ({
       ageMs: ageOf(pending, sentMs),
       bytes: pending.bytes,
       ...(pending.lane !== 0 && { lane: pending.lane }),
     }))
     const taken = node.request(
-      (id) => encodeRequest({ type: 'propose', id, groupId, batches: sent }),
+      (id) => encodeRequest({ type: 'propose', id, groupId, batches: sent, ...forwarding }),
       (outcome) => this.#answered(attempt, outcome),
     )
     if (!taken) return undefined
@@ -308,7 +311,10 @@ export class RetryQueue {
       this.#lost(attempt)
       this.#failed(attempt, batches, 'unknown')
     } else if (outcome.type === 'failed') {
-      if (outcome.leader !== undefined) this.#leaders.set(node, queue.groupId, outcome.leader)
+      // A forwarded reply has the leader's view, not that of the node that delivered it.
+      if (outcome.leader !== undefined && !attempt.isForwarded)
+        this.#leaders.set(node, queue.groupId, outcome.leader)
+      if (attempt.isForwarded && outcome.failure === 'unavailable') this.#leaders.noteForwardFailed(node)
       this.#failed(attempt, batches, outcome.failure)
     } else {
       const { index, outcomes } = understood(() => outcomesOf(batches, outcome.answer))

@@ -5,12 +5,12 @@
  * the leaders are. A request's commands are proposed once, or not at all if any batch is malformed. Every
  * request gets one response unless its connection closes. A read is never older than the index it asks for.
  *
- * Source: docs/reference/spec.md LINK1 to LINK12, LINK15, COMPAT6 to COMPAT9.
+ * Source: docs/reference/spec.md LINK1 to LINK12, LINK15, LINK18, COMPAT6 to COMPAT9.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { RoleOwner } from '../../../lib/wire/acceptor.ts'
-import { any, count, knownHere } from '../../../lib/wire/codec.ts'
+import { any, count, flag, knownHere } from '../../../lib/wire/codec.ts'
 import type { Connection, ConnectionHandlers } from '../../../lib/wire/connection.ts'
 import type { TransportError } from '../../../lib/wire/errors.ts'
 import { frameBytesMax } from '../../../lib/wire/frame.ts'
@@ -21,23 +21,27 @@ import { malformed, understood } from '../../../lib/wire/tuples.ts'
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
-import { type Command, featureNameOf, ReadRefusedError, readOfCode, reads } from '../../machine/index.ts'
+import { type Command, featureNameOf, ReadRefusedError, readOfCode } from '../../machine/index.ts'
+import { readOwnersIfAble } from '../../owners-read.ts'
 import { readBatch } from '../../replica/command-batch.ts'
 import type { Standstill } from '../../replica/failed-entries.ts'
 import { type ChangeOutcome, type MemberChange, refused } from '../../replica/membership.ts'
 import type { LinkBackend } from '../backend.ts'
 import { changeOutcome, type MemberRow, memberRows } from '../member-wire.ts'
-import { nodeReport } from '../survey-wire.ts'
+import { type NodeReport, nodeReport } from '../survey-wire.ts'
 import {
   clientsAnswer,
+  decodeReplyBody,
   encodeDone,
   encodeFailure,
   encodeFeed,
   encodeLeader,
   encodeProposeDone,
   encodeWelcome,
+  type ForwardableRequest,
   failureOf,
   type GroupIndex,
+  isForwardable,
   type Request,
   readAnswer,
   type StrangeRequest,
@@ -46,6 +50,7 @@ import {
 } from '../wire.ts'
 import { AppliedWaits } from './applied-waits.ts'
 import { FeedRing } from './feed-ring.ts'
+import { decodeForwarded, forwardRequest, type PeerCaller } from './forwarding.ts'
 import { faultOf, LinkSession, type LinkSessionOwner } from './link-session.ts'
 import { Roster } from './roster.ts'
 
@@ -60,6 +65,8 @@ export interface LinkServiceOptions {
   readonly sessionsMax?: number
   /** Absent: members can be neither read nor changed over this link. */
   readonly members?: MembershipAdmin
+  /** Absent: this node forwards nothing. */
+  readonly peers?: PeerCaller
   /** Logs a client that broke the protocol, or could not be answered (`answer_failed`). */
   readonly fault: (remote: string, cause: TransportError) => void
 }
@@ -88,7 +95,7 @@ interface Group {
 export class LinkService implements RoleOwner, LinkSessionOwner {
   readonly roster: Roster
   readonly #backend: LinkBackend
-  readonly #options: Required<Omit<LinkServiceOptions, 'members'>> & Pick<LinkServiceOptions, 'members'>
+  readonly #options: LinkServiceOptions & typeof defaults
   readonly #groups = new Map<GroupId, Group>()
   readonly #sessions = new Set<LinkSession>()
   #closed = false
@@ -106,6 +113,11 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
 
   get sessionCount(): number {
     return this.#sessions.size
+  }
+
+  /** The principals of the connected clients. */
+  listClients(): string[] {
+    return [...this.#sessions].map(({ name }) => name)
   }
 
   /** Requests of all clients that are being answered. */
@@ -166,9 +178,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   #greet(session: LinkSession): void {
     const { groups } = this.#backend
     session.push(frameKinds.linkWelcome, encodeWelcome({ groups, members: this.#backend.members() }))
-    for (const groupId of groups) {
-      session.push(frameKinds.linkLeader, encodeLeader(groupId, this.#backend.leader(groupId)))
-    }
+    for (const groupId of groups) session.push(frameKinds.linkLeader, this.#encodeLeader(groupId))
   }
 
   ended(session: LinkSession, cause: TransportError): void {
@@ -203,14 +213,29 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       },
       leader: (view) => {
         this.roster.noteLeader(groupId, view)
-        const body = encodeLeader(groupId, view)
-        for (const session of [...this.#sessions]) {
-          // If the connection is full, close it. The client gets the leaders again when it reconnects.
-          if (!session.push(frameKinds.linkLeader, body)) session.close()
-        }
+        this.#announceLeader(this.#encodeLeader(groupId, view))
       },
     })
     return { ring, waits, endWatch }
+  }
+
+  /** Call this when the connection to a node has opened or closed, which changes what can be forwarded. */
+  notePeer(nodeId: number, isUp: boolean): void {
+    this.roster.notePeer(nodeId, isUp)
+    for (const groupId of this.#backend.groups) {
+      if (this.#backend.leader(groupId).leaderId === nodeId) this.#announceLeader(this.#encodeLeader(groupId))
+    }
+  }
+
+  #encodeLeader(groupId: GroupId, view = this.#backend.leader(groupId)): Uint8Array {
+    return encodeLeader(groupId, view, this.#options.peers?.canCall(view.leaderId))
+  }
+
+  #announceLeader(body: Uint8Array): void {
+    for (const session of [...this.#sessions]) {
+      // If the connection is full, close it. The client gets the leaders again when it reconnects.
+      if (!session.push(frameKinds.linkLeader, body)) session.close()
+    }
   }
 
   #pump(groupId: GroupId): void {
@@ -220,29 +245,22 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   // ── Requests ─────────────────────────────────────────────────────────────────────────────────────────
 
   request(session: LinkSession, request: Request | StrangeRequest): void {
+    if (isForwardable(request)) {
+      const { forwardTo } = request
+      const work =
+        forwardTo === undefined
+          ? this.#serve(request, session.name)
+          : forwardRequest(this.#options.peers, forwardTo, request, session.name)
+      this.#answer(session, request.id, work)
+      return
+    }
+
     switch (request.type) {
       case 'strange':
         session.reply(encodeFailure(request.id, 'unsupported'))
         return
-      case 'propose':
-        this.#group(request.groupId)
-        this.#answer(session, request.id, this.#propose(request))
-        return
       case 'read':
         this.#answer(session, request.id, this.#read(request))
-        return
-      case 'readIndex':
-        this.#group(request.groupId)
-        this.#answer(session, request.id, this.#readIndex(request.id, request.groupId))
-        return
-      case 'members':
-        session.reply(this.#members(request.id, request.groupId))
-        return
-      case 'change':
-        this.#answer(session, request.id, this.#change(request, session.name))
-        return
-      case 'setAside':
-        session.reply(this.#setAside(request, session.name))
         return
       case 'subscribe': {
         const { waits } = this.#group(request.groupId)
@@ -264,9 +282,6 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       case 'countWatchers':
         session.reply(encodeDone(request.id, count, this.#watchersBesides(session, request.auctionId)))
         return
-      case 'report':
-        this.#answer(session, request.id, this.#report(request.id))
-        return
       case 'announce':
         this.roster.receive(request.announcement)
         session.reply(encodeDone(request.id, any, null))
@@ -281,14 +296,57 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     }
   }
 
-  /** A ClusterError or a refused read becomes a reply; any other error ends this session only. */
+  /** Serves a request that a node has forwarded. A fault rejects that request alone, and ends its client's session. */
+  async serveForwarded(nodeId: number, body: Uint8Array, isMember: boolean): Promise<Uint8Array | undefined> {
+    try {
+      const { principal, request } = decodeForwarded(body)
+      if (this.#closed || !isMember) return encodeFailure(request.id, 'unavailable')
+      if (request.type === 'strange') return encodeFailure(request.id, 'unsupported')
+      return await this.#serve(request, principal).catch((thrown) => encodeThrown(request.id, thrown))
+    } catch (thrown) {
+      this.#options.fault(`node ${nodeId}`, faultOf(thrown))
+      return undefined
+    }
+  }
+
+  /** Asks another node for its report. Resolves with `undefined` if it gives none. */
+  async requestReport(nodeId: number): Promise<NodeReport | undefined> {
+    try {
+      const body = await forwardRequest(this.#options.peers, nodeId, { type: 'report', id: 0 }, '')
+      const reply = decodeReplyBody(body)
+      return reply.type === 'done' ? nodeReport.decode(reply.answer) : undefined
+    } catch (thrown) {
+      this.#options.fault(`node ${nodeId}`, faultOf(thrown))
+      return undefined
+    }
+  }
+
+  /** Throws `malformed` immediately for an unknown group, so that no later request of that client is served. */
+  #serve(request: ForwardableRequest, principal: string): Promise<Uint8Array> {
+    if (request.type === 'report') return this.#report(request.id)
+
+    const { groupId, id } = request
+    this.#group(groupId)
+    switch (request.type) {
+      case 'propose':
+        return this.#propose(request)
+      case 'readIndex':
+        return this.#readIndex(id, groupId)
+      case 'probe':
+        return this.#probe(id, groupId)
+      case 'members':
+        return Promise.resolve(this.#members(id, groupId))
+      case 'change':
+        return this.#change(request, principal)
+      case 'setAside':
+        return Promise.resolve(this.#setAside(request, principal))
+    }
+  }
+
+  /** An error that is no reply ends this session only. */
   #answer(session: LinkSession, id: number, work: Promise<Uint8Array>): void {
     work
-      .catch((thrown) => {
-        if (thrown instanceof ClusterError) return encodeFailure(id, failureOf(thrown.code))
-        if (thrown instanceof ReadRefusedError) return encodeFailure(id, 'refused')
-        throw thrown
-      })
+      .catch((thrown) => encodeThrown(id, thrown))
       .then((body) => session.reply(body))
       .catch((thrown) => session.fail(faultOf(thrown)))
   }
@@ -340,13 +398,21 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     return encodeDone(id, count, index)
   }
 
+  async #probe(id: number, groupId: GroupId): Promise<Uint8Array> {
+    const commits = await this.#backend.probe(groupId)
+    if (commits === undefined) return encodeFailure(id, 'not_leader', this.#backend.leader(groupId))
+    return encodeDone(id, flag, commits)
+  }
+
   async #report(id: number): Promise<Uint8Array> {
-    const groups = this.#backend.status().groups.map(async ({ commitIndex, groupId, term }) => {
+    const groups = this.#backend.status().groups.map(async ({ appliedIndex, commitIndex, groupId, term }) => {
       const members = this.#options.members?.members(groupId)
-      const owners = await this.#backend.read(reads.owners, { groupId })
-      return { term, commitIndex, owners, ...(members && { members }) }
+      const { leaderId } = this.#backend.leader(groupId)
+      const progress = { leaderId, appliedIndex, isStalled: this.#backend.isStalled(groupId) }
+      const owners = await readOwnersIfAble(this.#backend, groupId)
+      return { term, commitIndex, owners, progress, ...(members && { members }) }
     })
-    const roster = this.roster.report([...this.#sessions].map(({ name }) => name))
+    const roster = this.roster.report(this.listClients())
     return encodeDone(id, nodeReport, { groups: await Promise.all(groups), ...roster })
   }
 
@@ -360,7 +426,6 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   }
 
   #members(id: number, groupId: GroupId): Uint8Array {
-    this.#group(groupId)
     const rows = this.#options.members?.members(groupId)
     if (rows === undefined) return encodeFailure(id, 'not_leader', this.#backend.leader(groupId))
     return encodeDone(id, memberRows, rows)
@@ -372,7 +437,6 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
    */
   async #change(request: Extract<Request, { type: 'change' }>, principal: string): Promise<Uint8Array> {
     const { id, groupId, change } = request
-    this.#group(groupId)
     const { members } = this.#options
     if (members === undefined || !principal.startsWith('tool:')) {
       const reason = `only an operator's command may change the members, and this is ${principal}`
@@ -389,7 +453,6 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     { groupId, id, isAccepted }: Extract<Request, { type: 'setAside' }>,
     principal: string,
   ): Uint8Array {
-    this.#group(groupId)
     const { members } = this.#options
     if (members?.setAside === undefined || !principal.startsWith('tool:')) return encodeFailure(id, 'refused')
     const found = members.setAside(groupId, isAccepted)
@@ -406,6 +469,13 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     if (group === undefined) throw malformed(`there is no group ${groupId}`)
     return group
   }
+}
+
+/** Turns a ClusterError or a refused read into a reply. Throws any other error again. */
+function encodeThrown(id: number, thrown: unknown): Uint8Array {
+  if (thrown instanceof ClusterError) return encodeFailure(id, failureOf(thrown.code))
+  if (thrown instanceof ReadRefusedError) return encodeFailure(id, 'refused')
+  throw thrown
 }
 
 function sumOf<T>(items: Iterable<T>, figure: (item: T) => number): number {

@@ -209,6 +209,14 @@ export class FakeNode implements LinkBackend {
     return (this.#cluster.logs.get(groupId) as LogEntry[]).length
   }
 
+  async probe(): Promise<boolean | undefined> {
+    return this.#view.leaderId === this.nodeId ? !this.isCutOff : undefined
+  }
+
+  isStalled(): boolean {
+    return false
+  }
+
   appliedIndex(groupId: GroupId): number {
     return this.#group(groupId).applied
   }

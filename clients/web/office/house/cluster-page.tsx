@@ -1,5 +1,7 @@
 /** The live picture of the cluster. It polls, because a topic could not report that its own cluster has stopped. */
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useLayoutEffect } from 'preact/hooks'
 import { type ClusterTier, describeCluster } from '../../../../protocol/cluster-picture.ts'
 import type { ClusterView } from '../../../../protocol/cluster-view.ts'
 import { t } from '../../base/text.ts'
@@ -8,32 +10,49 @@ import { PageHead, Panel } from '../../staff/parts.tsx'
 import { usePolled } from '../use-polled.ts'
 import './cluster.css'
 
+/** A view arrives every 1.5 s, or up to 3 s later while nothing commits. */
+const currentMs = 5_000
+
 export function ClusterPage(): JSX.Element {
   const { http } = useApp()
   const { data, error } = usePolled(() => http.servers())
+  const isOld = useIsOld(data) || error !== undefined
   return (
     <>
       <PageHead title={t`Cluster`} />
-      {error !== undefined && (
+      {isOld && (
         <p class="office-warning" role="alert">
-          {t`This view is not current.`} {error}
+          {t`This view is not current.`} {error ?? t`The server does not respond.`}
         </p>
       )}
-      {data?.cluster && <Picture view={data.cluster} />}
+      {data?.cluster && <Picture view={data.cluster} isOld={isOld} />}
       {data && !data.cluster && <p>{t`This view appears once all state nodes are upgraded.`}</p>}
     </>
   )
 }
 
-function Picture({ view }: { readonly view: ClusterView }): JSX.Element {
+/** A request to a frozen server neither fails nor returns, so only the age of the last response tells. */
+function useIsOld(response: unknown): boolean {
+  const isOld = useSignal(false)
+  useLayoutEffect(() => {
+    isOld.value = false
+    const timer = setTimeout(() => {
+      isOld.value = true
+    }, currentMs)
+    return () => clearTimeout(timer)
+  }, [response])
+  return isOld.value
+}
+
+function Picture({ isOld, view }: { readonly isOld: boolean; readonly view: ClusterView }): JSX.Element {
   const { failovers, headline, summary, tiers } = describeCluster(view, t)
   return (
     <>
-      <div class="cluster-verdict" data-status={view.status} role="status">
-        <h2>{headline}</h2>
-        <p>{summary}</p>
+      <div class="cluster-verdict" data-status={isOld ? 'unknown' : view.status} role="status">
+        <h2>{isOld ? t`The state of the cluster is unknown` : headline}</h2>
+        <p>{isOld ? t`Last seen: ${headline}` : summary}</p>
       </div>
-      <div class="cluster-picture">
+      <div class="cluster-picture" data-old={isOld}>
         {tiers.map((tier) => (
           <Tier key={tier.kind} {...tier} />
         ))}
