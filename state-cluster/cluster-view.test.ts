@@ -106,7 +106,7 @@ async function judge(commits: boolean | undefined, states: readonly NodeState[])
   return { view, text: `${headline}. ${summary}` }
 }
 
-test('WATCH13 running processes are not healthy while nothing commits', async () => {
+test('WATCH14 running processes are not healthy while nothing commits', async () => {
   expect((await judge(false, [])).text).toBe(
     'Bidding has stopped. Node 1 leads. State nodes up: 3 of 3. Nothing commits. Check the disks and the network of the state nodes.',
   )
@@ -114,7 +114,7 @@ test('WATCH13 running processes are not healthy while nothing commits', async ()
   expect((await judge(undefined, [])).view.status, 'an older leader cannot tell').toBe('healthy')
 })
 
-test('WATCH13 a stalled node is neither down nor spare', async () => {
+test('WATCH14 a stalled node is neither down nor spare', async () => {
   const stalled = { isStalled: true, appliedIndex: 4 }
   const follower = await judge(true, [{}, { ...stalled, leaderId: 0 }])
   expect(follower.view).toMatchObject({ status: 'degraded', spare: { nodes: 0 } })
@@ -127,7 +127,7 @@ test('WATCH13 a stalled node is neither down nor spare', async () => {
   expect(all.view.servers).toMatchObject([{ id: 'a', status: 'up' }])
 })
 
-test('WATCH13 a server counts only while it has a route to the leader', async () => {
+test('WATCH14 a server counts only while it has a route to the leader', async () => {
   const forwarded = await judge(true, [{ clients: [] }])
   expect(forwarded.view).toMatchObject({ status: 'healthy', servers: [{ route: 'forwarded' }] })
 

@@ -55,7 +55,7 @@ test('the log warns of low disk space within a minute, and then every hour', () 
   expect(warn).toHaveBeenCalledTimes(2)
 })
 
-test('WATCH13 doctor fails when a ready server cannot report on its cluster', async () => {
+test('WATCH14 doctor fails when a ready server cannot report on its cluster', async () => {
   leaveMebibytes(2_048)
   vi.stubGlobal('fetch', async (url: string) =>
     Response.json({}, { status: url.endsWith('/readyz') ? 200 : 503 }),

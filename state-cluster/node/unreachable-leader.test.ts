@@ -168,7 +168,7 @@ it('LINK19: a leader that no server reaches hands over, although a monitor reach
   await expectBid(client, 1)
 })
 
-it('WATCH13: an idle cluster whose disks hang is stopped, and its clients are not ready until it commits again', async () => {
+it('WATCH14: an idle cluster whose disks hang is stopped, and its clients are not ready until it commits again', async () => {
   const { client } = await startServer()
   expect(await readView(client)).toMatchObject({ status: 'healthy', commits: true })
 
@@ -182,7 +182,7 @@ it('WATCH13: an idle cluster whose disks hang is stopped, and its clients are no
   expect(await readView(client)).toMatchObject({ status: 'healthy', commits: true })
 })
 
-it('WATCH13: a server learns from its own commands that nothing commits', async () => {
+it('WATCH14: a server learns from its own commands that nothing commits', async () => {
   const { client } = await startServer()
   hangDisks()
 
