@@ -13,7 +13,7 @@ test.runIf(hasChromium())('WATCH14 the page withdraws its verdict while no respo
   const page = await browser.newPage()
   const { code } = (await house.ask('/sign-in/codes', { token: house.operatorToken, body: {} })).body
   await page.goto(`${house.server.url}/#/sign-in/${code}`)
-  await page.waitForURL((url) => !url.hash.includes('sign-in'))
+  await page.getByText('Set up your first sale').waitFor()
   await page.goto(`${house.server.url}/#/office/cluster`)
   const verdict = () => page.locator('.cluster-verdict h2').textContent()
   await expect.poll(verdict).toBe('Everything is running')
