@@ -25,7 +25,6 @@ test.runIf(hasChromium())('WATCH14 the page withdraws its verdict while no respo
   await page.route('**/house/servers', (route) => frozen.then(() => route.continue()))
   await expect.poll(verdict, { timeout: 20_000 }).toBe('The state of the cluster is unknown')
   expect(await page.getByRole('alert').textContent()).toContain('This view is not current.')
-  await page.screenshot({path:'/tmp/raft-old.png'})
 
   thaw()
   await expect.poll(verdict).toBe('Everything is running')
