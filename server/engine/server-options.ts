@@ -7,9 +7,11 @@ import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { Traces } from '../../lib/runtime/traces.ts'
 import type { BackupHealth } from '../../protocol/backup.ts'
 import type { GroupId } from '../../protocol/ids.ts'
+import type { EarlierSigners } from '../../protocol/ledger/checkpoint.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { ServerConfig } from './config.ts'
 import type { OpenBackup } from './deployment/backup-routes.ts'
+import type { MemberAdmin } from './deployment/member-routes.ts'
 import type { Notifications } from './jobs/notification-routes.ts'
 import type { NotificationSink } from './jobs/publisher.ts'
 import type { ServerUrl } from './server-urls.ts'
@@ -24,6 +26,8 @@ export interface EngineOptions {
   readonly metrics: Metrics
   /** Without a sink, this server publishes no notifications, and they stay in the outbox. */
   readonly sink?: NotificationSink
+  /** While this returns true, the server publishes the entries of all servers, and otherwise none. Default: its own. */
+  readonly publishesForAll?: () => boolean
   /** If absent, web push and dead letters are unavailable. */
   readonly notifications?: Notifications | undefined
   /** Returns the secret that signs a buyer's notifications. If absent, registration returns no secret. */
@@ -38,6 +42,10 @@ export interface EngineOptions {
   readonly readBackupHealth?: () => Promise<BackupHealth>
   /** Runs before new features are switched on. If it rejects, they stay off, and the operator sees its message. */
   readonly beforeUpgrade?: () => Promise<void>
+  /** The sets of members that have signed the ledger. */
+  readonly listSigners?: () => readonly PastSigners[]
+  /** Absent unless this server is a member. */
+  readonly members?: MemberAdmin | undefined
   /** In drill mode, notifications stay in the outbox, and neither the mail server nor Stripe is called. */
   readonly drill?: Drill
   /** Returns the current address of every server, this one included. It is called often. Default: `config.serverUrls`. */
@@ -45,6 +53,9 @@ export interface EngineOptions {
   /** The folder of the built web client. If it is unset or missing, no pages are served. */
   readonly webDir?: string
 }
+
+/** `size` is absent while they still sign. */
+export type PastSigners = Omit<EarlierSigners, 'size'> & { readonly size?: number | undefined }
 
 export interface RunningEngine {
   /** Where clients connect, as `http://127.0.0.1:8080`. */

@@ -3035,6 +3035,8 @@ _ServersBody_cluster_nodes = TypedDict("_ServersBody_cluster_nodes", {
     "status": "Literal['leader', 'follower', 'learner', 'down']",
     "leads": "list[int]",
     "lag": "NotRequired[int]",
+    "unapplied": "NotRequired[int]",
+    "isStalled": "NotRequired[bool]",
     "downSince": "NotRequired[int]",
 })
 
@@ -3042,6 +3044,7 @@ _ServersBody_cluster_servers = TypedDict("_ServersBody_cluster_servers", {
     "id": "str",
     "status": "Literal['up', 'down']",
     "auctions": "int",
+    "route": "NotRequired[Literal['forwarded', 'none']]",
     "downSince": "NotRequired[int]",
 })
 
@@ -3070,6 +3073,7 @@ _ServersBody_cluster_failovers = TypedDict("_ServersBody_cluster_failovers", {
 _ServersBody_cluster = TypedDict("_ServersBody_cluster", {
     "at": "int",
     "status": "Literal['healthy', 'degraded', 'stopped']",
+    "commits": "NotRequired[bool]",
     "isOneProcess": "bool",
     "groups": "int",
     "spare": "_ServersBody_cluster_spare",
@@ -4781,6 +4785,36 @@ StreamBody = TypedDict("StreamBody", {
     "next": "str",
     "isEnd": "bool",
     "removedUntil": "NotRequired[int]",
+})
+
+_ListMembersResponse_members = TypedDict("_ListMembersResponse_members", {
+    "name": "str",
+    "address": "str",
+    "url": "NotRequired[str]",
+    "state": "Literal['up', 'starting', 'down']",
+    "votes": "bool",
+    "isLeader": "bool",
+    "version": "NotRequired[str]",
+    "downSince": "NotRequired[int]",
+})
+
+ListMembersResponse = TypedDict("ListMembersResponse", {
+    "isMember": "bool",
+    "self": "NotRequired[str]",
+    "canLose": "int",
+    "members": "list[_ListMembersResponse_members]",
+    "keyAwaits": "NotRequired[list[str]]",
+})
+
+InviteMemberRequest = TypedDict("InviteMemberRequest", {
+    "ttlSeconds": "NotRequired[int]",
+})
+
+InviteMemberResponse = TypedDict("InviteMemberResponse", {
+    "invitation": "str",
+    "expiresAt": "int",
+    "command": "str",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 _ShowReadinessResponse_checks = TypedDict("_ShowReadinessResponse_checks", {
