@@ -56,7 +56,7 @@ export interface Passage {
   readonly stop: AbortSignal
   /** Aborts when the message must go back to the queue. It ends a wait, but never a transmission. */
   readonly recall?: AbortSignal | undefined
-  /** Asked when an e-mail's turn has come. If false, another member delivers it now. */
+  /** Asked just before a post or an e-mail leaves. If false, another member may be delivering it. */
   readonly isOwned?: (() => boolean) | undefined
   /** Called at most once, when the post is slow or must wait. */
   readonly onSlow: () => void
@@ -213,6 +213,7 @@ export class Gate {
     }
     for (const party of parties) party.spend(overheadBytes + post.body.length, this.#nowMs)
     if (lane.isSlow && lane.isWanted !== undefined && !(await lane.isWanted())) return stopped
+    if (lane.isOwned?.() === false) return stopped
     const sinceMs = this.#nowMs
     const cancel = clock.setTimer(slowAfterMs, () => this.#goSlow(lane))
     const result = await poster.post(post, lane.stop)

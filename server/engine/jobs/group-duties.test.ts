@@ -48,7 +48,7 @@ async function ask(fields: object): Promise<void> {
 }
 
 /** Starts a server's jobs. The test can cut its links to the queue and to the state nodes. */
-async function startServer(id: string) {
+async function startServer(id: string, publishesForAll?: () => boolean) {
   const links = { queue: true, state: true }
   const unlessCut = <Result>(work: () => Promise<Result>): Promise<Result> =>
     links.state ? work() : Promise.reject(new ClusterError('unavailable', 'the link is cut'))
@@ -81,6 +81,7 @@ async function startServer(id: string) {
     groupId,
     webhooksOnly: false,
     windowMax: 8,
+    publishesForAll,
     fault: (error) => faults.push(error),
   })
   cluster.subscribe(groupId, (batch) => duties.observe(batch))
@@ -173,4 +174,27 @@ test('PUBLISH10 a server that was fenced never sends what it had read, and publi
   await bid('later', 5)
   await pass(500)
   expect(queued).toEqual(['NEW_BID moved', 'WON_AUCTION moved', 'NEW_BID later'])
+})
+
+test('OUTBOX12 MEMBERS10 one server publishes the entries of all in order, and the next goes on where it stopped', async () => {
+  let deliverer = 'a'
+  const a = await startServer('a', () => deliverer === 'a')
+  await startServer('b', () => deliverer === 'b')
+  const lots = ['one', 'two', 'three']
+  for (const [at, lot] of lots.entries()) await createLot(lot, at === 1 ? 'a' : 'b')
+  for (const lot of lots) await bid(lot, 5)
+  await pass(500)
+  expect(queued).toEqual(lots.map((lot) => `NEW_BID ${lot}`))
+  expect(cluster.status().groups[0]?.outboxLength).toBe(0)
+
+  a.links.queue = false
+  for (const lot of lots) await manage('close_auction', lot)
+  await pass(2_000)
+  expect(queued).toHaveLength(3)
+
+  deliverer = 'b'
+  a.links.queue = true
+  await pass(12_000)
+  expect(queued.slice(3)).toEqual(lots.map((lot) => `WON_AUCTION ${lot}`))
+  expect(cluster.status().groups[0]?.outboxLength).toBe(0)
 })
