@@ -8,8 +8,7 @@ import { sleep } from '../../lib/runtime/clock.ts'
 import { ClusterError } from '../../state-cluster/index.ts'
 import { changeRaftMembers } from './link.ts'
 import { nameInRaft } from './member-file.ts'
-import type { Presence } from './presence.ts'
-import type { ReplicaContext, ReplicaParts } from './replica-process.ts'
+import type { Presence, ReplicaContext, ReplicaParts } from './replica-parts.ts'
 import { editMember, rosterPart, rosterSchema } from './roster.ts'
 
 const pollMs = 100

@@ -13,7 +13,7 @@ import { describeRemoval, type MemberFile, readMemberFile, wasRemoved } from './
 import { MemberNetwork } from './network.ts'
 import { MemberPort, planListening } from './port.ts'
 import type { FromReplica } from './replica-messages.ts'
-import type { ReplicaContext, ReplicaParts } from './replica-process.ts'
+import type { Presence, ReplicaContext, ReplicaParts } from './replica-parts.ts'
 import {
   editMember,
   findNewestKey,
@@ -27,17 +27,6 @@ import type { MemberError } from './settings.ts'
 const greetEveryMs = 1_000
 /** A main process that is silent for this long no longer counts as serving. */
 const parentSilenceMs = 5_000
-
-export interface Presence {
-  readonly directory: Directory
-  readonly network: MemberNetwork
-  readonly client: CallClient
-  readonly port: MemberPort
-  readonly greetings: Greetings
-  readonly version: string
-  /** Tells the main process of any change among the members. */
-  readonly report: () => void
-}
 
 /** Opens the member port. Rejects with MemberError if the other members do not let this one run. */
 export async function startPresence(start: StartService, context: ReplicaContext): Promise<Presence> {
@@ -81,7 +70,7 @@ export async function startPresence(start: StartService, context: ReplicaContext
   return presence
 }
 
-function createPresence({ parent, settings, timing }: ReplicaContext, file: MemberFile): Presence {
+function createPresence({ logger, parent, settings, timing }: ReplicaContext, file: MemberFile): Presence {
   const { address, dataDir, hints, run } = settings
   const directory = new Directory(dataDir, file, () => {
     port.closeRemoved()
@@ -100,7 +89,7 @@ function createPresence({ parent, settings, timing }: ReplicaContext, file: Memb
   const isServing = (): boolean =>
     parent.serving !== undefined && parent.silentMs < scaleTimeout(timing, parentSilenceMs)
   const parts = { directory, network, client, port, version }
-  const greetings = new Greetings({ ...parts, timing, run, address, hints, isServing })
+  const greetings = new Greetings({ ...parts, logger, timing, run, address, hints, isServing })
 
   let reported: FromReplica | undefined
   function report(): void {

@@ -7,13 +7,11 @@
  *
  * Source: ARCHITECTURE.md, "Members"; docs/reference/spec.md MEMBERS1.
  */
-import { systemClock } from '../../lib/runtime/clock.ts'
-import type { Logger } from '../../lib/runtime/logger.ts'
-import { createMetrics, type Metrics } from '../../lib/runtime/metrics.ts'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
+import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { type RunningServices, type StartService, startServices } from '../../lib/runtime/services.ts'
-import type { Timing } from '../../lib/wire/timing.ts'
 import { startMonitor } from '../../monitor/index.ts'
-import { hasRoom, openStateNode, type RemoteCluster, type StateNode } from '../../state-cluster/index.ts'
+import { hasRoom, openStateNode, type StateNode } from '../../state-cluster/index.ts'
 import { openLocalState } from '../backup/downloads.ts'
 import { countReassignments, measureMonitor, monitorLeaseMsDefault } from '../monitor.ts'
 import { curable, measureNode } from '../state.ts'
@@ -25,35 +23,14 @@ import { catchUp, leaveEarlierAttempt } from './catch-up.ts'
 import { connectMembers, loopService } from './link.ts'
 import { nameInRaft, nameMember } from './member-file.ts'
 import type { ParentLink } from './parent-link.ts'
-import type { MemberPort } from './port.ts'
-import { keepRoster, type Presence, startPresence } from './presence.ts'
+import { keepRoster, startPresence } from './presence.ts'
 import type { ReplicaSettings } from './replica-messages.ts'
+import type { Presence, ReplicaContext, ReplicaParts } from './replica-parts.ts'
 import { MemberError } from './settings.ts'
 import { SharedRecord } from './shared-record.ts'
 
 const pulseMs = 200
-
-export interface ReplicaContext {
-  readonly settings: ReplicaSettings
-  readonly parent: ParentLink
-  readonly timing: Timing
-  readonly logger: Logger
-  readonly metrics: Metrics
-  readonly onFatal: (error: unknown) => void
-}
-
-/** What a further service of the replica process can build on. */
-export interface ReplicaParts extends ReplicaContext, Presence {
-  readonly self: { readonly name: string; readonly nodeId: number }
-  readonly dataDir: string
-  readonly clusterId: string
-  /** Undefined while the disk is full. */
-  readonly node: () => StateNode | undefined
-  readonly cluster: RemoteCluster
-  readonly record: SharedRecord
-  readonly calls: Pick<MemberPort, 'handle'>
-  readonly clock: Timing['clock']
-}
+const leaderWaitMs = 3_000
 
 export function startReplica(
   settings: ReplicaSettings,
@@ -80,6 +57,10 @@ export function startReplica(
     admitGuests(parts)
     parts.calls.handle('metrics', async () => Buffer.from(await metrics.text()))
     parts.calls.handle('snapshot', async () => {
+      // The backup before an upgrade asks right after the start, when the leader may not have called yet.
+      const untilMs = clock.monotonicMs() + leaderWaitMs
+      while (parts.node()?.isReady() === false && clock.monotonicMs() < untilMs) await sleep(clock, pulseMs)
+
       const source = parts.node()?.backupSource
       if (source === undefined) throw new MemberError('disk_full', "this member's disk is full")
       return await openLocalState(source)

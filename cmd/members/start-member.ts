@@ -1,6 +1,5 @@
 /**
- * The parts of `martillo start` that only a member has: its replica process, its link to all replicas, the shared keys,
- * and its heartbeats to all monitors.
+ * The parts of `martillo start` that only a member has: its replica process, its link to all replicas, and the shared keys.
  *
  * None of them waits for a majority, except at a join, so members start in any order.
  *
@@ -8,14 +7,11 @@
  */
 import { randomBytes } from 'node:crypto'
 import { sleep } from '../../lib/runtime/clock.ts'
-import type { Service, StartService } from '../../lib/runtime/services.ts'
-import { type Heartbeats, startHeartbeats } from '../../monitor/index.ts'
-import type { ServerId } from '../../protocol/ids.ts'
-import type { RunningServer } from '../../server/index.ts'
+import type { StartService } from '../../lib/runtime/services.ts'
 import { linkCounter } from '../server.ts'
 import { createTiming, deadlines, loadDeadlineMs } from '../wiring/settings.ts'
 import { connectMembers, loopService, showAddresses } from './link.ts'
-import { nameInRaft, nameMember } from './member-file.ts'
+import { nameMember } from './member-file.ts'
 import { MemberNetwork } from './network.ts'
 import { listKeyFiles, type MemberOptions } from './options.ts'
 import { planListening } from './port.ts'
@@ -117,47 +113,4 @@ async function startSharedKeys(
   })
   isRunning = true
   await start(loopService('shared keys', member.parts, matchKeysEveryMs, () => matchKeys(sync, true)))
-}
-
-/** Connects a running server to the monitors of all members. Call `leave` before the server drains, and `close` after. */
-export function reportToMonitors(
-  member: RunningMember,
-  server: Pick<RunningServer, 'load'>,
-): Pick<Heartbeats, 'close' | 'leave'> {
-  const { instance, network, timing } = member.parts
-  const all = new Map<number, Heartbeats>()
-  const shared = { serverId: member.name as ServerId, instance, dial: network.dial('monitor'), timing }
-
-  function follow(): void {
-    const nodeIds = member.file.members.map(({ nodeId }) => nodeId)
-    for (const [nodeId, heartbeats] of all) {
-      if (nodeIds.includes(nodeId)) continue
-      heartbeats.close()
-      all.delete(nodeId)
-    }
-    for (const nodeId of nodeIds.filter((one) => !all.has(one)))
-      all.set(nodeId, startHeartbeats({ ...shared, monitors: [nameInRaft(nodeId)], load: server.load }))
-  }
-  follow()
-  const endFollowing = member.onChange(follow)
-
-  return {
-    leave() {
-      endFollowing()
-      for (const heartbeats of all.values()) heartbeats.leave()
-    },
-    close() {
-      for (const heartbeats of all.values()) heartbeats.close()
-    },
-  }
-}
-
-/** Tells the other members that this one serves clients at `url`, until it stops. */
-export function servingService({ parts: { child } }: RunningMember, url: string | undefined): Service<void> {
-  return {
-    ...deadlines,
-    name: 'serving',
-    start: async () => child.serve({ url }),
-    stop: async () => child.serve(undefined),
-  }
 }
