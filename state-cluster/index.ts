@@ -8,7 +8,7 @@
  */
 
 export * from './cluster.ts'
-export { findMonitorName, notifierPrincipal, readClusterView } from './cluster-view.ts'
+export { findMonitorName, notifierPrincipal, ordersPrincipal, readClusterView } from './cluster-view.ts'
 export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from './link/client/remote.ts'
 export type { CountLink } from './link/client/retry-queue.ts'
 export { heirsMax, type RecordedFailover } from './link/survey-wire.ts'
@@ -92,6 +92,7 @@ export { type Recovered, recoverFolder } from './node/recover.ts'
 export { setAsideInFolder } from './node/set-aside.ts'
 export { openSingleNode, type SingleNode, type SingleNodeOptions } from './node/single-node.ts'
 export { stallKinds } from './node/stall-watch.ts'
+export { readOwnersIfAble } from './owners-read.ts'
 export { EntryError, isDiskFault, StateHashError } from './replica/applied-state.ts'
 export type { FailingCommand } from './replica/containment.ts'
 export type { Standstill } from './replica/failed-entries.ts'
