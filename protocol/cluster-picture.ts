@@ -39,7 +39,13 @@ const english: Tag = (parts, ...values) => String.raw({ raw: parts }, ...values)
 export function describeCluster(view: ClusterView, t: Tag = english): ClusterPicture {
   const tiers = [describeServers, describeNodes, describeMonitors, describeQueue].map((one) => one(view, t))
   const down = tiers.flatMap(({ cards }) => cards.filter(({ tone }) => tone === 'down'))
-  const names = down.map(({ name }) => name).join(', ')
+
+  // A member's server, node and monitor fail together, so the headline names the member once.
+  const known = new Set([...view.servers, ...view.monitors].map(({ id }) => id))
+  const members = view.nodes.filter(({ id }) => known.has(`member-${id}`))
+  const memberOf = new Map(members.map(({ id }) => [t`node ${id}`, `member-${id}`]))
+  const names = [...new Set(down.map(({ name }) => memberOf.get(name) ?? name))].join(', ')
+
   const headlines = {
     healthy: t`Everything is running`,
     degraded: t`Bidding continues without ${names}`,

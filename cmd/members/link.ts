@@ -14,7 +14,7 @@ import {
   type Survey,
 } from '../../state-cluster/index.ts'
 import { deadlines, linkFault } from '../wiring/settings.ts'
-import { type MemberFile, nameInRaft } from './member-file.ts'
+import { type MemberFile, nameInRaft, parseMemberName, wasRemoved } from './member-file.ts'
 import type { MemberNetwork } from './network.ts'
 
 const startTimeoutMs = 45_000
@@ -65,17 +65,22 @@ export async function changeRaftMembers(
   }
 }
 
-/** Replaces the names by which Raft knows the members with their addresses, for the view of the cluster. */
+/** For the view of the cluster: replaces the names by which Raft knows the members with their addresses, and leaves out removed members. */
 export function showAddresses(survey: Survey, file: MemberFile): Survey {
   const locate = <Row extends Survey['members'][number]>(row: Row): Row => {
     const member = file.members.find(({ nodeId }) => nodeId === row.nodeId)
     return member === undefined ? row : { ...row, address: parseAddress(member.address) }
   }
+  const isRemoved = (principal: string): boolean => {
+    const nodeId = parseMemberName(principal.replace(/^\w+:/, ''))
+    return nodeId !== undefined && wasRemoved(file, nodeId)
+  }
   const reports = [...survey.reports].map(([nodeId, report]) => {
+    const clients = report.clients.filter(({ name }) => !isRemoved(name))
     const groups = report.groups.map((group) =>
       group.members === undefined ? group : { ...group, members: group.members.map(locate) },
     )
-    return [nodeId, { ...report, groups }] as const
+    return [nodeId, { ...report, clients, groups }] as const
   })
   return { ...survey, members: survey.members.map(locate), reports: new Map(reports) }
 }

@@ -66,6 +66,9 @@ test.runIf(hasChromium())(
     await third.lose()
     await panel.getByText('Not responding since').waitFor(patience)
     await panel.getByText('No machine is spare now.').waitFor(patience)
+    await page
+      .getByRole('heading', { name: `Bidding continues without ${lost}`, exact: true })
+      .waitFor(patience)
     await keepScreenshots(page, 'down')
 
     const spanish = await browser.newPage({ locale: 'es' })
@@ -83,6 +86,7 @@ test.runIf(hasChromium())(
     await press('Remove')
     await page.getByText(`${lost} was removed.`).waitFor(patience)
     await expect.poll(() => panel.getByRole('row').count(), patience).toBe(3)
+    await page.getByRole('heading', { name: 'Everything is running' }).waitFor(patience)
     expect((await second.list()).members.map(({ name }) => name)).toEqual([first.name, second.name])
   },
   600_000,
