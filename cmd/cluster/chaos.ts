@@ -21,7 +21,7 @@ type Fault = { readonly victim: Failover['kind'] } & (
 const isNode = (name: string): boolean => name.startsWith('node-')
 const isServer = (name: string): boolean => name.startsWith('server-')
 
-const faults: readonly Fault[] = [
+export const roleFaults: readonly Fault[] = [
   { victim: 'leader', kind: 'kill' },
   { victim: 'server', kind: 'freeze' },
   {
@@ -54,14 +54,25 @@ const faults: readonly Fault[] = [
   { victim: 'monitor', kind: 'freeze' },
 ]
 
+/** Each strikes a whole member. The relays cannot tell who is calling, because the members' traffic is encrypted. */
+export const memberFaults: readonly Fault[] = [
+  { victim: 'leader', kind: 'kill' },
+  { victim: 'server', kind: 'freeze' },
+  { victim: 'monitor', kind: 'kill' },
+  { victim: 'leader', kind: 'freeze' },
+  { victim: 'server', kind: 'kill' },
+  { victim: 'monitor', kind: 'freeze' },
+]
+
 interface ChaosParts {
+  readonly faults: readonly Fault[]
   readonly supervisor: Supervisor
   readonly trial: Trial
   readonly links: Links
 }
 
 export async function runChaos(parts: ChaosParts, running: AbortSignal): Promise<void> {
-  const { supervisor, trial } = parts
+  const { faults, supervisor, trial } = parts
   for (let round = 0; !running.aborted; round++) {
     await trial.untilBidsFlow(running)
     await supervisor.untilWhole(running)

@@ -4,6 +4,7 @@
  *   clients ─► front ─► 2 servers ─► 3 state nodes        this process: the front, the queue's emulator,
  *              2 monitors ─┘   └─► queue ─► notifier      the supervisor and the demo's bidders
  *
+ * With `--members`, three members take the place of those processes, and need no queue.
  * Source: docs/operating/cluster.md, "On one machine".
  */
 import { mkdirSync } from 'node:fs'
@@ -12,10 +13,12 @@ import { CliFailure, exitCodes, note, operatorLink, readInteger, Target } from '
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { print, type Shell } from '../admin/shell.ts'
 import { packageDir } from '../wiring/installation.ts'
-import { runChaos } from './chaos.ts'
+import { memberFaults, roleFaults, runChaos } from './chaos.ts'
 import { Deployment } from './deployment.ts'
 import { openFront } from './front.ts'
 import { Links } from './links.ts'
+import type { LocalCluster } from './local-cluster.ts'
+import { LocalMembers } from './local-members.ts'
 import { reservePorts } from './ports.ts'
 import { Supervisor } from './supervisor.ts'
 import { limitTime, Trial } from './trial.ts'
@@ -27,6 +30,7 @@ export interface ClusterOptions {
   readonly seconds?: string
   readonly demo?: true
   readonly chaos?: true
+  readonly members?: true
   readonly source?: true
   readonly json?: true
 }
@@ -43,23 +47,19 @@ export async function runCluster(options: ClusterOptions, shell: Shell): Promise
   const data = resolve(options.data)
   mkdirSync(data, { recursive: true })
   const ports = await reservePorts(data, shift)
-  const front = await openFront(port, ports.servers)
-  const queue = io.env['SQS_QUEUE_URL'] ? undefined : await startEmulator()
+  const front = await openFront(port, options.members ? ports.memberServers : ports.servers)
+  const queue = options.members || io.env['SQS_QUEUE_URL'] ? undefined : await startEmulator()
   const isSource = options.source === true || import.meta.url.endsWith('.ts')
   const command = isSource
     ? ['--import', 'tsx', join(packageDir, 'cmd/main.ts')]
     : [join(packageDir, 'dist/main.js')]
-  const deployment = new Deployment({
-    data,
-    ports,
-    url: front.url,
-    command,
-    env: { ...io.env, ...queue?.env },
-    isRelayed: options.chaos === true,
-  })
+  const shared = { data, ports, url: front.url, command, env: { ...io.env, ...queue?.env } }
+  const deployment = options.members
+    ? new LocalMembers(shared, io)
+    : new Deployment({ ...shared, isRelayed: options.chaos === true })
   const links = new Links()
   try {
-    if (options.chaos === true)
+    if (options.chaos === true && deployment instanceof Deployment)
       await links.open(
         deployment.nodes.map(({ name, port }, at) => ({
           name,
@@ -67,7 +67,8 @@ export async function runCluster(options: ClusterOptions, shell: Shell): Promise
           ownPort: port,
         })),
       )
-    if (options.json !== true) note(io, `martillo: starting ${deployment.all.length} processes`)
+    if (options.json !== true)
+      note(io, `martillo: starting ${deployment.all.length} ${options.members ? 'members' : 'processes'}`)
     await Promise.race([deployment.start(), sleep(systemClock, 2 ** 31 - 1, io.signal)])
     if (!io.signal.aborted)
       await supervise(deployment, { ...options, data }, { url: front.url, seconds, links }, shell)
@@ -92,7 +93,7 @@ async function startEmulator(): Promise<{ readonly env: NodeJS.ProcessEnv; stop(
 }
 
 async function supervise(
-  deployment: Deployment,
+  deployment: LocalCluster,
   options: ClusterOptions,
   {
     url,
@@ -116,7 +117,8 @@ async function supervise(
     const hasBidders = options.demo === true || options.chaos === true
     if (hasBidders) await trial.startDemo(target)
     const running = seconds === undefined ? io.signal : limitTime(io.signal, seconds * 1_000)
-    if (options.chaos === true) await runChaos({ supervisor, trial, links }, running)
+    const faults = options.members ? memberFaults : roleFaults
+    if (options.chaos === true) await runChaos({ faults, supervisor, trial, links }, running)
     while (!running.aborted) await sleep(systemClock, 60_000, running)
     if (io.signal.aborted) note(io, 'martillo: stopping; Ctrl-C again to stop immediately')
     if (!hasBidders && seconds === undefined) return
@@ -128,31 +130,32 @@ async function supervise(
 }
 
 async function greet(
-  { all, monitors, secretFile, stateNodes }: Deployment,
+  deployment: LocalCluster,
   supervisor: Supervisor,
   options: ClusterOptions & { readonly url: string },
   shell: Shell,
 ): Promise<void> {
   const { data, url } = options
+  const { all } = deployment
+  const roles = deployment instanceof Deployment ? deployment : undefined
   const leader = supervisor.find('leader')
-  const queue = shell.io.env['SQS_QUEUE_URL'] || 'a local emulator, in memory'
+  const queue = shell.io.env['SQS_QUEUE_URL'] || (roles ? 'a local emulator, in memory' : 'none is needed')
   const signIn = options.json ? undefined : await operatorLink(url, data, { ...shell.io, env: {} }, fetch)
   const pids = all.map(({ name, pid }) => `${name} ${pid}`)
+  const pidLines = [pids.slice(0, 3), pids.slice(3)].flatMap((some) => some.join(', ') || [])
+  const target = `--url ${url} --data ${quote(data)}`
   const text = `Martillo is open at ${url}
 
   office     ${signIn ?? url}
   live view  ${url}/#/office/cluster, after signing in with the link above
   queue      ${queue}
   data       ${data}
-  pids       ${pids.slice(0, 3).join(', ')}
-             ${pids.slice(3).join(', ')}
+  pids       ${pidLines.join('\n             ')}
 
 Try:
   kill -9 ${leader?.pid}    # ${leader?.name}, the leader. It is restarted after a few seconds
-  martillo doctor --url ${url} --data ${quote(data)}
-  export MARTILLO_CLUSTER_SECRET_FILE=${quote(secretFile)}
-  martillo state members --state ${stateNodes}
-  martillo health-token    # the password of the monitor's page, ${monitors[0]?.healthUrl}
+  martillo doctor ${target}
+  ${roles ? suggestForRoles(roles) : `martillo member list ${target}`}
 
 Ctrl-C stops everything.
 `
@@ -162,8 +165,21 @@ Ctrl-C stops everything.
     port: port || undefined,
     healthUrl,
   }))
-  const facts = { event: 'listening', url, dataDir: data, leader: leader?.name, stateNodes, processes }
+  const facts = {
+    event: 'listening',
+    url,
+    dataDir: data,
+    leader: leader?.name,
+    stateNodes: roles?.stateNodes,
+    processes,
+  }
   print(shell, options, { text, facts })
+}
+
+function suggestForRoles({ monitors, secretFile, stateNodes }: Deployment): string {
+  return `export MARTILLO_CLUSTER_SECRET_FILE=${quote(secretFile)}
+  martillo state members --state ${stateNodes}
+  martillo health-token    # the password of the monitor's page, ${monitors[0]?.healthUrl}`
 }
 
 /** Quotes a path for a POSIX shell, if it needs that. */

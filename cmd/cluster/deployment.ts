@@ -1,31 +1,29 @@
-/** The processes of `martillo cluster`, with their secrets and settings, and the order in which they start and stop. */
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+/** The separate roles of `martillo cluster`, with their secrets and settings, and the order in which they start and stop. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { newSecretText, parseSecrets } from '../../lib/wire/proof.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
 import { connectCluster, type RemoteCluster, readClusterView } from '../../state-cluster/index.ts'
 import { createTiming } from '../wiring/settings.ts'
+import {
+  copyOperatorToken,
+  type LocalCluster,
+  type LocalClusterOptions,
+  listTrialSettings,
+  startAll,
+  timeoutScaleDefault,
+} from './local-cluster.ts'
 import { ManagedProcess } from './managed-process.ts'
-import { loopback, type Ports } from './ports.ts'
+import { loopback } from './ports.ts'
 
-/** Eight processes share one machine's CPU, so each may have to wait for it. */
-const timeoutScaleDefault = 3
-
-interface DeploymentOptions {
-  readonly data: string
-  readonly ports: Ports
-  readonly url: string
-  /** The Node.js arguments that come before a role's subcommand. */
-  readonly command: readonly string[]
-  readonly env: NodeJS.ProcessEnv
+interface DeploymentOptions extends LocalClusterOptions {
   /** Whether the nodes' usual ports belong to relays (links.ts). */
   readonly isRelayed: boolean
 }
 
-export class Deployment {
+export class Deployment implements LocalCluster {
   readonly nodes: readonly ManagedProcess[]
   readonly servers: readonly ManagedProcess[]
   readonly monitors: readonly ManagedProcess[]
@@ -43,13 +41,9 @@ export class Deployment {
     mkdirSync(join(data, 'logs'), { recursive: true })
     this.secretFile = keepSecret(join(data, 'cluster.secret'))
     this.#env = {
-      // The webhook receivers that people try out are on this machine too.
-      MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'allow',
-      MARTILLO_TIMEOUT_SCALE: String(timeoutScaleDefault),
-      MARTILLO_PUBLIC_URL: url,
+      ...listTrialSettings(url),
       MARTILLO_PICTURES: join(data, 'pictures'),
       MARTILLO_LOG_DIR: join(data, 'logs'),
-      MARTILLO_DRAIN_GRACE_MS: '500',
       MARTILLO_BACKUP_NODES: ports.nodeHealth.map((port) => `http://${loopback}:${port}`).join(','),
       MARTILLO_JWT_SECRET: readFileSync(keepSecret(join(data, 'jwt.secret')), 'utf8').trim(),
       ...env,
@@ -81,15 +75,11 @@ export class Deployment {
     return [...this.nodes, ...this.servers, ...this.monitors, this.notifier]
   }
 
-  /** Resolves when every process listens. If it rejects, call `stop`. */
   async start(): Promise<void> {
     const { data, ports } = this.#options
     await startAll(this.nodes)
     await startAll([...this.monitors, this.notifier, ...this.servers])
-    // Client commands look for the token in the folder that `--data` names.
-    const token = join(data, 'operator.token')
-    copyFileSync(join(data, 'server-1', 'operator.token'), token)
-    chmodSync(token, 0o600)
+    copyOperatorToken(this.servers[0] as ManagedProcess, data)
     const timeoutScale = Number(this.#env['MARTILLO_TIMEOUT_SCALE']) || timeoutScaleDefault
     this.#link = await connectCluster({
       nodes: ports.nodes.map((port) => ({ host: loopback, port })),
@@ -132,25 +122,4 @@ export class Deployment {
 function keepSecret(path: string): string {
   if (!existsSync(path)) writeFileSync(path, `${newSecretText()}\n`, { mode: 0o600 })
   return path
-}
-
-async function startAll(processes: readonly ManagedProcess[]): Promise<void> {
-  await Promise.all(
-    processes.map(async (one) => {
-      await one.start().catch(async () => {
-        throw new CliFailure(exitCodes.refused, await describeFailedStart(one))
-      })
-    }),
-  )
-}
-
-/** A role that cannot start says why in its last line. */
-export async function describeFailedStart(one: ManagedProcess): Promise<string> {
-  const { code, signal, stderr } = await one.ended()
-  const reason = stderr
-    .trim()
-    .split('\n')
-    .at(-1)
-    ?.replace(/^martillo: /, '')
-  return `${one.name} did not start: ${reason || `it exited with ${signal ?? code}`}`
 }

@@ -124,18 +124,26 @@ export class ManagedProcess {
     this.#child?.kill(signal)
   }
 
+  /** A process with its own signals leads a process group, so its children fail with it, as on a machine that fails. */
+  #signalAll(signal: NodeJS.Signals): void {
+    const { pid } = this
+    const hasGroup = this.#options.hasOwnSignals === true && process.platform !== 'win32'
+    if (hasGroup && pid !== undefined && this.isRunning) process.kill(-pid, signal)
+    else this.signal(signal)
+  }
+
   /** Sends SIGKILL and waits for the exit. */
   async kill(): Promise<void> {
-    this.signal('SIGKILL')
+    this.#signalAll('SIGKILL')
     await this.#ended
   }
 
   pause(): void {
-    this.signal('SIGSTOP')
+    this.#signalAll('SIGSTOP')
   }
 
   resume(): void {
-    this.signal('SIGCONT')
+    this.#signalAll('SIGCONT')
   }
 
   /** Stops the process gracefully, with SIGTERM. */

@@ -13,6 +13,7 @@ import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 export const loopback = '127.0.0.1'
 
 const listPorts = (shift: number) => ({
+  /** With `--members`, these are the members' ports. */
   nodes: range(7101 + shift, 7104 + shift),
   /** With `--chaos`, the nodes listen here, behind relays on their usual ports. */
   relayedNodes: range(7104 + shift, 7107 + shift),
@@ -20,6 +21,7 @@ const listPorts = (shift: number) => ({
   monitors: range(7201 + shift, 7203 + shift),
   monitorPages: range(8201 + shift, 8203 + shift),
   servers: range(9081 + shift, 9083 + shift),
+  memberServers: range(9081 + shift, 9084 + shift),
   notifierHealth: [7601 + shift],
 })
 export type Ports = ReturnType<typeof listPorts>

@@ -5,7 +5,7 @@
  */
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import type { ClusterView, Failover } from '../../protocol/cluster-view.ts'
-import { type Deployment, describeFailedStart } from './deployment.ts'
+import { describeFailedStart, type LocalCluster } from './local-cluster.ts'
 import type { ManagedProcess } from './managed-process.ts'
 
 const lookEveryMs = 250
@@ -31,18 +31,19 @@ interface SupervisorEvents {
   failedToStart(reason: string): void
 }
 
-/** The id of a process in the view: a node's number, and any other's name. */
-const findId = ({ name }: ManagedProcess): string => name.replace(/^node-/, '')
+/** Whether an id in the view belongs to a process. A replica's id is the number in its name, and any other's is the name. */
+const hasId = ({ name }: ManagedProcess, id: string | number | undefined): boolean =>
+  [id, `node-${id}`, `member-${id}`].includes(name)
 
 export class Supervisor {
-  readonly #deployment: Deployment
+  readonly #deployment: LocalCluster
   readonly #events: SupervisorEvents
   readonly #stopping = new AbortController()
   /** Deaths that are not yet reported or made good. */
   #openDeaths = 0
   #view: ClusterView | undefined
 
-  constructor(deployment: Deployment, events: SupervisorEvents) {
+  constructor(deployment: LocalCluster, events: SupervisorEvents) {
     this.#deployment = deployment
     this.#events = events
     void this.#keepLooking()
@@ -76,7 +77,7 @@ export class Supervisor {
       server: servers.toSorted((a, b) => b.auctions - a.auctions)[0],
       monitor: monitors.find(({ status }) => status === 'active'),
     }[kind]
-    return this.#deployment.all.find((one) => findId(one) === String(member?.id))
+    return this.#deployment.all.find((one) => hasId(one, member?.id))
   }
 
   /** Ends the restarts. The processes keep running. */
@@ -108,19 +109,23 @@ export class Supervisor {
 
   #describe(one: ManagedProcess, cause: string): Death {
     const { failovers = [], monitors = [], nodes = [], servers = [] } = this.#view ?? {}
-    const id = findId(one)
-    const role = [...nodes, ...monitors].find((member) => String(member.id) === id)?.status
-    const isServer = servers.some((server) => server.id === id)
+    const role = [...nodes, ...monitors].find((member) => hasId(one, member.id))?.status
+    const isServer = servers.some((server) => hasId(one, server.id))
     const hasDuty = role === 'leader' || role === 'active' || isServer
-    const earlierMs = failovers.find(({ from }) => from === id)?.at ?? 0
-    return { name: one.name, role, cause, takeover: hasDuty ? this.#awaitTakeover(id, earlierMs) : undefined }
+
+    // A member has several duties, of which the report follows the most important.
+    const kind = role === 'leader' ? 'leader' : isServer ? 'server' : 'monitor'
+    const isOwn = (failover: Failover): boolean => failover.kind === kind && hasId(one, failover.from)
+    const earlierMs = failovers.find(isOwn)?.at ?? 0
+    const isTakeover = (failover: Failover): boolean => isOwn(failover) && failover.at > earlierMs
+    return { name: one.name, role, cause, takeover: hasDuty ? this.#awaitTakeover(isTakeover) : undefined }
   }
 
-  async #awaitTakeover(id: string, earlierMs: number): Promise<Failover | undefined> {
+  async #awaitTakeover(isTakeover: (failover: Failover) => boolean): Promise<Failover | undefined> {
     const { signal } = this.#stopping
     const untilMs = systemClock.monotonicMs() + takeoverMsMax
     while (!signal.aborted && systemClock.monotonicMs() < untilMs) {
-      const found = this.#view?.failovers.find(({ at, from }) => from === id && at > earlierMs)
+      const found = this.#view?.failovers.find(isTakeover)
       if (found !== undefined) return found
       await sleep(systemClock, 50, signal)
     }

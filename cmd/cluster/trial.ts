@@ -94,7 +94,7 @@ export class Trial {
     const diedMs = systemClock.monotonicMs()
     this.#takeLongestWaitMs()
     const failover = await takeover
-    const heirs = failover?.to.map((id) => (failover.kind === 'leader' ? `node-${id}` : id))
+    const heirs = failover?.to.map((id) => (failover.kind === 'leader' ? name.replace(/\d+$/, id) : id))
     const parts = [`${nameProcess({ name, role })} died of ${cause}`]
     if (takeover !== undefined) parts.push(describeTakeover(failover, heirs))
     const bids = await this.#checkBids()

@@ -65,6 +65,7 @@ function registerCluster(program: Command, shell: Shell): void {
   program
     .command('cluster')
     .description('run a whole cluster on this machine, behind one address, and restart what dies')
+    .option('--members', 'run three equal members instead of separate roles')
     .option('--demo', "add simulated bidders, and show a buyer's notifications")
     .option(
       '--chaos',
@@ -81,9 +82,10 @@ function registerCluster(program: Command, shell: Shell): void {
       `
 It starts three state nodes, two servers, two monitors and a notifier, all on 127.0.0.1.
 The queue is SQS_QUEUE_URL, or else an emulator that loses its messages when the command ends.
+With --members, it starts three members and no emulator, and --chaos kills and freezes whole members.
 Exit codes: 0 passed, 1 a bid was lost or the cluster did not recover, 2 wrong usage.
 Example:
-  $ martillo cluster --demo --chaos --seconds 60`,
+  $ martillo cluster --members --demo --chaos --seconds 60`,
     )
     .action((options: ClusterOptions) =>
       asFailures(async () => {
