@@ -3035,6 +3035,8 @@ _ServersBody_cluster_nodes = TypedDict("_ServersBody_cluster_nodes", {
     "status": "Literal['leader', 'follower', 'learner', 'down']",
     "leads": "list[int]",
     "lag": "NotRequired[int]",
+    "unapplied": "NotRequired[int]",
+    "isStalled": "NotRequired[bool]",
     "downSince": "NotRequired[int]",
 })
 
@@ -3042,6 +3044,7 @@ _ServersBody_cluster_servers = TypedDict("_ServersBody_cluster_servers", {
     "id": "str",
     "status": "Literal['up', 'down']",
     "auctions": "int",
+    "route": "NotRequired[Literal['forwarded', 'none']]",
     "downSince": "NotRequired[int]",
 })
 
@@ -3070,6 +3073,7 @@ _ServersBody_cluster_failovers = TypedDict("_ServersBody_cluster_failovers", {
 _ServersBody_cluster = TypedDict("_ServersBody_cluster", {
     "at": "int",
     "status": "Literal['healthy', 'degraded', 'stopped']",
+    "commits": "NotRequired[bool]",
     "isOneProcess": "bool",
     "groups": "int",
     "spare": "_ServersBody_cluster_spare",
