@@ -499,6 +499,7 @@ describe('house', () => {
     expect(lines(shown.stdout).map((line) => line.split(/ {2,}/))).toEqual([
       ['outage minimum', '5s'],
       ['outage threshold', '2s'],
+      ['recovery time', '30s'],
       ['archive after', '30d'],
       ['history for', 'forever'],
       ['features on', 'none'],

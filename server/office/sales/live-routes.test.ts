@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { AuctionId, ServerId } from '../../../protocol/ids.ts'
+import type { ServerId } from '../../../protocol/ids.ts'
 import { ann, house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()
@@ -89,11 +89,11 @@ test('LIVE1 terms that do not fit are refused with their cause', async () => {
 })
 
 test('FAIR9 while online bidders are reconnecting, a hammer that asks for it is refused, and a plain one sells', async () => {
-  const { auctionId, clerk, lot, sale } = await newSale({ mode: 'live' })
+  const { clerk, lot, sale } = await newSale({ mode: 'live' })
   await post(`${lot}/open`, clerk)
   await post(`${lot}/floor-bid`, clerk, { amount: 100_000, paddle: 214 })
 
-  const groupId = house.cluster.groupOf(auctionId as AuctionId)
+  const groupId = house.cluster.groupOf()
   const serverId = 'another' as ServerId
   const { epoch } = Object(await house.cluster.propose(groupId, { type: 'enlist_server', serverId }))
   await house.cluster.propose(groupId, { type: 'conduct', serverId, epoch, hasClients: true })
