@@ -82,6 +82,10 @@ export class MemberNotifications {
       notifier.copyAttempts(lines.toString().split('\n'))
       return new Uint8Array()
     })
+    member.handle('attempts.flush', async () => {
+      await this.#copyAttempts()
+      return new Uint8Array()
+    })
     member.handle('notifications.erase', async () => {
       await notifier.eraseRemoved()
       return new Uint8Array()
@@ -94,6 +98,8 @@ export class MemberNotifications {
       await repeat('down mail', checkDownEveryMs, (signal) => downMail.check(signal))
 
     const eraseRemoved = async (): Promise<void> => {
+      // Attempts that are not copied yet would otherwise arrive after the erasure.
+      await Promise.all([this.#copyAttempts(), this.#tellOthers('attempts.flush', '')])
       await Promise.all([notifier.eraseRemoved(), this.#tellOthers('notifications.erase', '')])
     }
     const notifications = { ...single.notifications, eraseRemoved }

@@ -4,6 +4,8 @@ import { systemClock } from '../../../lib/runtime/clock.ts'
 import { readiness } from '../../../protocol/readiness.ts'
 import { type ReadinessContext, readinessHandlers } from './readiness.ts'
 
+const queue = { countWaiting: () => 0 }
+
 async function readChecks(parts: object) {
   const { body } = await readinessHandlers({
     clock: systemClock,
@@ -33,7 +35,7 @@ it.each([
   [false, { code: 'mail_on', state: 'well' }],
 ])('warns of a sign-in code only while it is retried: %s', async (retrying, expected) => {
   const checks = await readChecks({
-    mailer: { from: 'bids@gala.example' },
+    mailer: { queue, from: 'bids@gala.example' },
     emailSignIn: { listFailures: () => [{ retrying, reason: '451 Later' }] },
   })
   expect(checks).toContainEqual(expect.objectContaining(expected))
@@ -44,7 +46,7 @@ it.each([
   [false, { code: 'mail_refusals', state: 'warning', detail: '3/20. 554 Not verified' }],
 ])('shows refused mail, and fails if everyone is refused: %s', async (isEveryone, expected) => {
   const checks = await readChecks({
-    mailer: { refusals: { refused: 3, total: 20, isEveryone, reason: '554 Not verified' } },
+    mailer: { queue, refusals: { refused: 3, total: 20, isEveryone, reason: '554 Not verified' } },
     emailSignIn: { listFailures: () => [] },
   })
   expect(checks).toContainEqual(expect.objectContaining(expected))
