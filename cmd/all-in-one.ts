@@ -44,6 +44,8 @@ import { UpgradeBackup } from './backup/upgrade-backup.ts'
 import { certificateService } from './domain/certificate-keeper.ts'
 import { domainSection } from './domain/settings.ts'
 import { administerMembers } from './members/admin.ts'
+import { MemberBackup } from './members/backup.ts'
+import { shareCertificates } from './members/certificates.ts'
 import { findDirectUrl, followUrls } from './members/client-urls.ts'
 import { startSigners } from './members/ledger-signers.ts'
 import { prepareAlone } from './members/prepare.ts'
@@ -158,10 +160,13 @@ async function startHouse(
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
 
-  // Before the state, so that the wait for a certificate counts as an outage.
-  const certificate = await start(certificateService(options))
+  // A single server's state starts later, so that the wait for a certificate counts as an outage.
+  const isSingle = config.member.memberAddress === undefined
+  let certificate = isSingle ? await start(certificateService(options)) : undefined
   const state = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
   const { cluster, member } = state
+  if (member)
+    certificate = await start(certificateService({ ...options, sharing: shareCertificates(member) }))
 
   const store = member && shareOfficeSettings(member)
   const office = new OfficeSettings(config, await readSavedSettings(dataDir), options, store)
@@ -211,8 +216,8 @@ async function startHouse(
   })
   await start(officeService(office, server, notifier, backups.followOffice))
 
-  const ownUrl = findDirectUrl(server.url, { ...config.member, ...config.server })
-  if (member !== undefined) await start(servingService(member, ownUrl))
+  const directUrl = findDirectUrl(server.url, { ...config.member, ...config.server })
+  if (member !== undefined) await start(servingService(member, () => certificate?.ownUrl ?? directUrl))
   return { server, member, providers: orders?.providers, drill: drill.reason }
 }
 
@@ -238,7 +243,13 @@ async function startServing(
         random: Math.random,
         logger: logger.child({ role: 'server' }),
         metrics: member?.addReplicaMetrics(metrics) ?? metrics,
-        members: member && administerMembers(member, config.backup.backupDownloads),
+        members:
+          member &&
+          administerMembers(member, {
+            mayInvite: config.backup.backupDownloads,
+            drill: parts.drill,
+            domain: config.domain.domain,
+          }),
         ...(member && config.server.serverUrls.length === 0 && { readServerUrls: followUrls(member) }),
         listSigners,
         webDir,
@@ -347,9 +358,14 @@ async function startBackups(
   })
   const { drill } = folder
   await start({ ...deadlines, name: 'drill', start: async () => undefined, stop: async () => folder.stop() })
-  const backup = new BackupSwitch({ ...shared, folder, source: () => source }, config.afterSale.afterSale)
+  const backup =
+    member === undefined
+      ? new BackupSwitch({ ...shared, folder, source: () => source }, config.afterSale.afterSale)
+      : await MemberBackup.start(start, member, folder, deployment)
+  // A member's replica process stops its own backup, and there is no embedded PostgreSQL.
+  const local = backup instanceof BackupSwitch ? backup : undefined
   const followOffice = (): Promise<void> => backup.switchTo(office.backup)
-  await start({ ...deadlines, name: 'backup', start: followOffice, stop: () => backup.stop() })
+  await start({ ...deadlines, name: 'backup', start: followOffice, stop: async () => await local?.stop() })
   const archives = {
     clock,
     deployment,
@@ -388,7 +404,7 @@ async function startBackups(
         ...deadlines,
         name: 'backup shipping',
         start: () => backup.startShipping(),
-        stop: () => backup.releasePostgres(),
+        stop: async () => await local?.releasePostgres(),
       }),
   }
 }

@@ -71,7 +71,8 @@ export function registerMemberVerbs(program: Command, io: Io): void {
       const { api, isJson } = await connect(options)
       const made = await api.inviteMember({ body })
       if (isJson) return printJson(io, made)
-      printLine(io, "Run this on the next machine, with that machine's address in place of HOST:\n")
+      const ownName = invited.command.includes('OWN_NAME') ? ', and its own name in place of OWN_NAME' : ''
+      printLine(io, `Run this on the next machine, with that machine's address in place of HOST${ownName}:\n`)
       printLine(io, `  ${plain(made.command)}\n`)
       printLine(
         io,

@@ -25,6 +25,7 @@ import { print, type Shell } from './shell.ts'
 export interface ServiceOptions {
   readonly domain?: string
   readonly memberAddress?: string
+  readonly memberDomain?: string
   readonly join?: string
   readonly findMembers?: string
   readonly root?: string
@@ -71,9 +72,12 @@ const readIfThere = (path: string): string | undefined =>
   existsSync(path) ? readFileSync(path, 'utf8') : undefined
 
 export async function installService(options: ServiceOptions, shell: Shell): Promise<void> {
-  const { domain, findMembers, join: invitation, memberAddress, root } = options
+  const { domain, findMembers, join: invitation, memberAddress, memberDomain, root } = options
   const place = (path: string): string => join(resolve(root ?? '/'), path)
-  loadConfig({ domainSection, memberSection }, { env: {}, overrides: { domain, findMembers, memberAddress } })
+  loadConfig(
+    { domainSection, memberSection },
+    { env: {}, overrides: { domain, findMembers, memberAddress, memberDomain } },
+  )
   if (root === undefined) checkMachine()
   if (readIfThere(place(paths.unit))?.startsWith(mark) === false)
     throw refuse(`${place(paths.unit)} was written by hand: keep using it, or move it away first`)
@@ -81,6 +85,7 @@ export async function installService(options: ServiceOptions, shell: Shell): Pro
   settings = setVariables(settings, {
     MARTILLO_DOMAIN: domain,
     MARTILLO_MEMBER_ADDRESS: memberAddress,
+    MARTILLO_MEMBER_DOMAIN: memberDomain,
     MARTILLO_INVITATION: invitation && formatInvitation(parseInvitation(invitation)),
     MARTILLO_FIND_MEMBERS: findMembers?.replace(/\s/g, ''),
   })

@@ -42,6 +42,8 @@ export interface ContinuousBackupOptions extends Pick<Destination, 'clock' | 'lo
   readonly folder: Pick<FolderDrill, 'drill'> & Partial<Pick<FolderDrill, 'lookForMark'>>
   /** Default: `measureBackup`. */
   readonly measure?: typeof measureBackup
+  /** Set if every node has all pictures. Then only the node that ships the state ships them. */
+  readonly sharesPictures?: boolean
   /** The node of this process, if it has one and it is open. */
   readonly source: () => BackupSource | undefined
 }
@@ -50,7 +52,7 @@ export class ContinuousBackup {
   readonly #options: ContinuousBackupOptions
   readonly #destination: Destination
   readonly #abort: AbortController
-  readonly #pictures: PictureShipper | undefined
+  #pictures: PictureShipper | undefined
   readonly #countFailure: () => void
   readonly #snapshotBackoff = new Backoff(snapshotRetries, Math.random)
   #snapshotRetryAtMs = 0
@@ -83,18 +85,22 @@ export class ContinuousBackup {
   }
 
   constructor(options: ContinuousBackupOptions, destination: Destination, abort: AbortController) {
-    const { clock, deployment, measure = measureBackup, metrics } = options
+    const { clock, measure = measureBackup, metrics, sharesPictures = false } = options
     this.#options = options
     this.#destination = destination
     this.#abort = abort
-    const { picturesDir } = deployment
-    this.#pictures = picturesDir === undefined ? undefined : new PictureShipper(picturesDir, destination)
+    if (!sharesPictures) this.#pictures = this.#createPictureShipper()
     this.#countFailure = measure(metrics, {
       lagMs: () => Math.max(this.#state?.lagMs ?? 0, this.#pictures?.lagMs ?? 0),
       isRestorable: () => this.#state?.isRestorable ?? false,
       snapshotAgeMs: () => Math.max(0, clock.nowMs() - (this.#state?.snapshotAtMs ?? Infinity)),
       checkedAtMs: () => this.#checkedAtMs ?? 0,
     })
+  }
+
+  #createPictureShipper(): PictureShipper | undefined {
+    const { picturesDir } = this.#options.deployment
+    return picturesDir === undefined ? undefined : new PictureShipper(picturesDir, this.#destination)
   }
 
   /** Only the node that ships the state reports a lag. */
@@ -275,6 +281,7 @@ export class ContinuousBackup {
           keepMs: config.backupKeepDays * 24 * hourMs,
         })
       this.#state?.followPostgres(this.#openWal)
+      if (this.#options.sharesPictures) this.#pictures = source && this.#createPictureShipper()
       this.#checkDueMs = 0
     }
     const hasMore = (await this.#state?.shipSegment(isLast)) ?? false

@@ -84,6 +84,12 @@ export class FolderDrill {
     })
   }
 
+  /** `lookForMark` for a process that does not have the destination open. */
+  async lookAtDestination(): Promise<void> {
+    const { backupTo } = this.#options.config
+    if (backupTo !== undefined) await this.#limit(this.lookForMark(await this.#open(backupTo)), searchMs)
+  }
+
   async #decide(): Promise<void> {
     const { config, logger } = this.#options
     const { backupTo } = config

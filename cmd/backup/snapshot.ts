@@ -93,7 +93,9 @@ async function* stateEntries(state: Bytes): AsyncGenerator<ArchiveEntry> {
   if (size > 0) yield takePiece()
 }
 
-export const isKeyFile = (name: string): boolean => /^\w[\w.-]*\.(key|secret|token)$/.test(name)
+/** `member.json` must never match: it has the members' key. Their public keys for the ledger keep old receipts valid. */
+export const isKeyFile = (name: string): boolean =>
+  /^\w[\w.-]*\.(key|secret|token)$/.test(name) || name === 'ledger-signers.json'
 export const isKeptFile = (name: string): boolean => isKeyFile(name) || name === 'dead-letters.jsonl'
 
 export async function readDataFiles(

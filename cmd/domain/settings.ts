@@ -22,6 +22,12 @@ export const domainSection = configSection('domain', {
       .optional(),
     doc: "Name that points to this machine. Martillo obtains its certificate, which accepts the authority's terms, and serves HTTPS on port 443 of every address",
   },
+  memberDomain: {
+    is: text()
+      .refine(isDomain, 'must be a name such as a.bids.example.org, without https:// or a port')
+      .optional(),
+    doc: 'With a domain that all members share: name that points to this member alone. Open pages move to it when their own member fails',
+  },
   acmeDirectory: {
     is: text()
       .refine(isHttpUrl, 'must be an http or https address')
@@ -48,6 +54,9 @@ export function planDomain(
   const read = (key: string, variable: string, standard: string): string =>
     String(options[key] ?? (env[variable] || standard))
   const name = read('domain', 'MARTILLO_DOMAIN', '')
+  const ownName = read('memberDomain', 'MARTILLO_MEMBER_DOMAIN', '')
+  if (name === '' && ownName !== '')
+    throw new ConfigError(['--member-domain needs --domain, the name that all members share'])
   if (!isDomain(name)) return undefined
   if (env['MARTILLO_SERVER_TLS_CERT'])
     throw new ConfigError([
@@ -56,6 +65,9 @@ export function planDomain(
   const port = read('port', 'MARTILLO_PORT', '443')
   if (port === '0') throw new ConfigError(['--domain needs a fixed port'])
   const domain = domainToASCII(name)
+  const memberDomain = isDomain(ownName) ? domainToASCII(ownName) : undefined
+  if (memberDomain === domain)
+    throw new ConfigError([`--member-domain must differ from --domain: use a name such as a.${domain}`])
   const publicUrl = env['MARTILLO_PUBLIC_URL'] || `https://${domain}${port === '443' ? '' : `:${port}`}`
   if (!publicUrl.startsWith(`https://${domain}`))
     throw new ConfigError([
@@ -70,5 +82,13 @@ export function planDomain(
   // One file holds the certificate and its key, so that a renewal replaces both in one step.
   const file = join(read('dataDir', 'MARTILLO_DATA_DIR', './data'), 'acme', authority, `${domain}.pem`)
   const host = read('host', 'MARTILLO_HOST', hasIpv6 ? '::' : '0.0.0.0')
-  return { domain, host, port, publicUrl, serverTlsCert: file, serverTlsKey: file }
+  return {
+    domain,
+    ...(memberDomain && { memberDomain }),
+    host,
+    port,
+    publicUrl,
+    serverTlsCert: file,
+    serverTlsKey: file,
+  }
 }

@@ -1,5 +1,6 @@
 /** What operators do with members: list, invite and remove. Source: docs/reference/spec.md MEMBERS2, MEMBERS6. */
 import { randomBytes } from 'node:crypto'
+import type { Drill } from '../../lib/runtime/drill.ts'
 import { parseAddress } from '../../lib/wire/stream.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { InvitationBody, MemberBody, MembersBody } from '../../protocol/members.ts'
@@ -24,12 +25,26 @@ const ttlSecondsDefault = 3_600
 /** Invitations that the members remember. A further one ends the oldest. */
 const invitationsMax = 50
 
-/** `mayInvite` is false where operators may not download a backup, because a new member gets even more. */
-export function administerMembers(member: RunningMember, mayInvite: boolean): MemberAdmin {
+interface InvitationTerms {
+  /** False where operators may not download a backup, because a new member gets even more. */
+  readonly mayInvite: boolean
+  readonly drill: Drill | undefined
+  /** The public name, if the members obtain their own certificates. */
+  readonly domain: string | undefined
+}
+
+export function administerMembers(
+  member: RunningMember,
+  { domain, drill, mayInvite }: InvitationTerms,
+): MemberAdmin {
   return {
     list: () => listMembers(member),
     async invite(by, ttlSeconds = ttlSecondsDefault) {
-      if (mayInvite) return await invite(member, by, ttlSeconds)
+      if (drill?.isOn === true)
+        throw new MemberRefusal(
+          'this member is in drill mode, but a new one would send and charge: end drill mode first',
+        )
+      if (mayInvite) return await invite(member, by, ttlSeconds, domain)
       throw new MemberRefusal(
         'a new member gets all data, and MARTILLO_BACKUP_DOWNLOADS is off: invite through a member that has it on',
       )
@@ -93,7 +108,12 @@ export function describeMembers(
   return { canLose: Math.max(0, Math.min(...spares)), members }
 }
 
-async function invite(member: RunningMember, by: SubjectId, ttlSeconds: number): Promise<InvitationBody> {
+async function invite(
+  member: RunningMember,
+  by: SubjectId,
+  ttlSeconds: number,
+  domain: string | undefined,
+): Promise<InvitationBody> {
   const id = randomBytes(9).toString('base64url')
   const createdAt = member.parts.timing.clock.nowMs()
   const expiresAt = createdAt + ttlSeconds * 1_000
@@ -118,10 +138,11 @@ async function invite(member: RunningMember, by: SubjectId, ttlSeconds: number):
   })
 
   const { port } = parseAddress(addresses[0] as string)
+  const names = domain === undefined ? '' : ` --domain ${domain} --member-domain OWN_NAME`
   return {
     invitation,
     expiresAt,
-    command: `martillo start --member-address HOST:${port} --join ${invitation}`,
+    command: `martillo start${names} --member-address HOST:${port} --join ${invitation}`,
   }
 }
 

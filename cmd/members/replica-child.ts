@@ -43,7 +43,7 @@ export class ReplicaChild {
   readonly #options: ChildOptions
   readonly #child: ChildProcess
   readonly #closed: Promise<unknown>
-  #serving: Serving | undefined
+  #readServing: () => Serving | undefined = () => undefined
   #actingUntilMs = 0
   #onStarted: () => void = () => undefined
   #onFailed: (error: Error) => void = () => undefined
@@ -76,10 +76,10 @@ export class ReplicaChild {
     return this.#options.clock.nowMs() < this.#actingUntilMs
   }
 
-  /** Says where clients reach the server, or that it takes no requests. */
-  serve(serving: Serving | undefined): void {
-    this.#serving = serving
-    this.#send({ type: 'alive', serving })
+  /** Says where clients reach the server, or that it takes no requests. It is read again at every pulse. */
+  serve(readServing: () => Serving | undefined): void {
+    this.#readServing = readServing
+    this.#send({ type: 'alive', serving: readServing() })
   }
 
   /** Lets the replica hand over its leadership and close its data. */
@@ -116,7 +116,7 @@ export class ReplicaChild {
         break
       case 'pulse':
         this.#actingUntilMs = message.isActing ? message.atMs + pulseLifeMs * settings.timeoutScale : 0
-        this.#send({ type: 'alive', serving: this.#serving })
+        this.#send({ type: 'alive', serving: this.#readServing() })
         break
       case 'call':
         void this.#respond(message)

@@ -21,6 +21,7 @@ import { rareEvents } from '../wiring/rare-events.ts'
 import { ResumingNode } from '../wiring/resuming-node.ts'
 import { createTiming, deadlines, loadDeadlineMs } from '../wiring/settings.ts'
 import { admitGuests } from './admission.ts'
+import { shippingService } from './backup-shipping.ts'
 import { catchUp, leaveEarlierAttempt } from './catch-up.ts'
 import { connectMembers, loopService } from './link.ts'
 import { nameInRaft, nameMember } from './member-file.ts'
@@ -76,6 +77,7 @@ export function startReplica(
       stop: async () => undefined,
     })
     await startMonitoring(start, parts)
+    await start(shippingService(parts))
 
     admitGuests(parts)
     parts.calls.handle('metrics', async () => Buffer.from(await metrics.text()))

@@ -127,6 +127,7 @@ function registerService(program: Command, shell: Shell): void {
       "serve https://NAME with a certificate from Let's Encrypt, whose terms you accept",
     )
     .option('--member-address <host:port>', 'run as a member of a cluster, as with martillo start')
+    .option('--member-domain <name>', 'with --domain: a name that points to this member alone')
     .option('--join <invitation>', 'join a cluster with an invitation from martillo member invite')
     .option('--find-members <list>', 'new addresses of other members, if all members have moved')
     .option('--root <folder>', 'only write the files, under this folder instead of /')

@@ -70,6 +70,11 @@ const start: RoleEntry = {
       setting: 'memberAddress',
     },
     {
+      flags: '--member-domain <name>',
+      doc: 'with --domain: a name that points to this member alone',
+      setting: 'memberDomain',
+    },
+    {
       flags: '--join <invitation>',
       doc: 'join a cluster with an invitation from martillo member invite',
       setting: 'invitation',

@@ -17,10 +17,10 @@ export const hasPebble = (): boolean => hasTool('pebble', 'pebble', ['-h'])
 export interface Pebble {
   /** The settings that keep `martillo start --domain` on loopback, with this authority. */
   readonly env: NodeJS.ProcessEnv
-  /** Points `testDomain` to 127.0.0.1. */
-  addDnsRecord(): Promise<void>
-  /** Returns the serial number of the certificate on a port. Rejects unless this authority issued it for `testDomain`. */
-  readSerial(port: number): Promise<string>
+  /** Points a name to this address alone. Default: `testDomain` to 127.0.0.1. */
+  addDnsRecord(name?: string, address?: string): Promise<void>
+  /** Returns the serial number of the certificate on a port. Rejects unless this authority issued it for the name. */
+  readSerial(port: number, name?: string, host?: string): Promise<string>
   close(): void
 }
 
@@ -87,14 +87,12 @@ export async function startPebble(certificateValidityPeriod = 86_400): Promise<P
       NODE_EXTRA_CA_CERTS: write('ca.pem', String(ca)),
       no_proxy: '*',
     },
-    async addDnsRecord() {
-      await fetch(`http://${dnsAdmin}/add-a`, {
-        method: 'POST',
-        body: JSON.stringify({ host: testDomain, addresses: ['127.0.0.1'] }),
-      })
+    async addDnsRecord(host = testDomain, address = '127.0.0.1') {
+      const request = { method: 'POST', body: JSON.stringify({ host, addresses: [address] }) }
+      for (const path of ['clear-a', 'add-a']) await fetch(`http://${dnsAdmin}/${path}`, request)
     },
-    async readSerial(port) {
-      const socket = connect({ host: '127.0.0.1', port, servername: testDomain, ca: root })
+    async readSerial(port, servername = testDomain, host = '127.0.0.1') {
+      const socket = connect({ host, port, servername, ca: root })
       await once(socket, 'secureConnect')
       const { serialNumber } = socket.getPeerCertificate()
       socket.destroy()
