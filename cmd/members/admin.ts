@@ -20,6 +20,7 @@ import {
   rosterSchema,
 } from './roster.ts'
 import type { RunningMember } from './running-member.ts'
+import { leaveHandler } from './serving.ts'
 
 const ttlSecondsDefault = 3_600
 /** Invitations that the members remember. A further one ends the oldest. */
@@ -162,6 +163,10 @@ async function remove(member: RunningMember, name: string, subject: SubjectId): 
     const reason = error.message.replace(/^refused: /, '').replace(/\bnode (\d+)/g, 'member-$1')
     throw new MemberRefusal(`${name} was not removed, because the cluster must keep a majority: ${reason}`)
   })
+
+  // The removal goes on without this if the member is down.
+  const isServing = member.list().some((one) => one.name === name && one.isServing)
+  if (isServing) await member.call(name, leaveHandler, new Uint8Array()).catch(() => undefined)
 
   // A member that removes itself is disconnected soon after the roster has changed.
   const { canLose } = await listMembers(member)

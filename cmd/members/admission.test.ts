@@ -59,7 +59,14 @@ async function openMember(lifeMs = 3_600_000) {
   const client = new CallClient()
   const network = new MemberNetwork({ run: 'run', readFile: directory.read, localAddress: address })
   const parts = { directory, network, client, port, timing, version: '9.0.0' }
-  const greetings = new Greetings({ ...parts, run: 'run', address, hints: [], isServing: () => true })
+  const greetings = new Greetings({
+    ...parts,
+    logger: silentLogger,
+    run: 'run',
+    address,
+    hints: [],
+    isServing: () => true,
+  })
   admitGuests({ ...parts, cluster, record, greetings })
   await port.open(parseAddress(address))
   onTestFinished(async () => {

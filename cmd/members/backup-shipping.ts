@@ -12,7 +12,7 @@ import type { BackupConfig } from '../backup/settings.ts'
 import type { Deployment } from '../backup/snapshot.ts'
 import { deadlines } from '../wiring/settings.ts'
 import { decodeJson, encodeJson } from './calls.ts'
-import type { ReplicaParts } from './replica-process.ts'
+import type { ReplicaParts } from './replica-parts.ts'
 import { MemberError } from './settings.ts'
 
 export interface DrillState {

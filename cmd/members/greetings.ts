@@ -8,6 +8,7 @@
  * Source: docs/reference/spec.md MEMBERS5, MEMBERS6.
  */
 import { z } from 'zod'
+import type { Logger } from '../../lib/runtime/logger.ts'
 import { scaleTimeout, type Timing } from '../../lib/wire/timing.ts'
 import { compact } from '../../state-cluster/index.ts'
 import { type CallClient, CallError, decodeJson, encodeJson, readBody } from './calls.ts'
@@ -39,6 +40,7 @@ export interface GreetingsOptions {
   readonly client: CallClient
   readonly port: MemberPort
   readonly timing: Timing
+  readonly logger: Logger
   readonly run: string
   readonly address: string
   readonly version: string
@@ -99,11 +101,12 @@ export class Greetings {
   }
 
   async #greet(to: Destination, hasMoved: boolean): Promise<CallError | undefined> {
-    const { address, directory, port, timing } = this.#options
+    const { address, directory, logger, port } = this.#options
     try {
       const response = welcome.parse(await this.#call(to, 'greet', { address, hasMoved }, greetingTimeoutMs))
       if (response.nodeId === directory.read().nodeId) return undefined
 
+      if (!this.#isUp(response.nodeId)) logger.info('member_up', { member: nameMember(response.nodeId) })
       this.#heard.set(response.nodeId, { last: response })
       if (port.findRun(response.nodeId) === undefined) port.admitRun(response.nodeId, response.run)
       if (to.address !== undefined) directory.noteAddress(response.nodeId, to.address)
@@ -111,13 +114,18 @@ export class Greetings {
         if (!this.#isUp(one.nodeId)) directory.noteAddress(one.nodeId, one.address)
       return undefined
     } catch (error) {
-      if (to.nodeId !== undefined && this.#isUp(to.nodeId))
-        this.#heard.set(to.nodeId, {
-          last: this.#heard.get(to.nodeId)?.last,
-          downSince: timing.clock.nowMs(),
-        })
+      if (to.nodeId !== undefined) this.#noteSilence(to.nodeId, error as Error)
       return error instanceof CallError ? error : undefined
     }
+  }
+
+  #noteSilence(nodeId: number, { message: reason }: Error): void {
+    const { logger, timing } = this.#options
+    const heard = this.#heard.get(nodeId)
+    if (heard?.downSince !== undefined) return
+
+    this.#heard.set(nodeId, { last: heard?.last, downSince: heard ? timing.clock.nowMs() : this.#startedMs })
+    logger.warn('member_down', { member: nameMember(nodeId), reason })
   }
 
   async #welcome(body: Buffer, { nodeId, run }: MemberCaller): Promise<Welcome> {

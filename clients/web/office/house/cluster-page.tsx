@@ -6,8 +6,9 @@ import { type ClusterTier, describeCluster } from '../../../../protocol/cluster-
 import type { ClusterView } from '../../../../protocol/cluster-view.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { PageHead, Panel } from '../../staff/parts.tsx'
+import { PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
 import { usePolled } from '../use-polled.ts'
+import { MachinesPanel } from './machines.tsx'
 import './cluster.css'
 
 /** A view arrives every 1.5 s, or up to 3 s later while nothing commits. */
@@ -46,12 +47,14 @@ function useIsOld(response: unknown): boolean {
 
 function Picture({ isOld, view }: { readonly isOld: boolean; readonly view: ClusterView }): JSX.Element {
   const { failovers, headline, summary, tiers } = describeCluster(view, t)
+  const isOperator = useIsOperator()
   return (
     <>
       <div class="cluster-verdict" data-status={isOld ? 'unknown' : view.status} role="status">
         <h2>{isOld ? t`The state of the cluster is unknown` : headline}</h2>
         <p>{isOld ? t`Last seen: ${headline}` : summary}</p>
       </div>
+      {isOperator && <MachinesPanel isOneProcess={view.isOneProcess === true} />}
       <div class="cluster-picture" data-old={isOld}>
         {tiers.map((tier) => (
           <Tier key={tier.kind} {...tier} />
