@@ -23,6 +23,12 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./commit.ts')).commit(options),
   },
   {
+    name: 'members',
+    description:
+      'bids of three members beside separate roles, and idle memory beside a single server (needs a build)',
+    run: async (options) => (await import('./members.ts')).members(options),
+  },
+  {
     name: 'barrier',
     description:
       'the rate of reads with and without the read barrier, on three nodes and on one (needs a build)',
@@ -188,11 +194,11 @@ Options:
   --json         one line of JSON a bench: figures, rounds, parameters, Node version, number of cpus
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
-  --seconds N    how long each run takes: commit and fanout 4,
+  --seconds N    how long each run takes: commit, fanout and members 4,
                  exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
   --guests N     for room and failover: 5,000 by default
   --lots N       for room: 3,000 by default
-  --rounds N     how often each is measured: failover 3, commit and fanout 5, guard 7 by default
+  --rounds N     how often each is measured: failover 3, commit and fanout 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it

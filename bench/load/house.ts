@@ -1,8 +1,10 @@
 /**
- * Starts Martillo for a benchmark, as a cluster or a single process, together with a load generator. It uses
+ * Starts Martillo for a benchmark, as separate roles, members or a single process, together with a load generator. It uses
  * real processes and disks, and needs a build.
  */
 import { TestCluster } from '../../tests/support/cluster.ts'
+import { Members } from '../../tests/support/members.ts'
+import { listProcessTree } from '../../tests/support/process-tree.ts'
 import { removeFolder, startHouse, temporaryFolder, until } from '../../tests/support/processes.ts'
 import type { Station } from '../../tests/support/station.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
@@ -28,7 +30,7 @@ export const missedZeros = (counts: Readonly<Record<string, number>>): readonly 
     .filter(([, count]) => count > 0)
     .map(([name, count]) => `${name}: ${count}, and must be 0`)
 
-export type HouseKind = 'cluster' | 'one process'
+export type HouseKind = 'cluster' | 'members' | 'one process'
 
 const dayMs = 86_400_000
 const createdAtOnce = 32
@@ -63,7 +65,7 @@ export class LoadedHouse {
       const house = new LoadedHouse(
         kind,
         load,
-        await (kind === 'cluster' ? ofCluster(options) : ofOneProcess(options)),
+        await { cluster: ofCluster, members: ofMembers, 'one process': ofOneProcess }[kind](options),
       )
       await load.connect({ urls: house.urls, operatorToken: house.operatorToken, bidders })
       return house
@@ -192,6 +194,33 @@ async function ofCluster(options: HouseOptions): Promise<Processes> {
     metrics: async () =>
       (await Promise.all(cluster.nodes.map((node: Station) => cluster.metricsOf(node)))).join('\n'),
     close: async () => await cluster.close(),
+  }
+}
+
+/** Both processes of a member have its name. */
+async function ofMembers({ env }: HouseOptions): Promise<Processes> {
+  // The same timeouts as for the other kinds.
+  const members = new Members({
+    MARTILLO_TIMEOUT_SCALE: process.env['MARTILLO_TIMEOUT_SCALE'] ?? '1',
+    ...env,
+  })
+  const machines = await members.startThree().catch(async (error: unknown) => {
+    await members.close()
+    throw error
+  })
+
+  const operatorToken = machines[0].house.operatorToken()
+  const headers = { authorization: `Bearer ${operatorToken}` }
+  const readMetrics = async (url: string) => await (await fetch(`${url}/metrics`, { headers })).text()
+  const urls = machines.map(({ url }) => url)
+  return {
+    urls,
+    operatorToken,
+    all: machines.flatMap(({ house, name }) =>
+      listProcessTree(house.process.pid as number).map((pid) => ({ name, pid })),
+    ),
+    metrics: async () => (await Promise.all(urls.map(readMetrics))).join('\n'),
+    close: () => members.close(),
   }
 }
 

@@ -3,7 +3,7 @@
  * and the responses to its challenges, which may arrive at any member.
  *
  * A member responds only to challenges that another member has announced. It could compute the response to any token from
- * the account's key, but then a removed member, which knows that key, could go on obtaining certificates.
+ * the account's key, but then anybody who has learned that key could obtain certificates.
  *
  * Source: docs/reference/spec.md MEMBERS15.
  */
@@ -12,7 +12,6 @@ import { scaleTimeout } from '../../lib/wire/timing.ts'
 import { type AccountStore, type AcmeAccount, acmeAccount } from '../domain/account.ts'
 import type { CertificateSharing } from '../domain/certificate-keeper.ts'
 import { decodeJson, encodeJson } from './calls.ts'
-import type { SharedPart } from './member.ts'
 import type { RunningMember } from './running-member.ts'
 
 const announceTimeoutMs = 3_000
@@ -21,7 +20,7 @@ const challengeLifeMs = 15 * 60_000
 
 const challenge = z.object({ token: z.string(), response: z.string() })
 /** By the authority's directory, so that a trial with a staging authority has an account of its own. */
-const accounts = z.record(z.string(), acmeAccount)
+const accounts = z.record(z.string(), z.object({ account: acmeAccount, removals: z.int() }))
 
 export function shareCertificates(member: RunningMember): CertificateSharing {
   const { timing } = member.parts
@@ -36,7 +35,7 @@ export function shareCertificates(member: RunningMember): CertificateSharing {
   })
 
   return {
-    shareAccount: (directoryUrl, own) => shareAccount(member.share('acme', accounts), directoryUrl, own),
+    shareAccount: (directoryUrl, own) => shareAccount(member, directoryUrl, own),
     findResponse: (token) => announced.get(token)?.response,
     async announce(token, response) {
       // A member that is down cannot be asked by the authority either.
@@ -48,23 +47,36 @@ export function shareCertificates(member: RunningMember): CertificateSharing {
   }
 }
 
-/** `own` has the account of a member that was a single server before. It becomes the shared one if there is none yet. */
-function shareAccount(
-  part: SharedPart<z.infer<typeof accounts>>,
+/**
+ * Keeps the account in the shared record. After a removal it counts as absent, so the next order registers one that
+ * the removed member does not know. `own` has the account of a member that was a single server before.
+ */
+export function shareAccount(
+  member: Pick<RunningMember, 'file' | 'share'>,
   directoryUrl: string,
   own: AccountStore,
 ): AccountStore {
+  const part = member.share('acme', accounts)
+  // Node ids start at 1, and are never reused.
+  const countRemovals = (): number => member.file.nextNodeId - 1 - member.file.members.length
+
+  function findCurrent(all: z.infer<typeof accounts> | undefined): AcmeAccount | undefined {
+    const saved = all?.[directoryUrl]
+    return saved !== undefined && saved.removals >= countRemovals() ? saved.account : undefined
+  }
+
   async function save(account: AcmeAccount): Promise<AcmeAccount> {
-    const saved = await part.change((all) => ({ [directoryUrl]: account, ...all }))
-    return saved?.[directoryUrl] ?? account
+    const entry = { account, removals: countRemovals() }
+    const all = await part.change((old) => (findCurrent(old) ? old : { ...old, [directoryUrl]: entry }))
+    return findCurrent(all) ?? account
   }
 
   return {
     save,
     async load() {
       // The last known value needs no majority.
-      const shared = part.value?.[directoryUrl] ?? (await part.read())?.[directoryUrl]
-      if (shared !== undefined) return shared
+      const shared = findCurrent(part.value) ?? findCurrent(await part.read())
+      if (shared !== undefined || countRemovals() > 0) return shared
 
       const earlier = await own.load()
       return earlier && (await save(earlier))
@@ -72,7 +84,9 @@ function shareAccount(
     async forget(account) {
       await own.forget(account)
       await part.change((all = {}) => {
-        const kept = Object.entries(all).filter(([, { accountUrl }]) => accountUrl !== account.accountUrl)
+        const kept = Object.entries(all).filter(
+          ([, saved]) => saved.account.accountUrl !== account.accountUrl,
+        )
         return Object.fromEntries(kept)
       })
     },

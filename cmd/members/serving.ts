@@ -68,12 +68,15 @@ async function untilReleased({ cluster, name, parts: { timing } }: RunningMember
       await sleep(timing.clock, pollMs)
 }
 
-/** Tells the other members that this one serves clients at `url`, until it stops. */
-export function servingService({ parts: { child } }: RunningMember, url: string | undefined): Service<void> {
+/** Tells the other members that this one serves clients at a URL, until it stops. */
+export function servingService(
+  { parts: { child } }: RunningMember,
+  readUrl: () => string | undefined,
+): Service<void> {
   return {
     ...deadlines,
     name: 'serving',
-    start: async () => child.serve({ url }),
-    stop: async () => child.serve(undefined),
+    start: async () => child.serve(() => ({ url: readUrl() })),
+    stop: async () => child.serve(() => undefined),
   }
 }

@@ -2,7 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 
-function treeOf(root: number): readonly number[] {
+/** The root comes first. */
+export function listProcessTree(root: number): readonly number[] {
   const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n')
   const pairs = lines.map((line) => line.trim().split(/\s+/).map(Number) as [pid: number, parent: number])
   const tree = [root]
@@ -11,7 +12,7 @@ function treeOf(root: number): readonly number[] {
 }
 
 function forEachIn(root: number, act: (pid: number) => void): void {
-  for (const pid of treeOf(root))
+  for (const pid of listProcessTree(root))
     try {
       act(pid)
     } catch (error) {

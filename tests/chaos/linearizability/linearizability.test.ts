@@ -2,7 +2,7 @@
  * Records clients' bids and reads while nodes and servers are killed, paused and cut off, and has Porcupine check the history.
  *
  * Nodes reach each other through proxies, so a partition needs no root. Servers reach the nodes directly, and so can still read
- * from a node that is cut off. Skipped if Go is not installed.
+ * from a node that is cut off. Members are killed and paused, but not cut off. Skipped if Go is not installed.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -10,10 +10,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { TestCluster } from '../../support/cluster.ts'
+import { type Machine, Members } from '../../support/members.ts'
 import { builtMain, call, hasTool, removeFolder, temporaryFolder, until } from '../../support/processes.ts'
 import type { Station } from '../../support/station.ts'
 import { TcpProxy } from '../../support/tcp-proxy.ts'
 import { buildWithoutBarrier } from '../../support/without-barrier.ts'
+import { healMembers, type MemberFault, prepareFault, sortByRole } from '../member-faults.ts'
 import { History, type Recorded } from './history.ts'
 
 /** Long enough for an election, and for the barrier's timeout. */
@@ -50,13 +52,13 @@ const faults: readonly Fault[] = [
   },
 ]
 
-async function openHistory(cluster: TestCluster): Promise<History> {
+async function openHistory(urls: readonly string[], token: string): Promise<History> {
   const body = { title: 'A clock', openingBid: 1, durationMs: 3_600_000, increments: [{ from: 0, step: 1 }] }
-  const request = { token: cluster.operatorToken(), body }
-  const created = await Promise.all(cluster.serverUrls.map((url) => call(url, 'POST', '/auctions', request)))
+  const request = { token, body }
+  const created = await Promise.all(urls.map((url) => call(url, 'POST', '/auctions', request)))
   expect(created.map(({ status }) => status)).toEqual([201, 201, 201])
   return new History(
-    cluster.serverUrls,
+    urls,
     created.map(({ body }) => String(body['id'])),
   )
 }
@@ -64,7 +66,7 @@ async function openHistory(cluster: TestCluster): Promise<History> {
 async function injectFaults(
   cluster: TestCluster,
   proxies: readonly TcpProxy[],
-  { counts }: History,
+  history: History,
 ): Promise<void> {
   for (const fault of faults) {
     await fault(cluster, proxies)
@@ -72,8 +74,70 @@ async function injectFaults(
     for (const proxy of proxies) if (proxy.stuck) proxy.heal()
     await cluster.heal()
     for (const node of cluster.nodes) await cluster.untilCaughtUp(node)
-    const { accepted, reads } = counts
-    await until('bids and reads go on', () => counts.accepted > accepted + 20 && counts.reads > reads + 20)
+    await untilBusy(history)
+  }
+}
+
+async function untilBusy({ counts }: History): Promise<void> {
+  const { accepted, reads } = counts
+  await until('bids and reads go on', () => counts.accepted > accepted + 20 && counts.reads > reads + 20)
+}
+
+/** Records what four bidders and four readers see while `inject` runs. */
+async function recordDuring(
+  urls: readonly string[],
+  token: string,
+  inject: (history: History) => Promise<void>,
+): Promise<History> {
+  const history = await openHistory(urls, token)
+  const end = new AbortController()
+  const clients = [0, 1, 2, 3].flatMap((at) => [
+    call(urls[0] as string, 'POST', '/buyers', { body: { name: `Bidder ${at}` } }).then(({ body }) =>
+      history.keepBidding(at, String(body['token']), end.signal),
+    ),
+    history.keepReading(at === 0 ? 'snapshots' : 'reads', end.signal),
+  ])
+  try {
+    await untilBusy(history)
+    await inject(history)
+  } finally {
+    end.abort()
+  }
+  await Promise.all(clients)
+  return history
+}
+
+/** Each fault with the places of its victims, where 0 is the leader. */
+const memberFaults: readonly (readonly [MemberFault, ...number[]])[] = [
+  ['kill', 0],
+  ['kill', 1],
+  ['freeze', 0],
+  ['freeze', 1],
+  ['freeze its server', 0],
+  ['freeze its replica', 0],
+  ['freeze its replica', 1],
+  ['freeze its replica', 1, 2],
+]
+
+async function recordMembers(): Promise<History> {
+  const members = new Members(env)
+  try {
+    const all = await members.startThree()
+    const urls = all.map(({ url }) => url)
+    return await recordDuring(urls, all[0].house.operatorToken(), async (history) => {
+      for (const [fault, ...places] of memberFaults) {
+        const sorted = await sortByRole(all)
+        const victims = places.map((place) => sorted[place] as Machine)
+        for (const victim of victims) prepareFault(victim, fault)()
+
+        // The members' timeouts are three times the default.
+        await sleep(3 * faultMs)
+        await healMembers(all, fault === 'kill' ? victims : [])
+        await untilBusy(history)
+      }
+    })
+  } finally {
+    await members.close()
   }
 }
 
@@ -89,22 +153,11 @@ async function recordHistory(main: string): Promise<History> {
       return proxy.address.port
     },
   })
-  const end = new AbortController()
   try {
-    const history = await openHistory(cluster)
-    const clients = [0, 1, 2, 3].flatMap((at) => [
-      call(cluster.serverUrls[0] as string, 'POST', '/buyers', { body: { name: `Bidder ${at}` } }).then(
-        ({ body }) => history.keepBidding(at, String(body['token']), end.signal),
-      ),
-      history.keepReading(at === 0 ? 'snapshots' : 'reads', end.signal),
-    ])
-    await until('bidding has begun', () => history.counts.accepted > 20)
-    await injectFaults(cluster, proxies, history)
-    end.abort()
-    await Promise.all(clients)
-    return history
+    return await recordDuring(cluster.serverUrls, cluster.operatorToken(), (history) =>
+      injectFaults(cluster, proxies, history),
+    )
   } finally {
-    end.abort()
     await cluster.close()
     await Promise.all(proxies.map((proxy) => proxy.close()))
   }
@@ -142,6 +195,14 @@ describe.skipIf(!hasTool('go', 'go', ['version']))('linearizability', { timeout:
   test('READ4 bids, reads and snapshots are linearizable under kills, pauses and partitions', async () => {
     const { counts, operations } = await recordHistory(builtMain())
     console.log('with the barrier', counts)
+    expect(check(operations)).toBe('Ok')
+    expect(counts.snapshots).toBeGreaterThan(20)
+    expect(counts.marked).toBeGreaterThan(0)
+  })
+
+  test('READ4 on three members, they are linearizable under kills and pauses', async () => {
+    const { counts, operations } = await recordMembers()
+    console.log('members', counts)
     expect(check(operations)).toBe('Ok')
     expect(counts.snapshots).toBeGreaterThan(20)
     expect(counts.marked).toBeGreaterThan(0)

@@ -1,0 +1,30 @@
+/** The last-second check (last-second.ts) on three members. */
+import { expect, onTestFinished, test } from 'vitest'
+import { type Machine, Members } from '../support/members.ts'
+import { openLimits } from './drill.ts'
+import { LastSecondBidders } from './last-second.ts'
+import { healMembers, prepareFault, sortByRole } from './member-faults.ts'
+
+test('FAIR3 no bid that was sent in time is late when a member dies or freezes', {
+  timeout: 600_000,
+}, async () => {
+  const members = new Members(openLimits)
+  onTestFinished(() => members.close())
+  const all = await members.startThree()
+  const urls = all.map(({ url }) => url)
+  const bidders = new LastSecondBidders(urls, all[0].house.operatorToken())
+
+  for (const fault of ['kill', 'freeze', 'freeze its server', 'freeze its replica'] as const)
+    for (const place of [0, 1]) {
+      const victim = (await sortByRole(all))[place] as Machine
+      await bidders.play(prepareFault(victim, fault))
+      await healMembers(all, fault === 'kill' ? [victim] : [])
+      expect(bidders.read(), `${fault}, ${place === 0 ? 'leader' : 'follower'}`).toMatchObject({
+        refusedAsLate: 0,
+        neverJudged: 0,
+      })
+    }
+
+  expect(bidders.read().sentInTime).toBeGreaterThan(0)
+  expect(await bidders.countLost()).toMatchObject({ lost: 0 })
+})
