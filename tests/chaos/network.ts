@@ -18,20 +18,25 @@ function mustRun(command: string, ...args: string[]): void {
 }
 
 /** A private address range that is unlikely to be in use. */
-const prefix = '10.213.77.'
+const prefixDefault = '10.213.77.'
 
 export class Namespaces implements Network {
   readonly #tag = `md${process.pid % 100_000}`
   readonly #names: readonly string[]
+  readonly #prefix: string
 
-  private constructor(names: readonly string[]) {
+  private constructor(names: readonly string[], prefix: string) {
+    this.#prefix = prefix
     this.#names = names
   }
 
-  /** Creates namespaces for these processes, or returns the reason why this machine does not allow it. */
-  static open(names: readonly string[]): Namespaces | string {
+  /**
+   * Creates namespaces for these processes, or returns the reason why this machine does not allow it. Networks that exist
+   * together need different prefixes.
+   */
+  static open(names: readonly string[], prefix = prefixDefault): Namespaces | string {
     if (!run('iptables', '--version')) return 'there is no iptables here'
-    const network = new Namespaces(names)
+    const network = new Namespaces(names, prefix)
     try {
       network.#make()
       return network
@@ -44,7 +49,7 @@ export class Namespaces implements Network {
   #make(): void {
     const bridge = this.#tag
     mustRun('ip', 'link', 'add', bridge, 'type', 'bridge')
-    mustRun('ip', 'addr', 'add', `${prefix}1/24`, 'dev', bridge)
+    mustRun('ip', 'addr', 'add', `${this.#prefix}1/24`, 'dev', bridge)
     mustRun('ip', 'link', 'set', bridge, 'up')
     for (const [at, name] of this.#names.entries()) {
       const space = this.#spaceOf(name)
@@ -66,7 +71,7 @@ export class Namespaces implements Network {
   /** Returns a process's address, or the bridge's address for a process outside the namespaces. */
   addressOf(name: string): string {
     const at = this.#names.indexOf(name)
-    return `${prefix}${at < 0 ? 1 : at + 10}`
+    return `${this.#prefix}${at < 0 ? 1 : at + 10}`
   }
 
   wrapOf(name: string): readonly string[] {

@@ -170,6 +170,8 @@ export interface JourneyOptions {
   readonly args?: readonly string[]
   /** The host name in the address that visitors open. */
   readonly host?: string
+  /** Further names that the browser resolves, with their addresses. */
+  readonly hosts?: Readonly<Record<string, string>>
   readonly timeZone: string
   readonly settings?: (url: string) => NodeJS.ProcessEnv
 }
@@ -198,9 +200,11 @@ export class Journey {
   }
 
   static async open(options: JourneyOptions): Promise<Journey> {
+    const hosts = { [localNetworkHost]: '127.0.0.1', [testDomain]: '127.0.0.1', ...options.hosts }
+    const rules = Object.entries(hosts).map(([name, address]) => `MAP ${name} ${address}`)
     // Chromium does not know Pebble's root, so that journey checks the certificate itself.
     const browser = await openChromium([
-      `--host-resolver-rules=MAP ${localNetworkHost} 127.0.0.1, MAP ${testDomain} 127.0.0.1`,
+      `--host-resolver-rules=${rules.join(', ')}`,
       ...(options.host === testDomain ? ['--ignore-certificate-errors'] : []),
     ])
     return new Journey(options, await freePort(), browser)
