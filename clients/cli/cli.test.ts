@@ -523,6 +523,8 @@ describe('house', () => {
       'configure',
       '--outage-threshold',
       '3s',
+      '--recovery-time',
+      '0',
       '--archive-after',
       '7d',
       '--history-for',
@@ -530,7 +532,7 @@ describe('house', () => {
       '--upgrade',
     )
     expect(upgraded.stdout).toMatch(
-      /^outage minimum +7500ms\noutage threshold +3s\narchive after +7d\nhistory for +400d\nfeatures on +some_feature\n/,
+      /^outage minimum +7500ms\noutage threshold +3s\nrecovery time +none: deadlines are hard\narchive after +7d\nhistory for +400d\nfeatures on +some_feature\n/,
     )
     expect(json((await martillo('house', 'show', '--json')).stdout)[0]).toEqual(house.house)
   })

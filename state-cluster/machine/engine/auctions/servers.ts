@@ -62,6 +62,7 @@ const row = record('server', {
   pulseTimeoutMs: count,
   webhooksOnly: flag,
   contact: added(contact),
+  silentSinceMs: added(count),
 })
 
 export class Server extends Stored implements Owner {
@@ -80,6 +81,8 @@ export class Server extends Stored implements Owner {
   outageHorizonMs = 0
   /** Absent if lots do not wait for this server. Needs the feature `fair_closes`. */
   contact: Contact | undefined = undefined
+  /** Its last heartbeat, if `lastConductedMs` has moved past it because the outage so far has been counted. */
+  silentSinceMs: number | undefined = undefined
   readonly openings = new DueHeap<Auction>()
   readonly running = new DueHeap<Auction>()
   /** Paused auctions never fall due, but they count as load and move with the others. */
@@ -137,6 +140,7 @@ export class Server extends Stored implements Owner {
     this.outageGapMs = 0
     this.outageHorizonMs = 0
     this.contact = undefined
+    this.silentSinceMs = undefined
   }
 
   rowKind(): number {
@@ -148,7 +152,7 @@ export class Server extends Stored implements Owner {
   }
 
   rowValue(): readonly Plain[] {
-    // The codec writes an undefined `contact` as absent.
+    // The codec writes an undefined field as absent.
     return row.encode(this as ValueOf<typeof row>) as readonly Plain[]
   }
 }

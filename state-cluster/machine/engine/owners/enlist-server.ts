@@ -35,6 +35,7 @@ export const enlistServerCommand = declareCommand('enlist_server', 48, {
     if (server === undefined) return refuse('limit_exceeded')
     if (server.load > 0) beginOutage(context, server, context.atMs - server.lastConductedMs)
     server.lastConductedMs = context.atMs
+    server.silentSinceMs = undefined
     server.webhooksOnly = command.webhooksOnly === true
     server.epoch++
     servers.setStanding(server, 'live')

@@ -90,6 +90,7 @@ function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
   const { changes, lease, limits, recovery, servers } = state
   for (const server of servers.sorted()) {
     server.lastConductedMs = toMs
+    server.silentSinceMs = undefined
     server.outageGapMs = 0
     server.outageHorizonMs = 0
     server.contact &&= { ...server.contact, heardMs: toMs, excusedMs: 0 }

@@ -98,6 +98,14 @@ describe('a lost server', () => {
     expect(sale.closes('1')).toEqual([42_500])
   })
 
+  it('FAIR1: the monitor still sees when a lost owner was last heard from', () => {
+    const sale = withLot().beatUntil(10_000, 's1', 's2').beatUntil(19_500, 's2')
+    expect(ownersView(sale.state).servers[0]).toMatchObject({
+      serverId: 's1',
+      lastConductedMs: startMs + 10_000,
+    })
+  })
+
   it('FAIR1: a server without clients gives lots only the minimum of an outage', () => {
     const sale = new TwoServers()
     sale.auction('a1', { durationMs: 12_000 }, 's2')

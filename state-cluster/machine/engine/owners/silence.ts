@@ -36,6 +36,7 @@ export function noteHeartbeat(
 ): void {
   const { atMs, state } = context
   server.contact = undefined
+  server.silentSinceMs = undefined
   if (findRecoveryMs(state) === 0 || !server.isLive) return
 
   const heard = { heardMs: atMs, hasClients, timeoutMs: lostMs, excusedMs: 0, isLate: false }
@@ -102,6 +103,7 @@ function countOwnersOutages(context: ApplyContext): void {
     for (const owner of state.servers.sorted()) {
       if (owner.load === 0 || atMs - owner.lastConductedMs <= owner.pulseTimeoutMs) continue
       measureOutage(context, owner)
+      owner.silentSinceMs ??= owner.lastConductedMs
       owner.lastConductedMs = atMs
       state.changes.touch(owner)
       state.recovery.isExtending = true

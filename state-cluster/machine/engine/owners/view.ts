@@ -46,7 +46,7 @@ export function ownersView({ group, lease, outbox, recovery, servers }: DomainSt
       serverId: server.id,
       epoch: server.epoch,
       standing: server.standing,
-      lastConductedMs: server.lastConductedMs,
+      lastConductedMs: server.silentSinceMs ?? server.lastConductedMs,
       auctions: server.load,
       outboxEntries: outbox.lengthOf(server.id),
     })),
