@@ -83,6 +83,7 @@ function entries(count = 1_500, seed = 1) {
     commands: [
       { type: 'mark_trace', trace },
       { type: 'open_ledger', seed: 'seed' },
+      { type: 'write_shared_record', expected: 0, sealed: 'sealed' },
       ...consignorCommands,
       ...accessCommands,
       ...invoiceCommands(),
@@ -304,6 +305,7 @@ describe('entries', () => {
       begin_timeline: 19,
       note_act: 20,
       refuse_command: 21,
+      write_shared_record: 22,
       register_buyer: 32,
       remove_buyer: 33,
       note_bidder: 34,

@@ -661,6 +661,17 @@ function incidents(): EntryTuple[] {
   })
 }
 
+/** Writes of the members' record, every third one from an old version. */
+function sharedRecord(): EntryTuple[] {
+  const scene = new Sale()
+  scene.ask({ type: 'configure_house', settings: scene.state.house.settings, features: [33] })
+  for (let at = 0; at < 24; at++) {
+    const expected = scene.state.sharedRecord.version - Number(at % 3 === 2)
+    scene.ask({ type: 'write_shared_record', expected, sealed: `record ${at}` })
+  }
+  return scene.entries
+}
+
 const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-a-sale': sale,
   'v1-owners': owners,
@@ -705,6 +716,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-live': recordLiveSale,
   'v1-bid-corrections': () => recordLiveSale(true),
   'v1-incidents': incidents,
+  'v1-shared-record': sharedRecord,
   'v1-staff-jobs': playStaffJobs,
 }
 

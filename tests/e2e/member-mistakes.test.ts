@@ -10,8 +10,9 @@ import { systemClock } from '../../lib/runtime/clock.ts'
 import type { ClusterView } from '../../protocol/cluster-view.ts'
 import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { sellToHighestBidder } from '../support/competing-bids.ts'
-import { type Machine, Members, type StartOptions } from '../support/members.ts'
+import { type Machine, Members, type StartOptions, untilSafe } from '../support/members.ts'
 import { call, freePort, martillo, succeeded, until } from '../support/processes.ts'
+import { currentBuild, unpackBuild, withFeature } from '../support/releases.ts'
 
 let members: Members
 afterEach(() => members.close())
@@ -129,6 +130,38 @@ test('MEMBERS5, MEMBERS8: all members move; then the last survivor goes on, clos
     readFileSync(join(second.dataDir, 'jwt.secret')),
   )
   expect((await call(fourth.url, 'GET', '/auctions')).body['auctions']).toHaveLength(6)
+})
+
+test('members are upgraded one at a time while lots are sold, and the old release cannot join afterwards', async () => {
+  members = new Members()
+  const machines = await members.startThree()
+  const [first, second] = machines
+  const main = unpackBuild(
+    withFeature(currentBuild(), 'next', 60_000),
+    '99.0.0',
+    join(members.folder, 'next'),
+  )
+  const upgrade = () => first.ask('POST', '/house', { features: 'all' })
+
+  for (const [at, machine] of machines.entries()) {
+    const other = at === 0 ? second : first
+    expect(await machine.stop()).toMatchObject({ code: 0 })
+    await sellToHighestBidder(other.house.operatorToken(), other.url)
+    await machine.start({ main })
+    await untilSafe(other)
+    expect(existsSync(join(machine.dataDir, 'before-upgrade'))).toBe(true)
+    if (at === 0) expect((await upgrade()).body['detail']).toContain('must run this version first')
+  }
+
+  expect((await first.list()).members.map(({ version }) => version)).toEqual(Array(3).fill('99.0.0'))
+  expect((await upgrade()).body).toMatchObject({ featuresOff: [] })
+  const guest = await members.create()
+  await expectRefusal(
+    guest,
+    { args: ['--join', await first.invite()] },
+    'too old for the cluster: install 99.0.0',
+  )
+  expect(hasData(guest)).toBe(false)
 })
 
 test('MEMBERS1: neither process of a member outlives the other', async () => {

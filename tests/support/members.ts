@@ -18,6 +18,8 @@ import {
 export interface StartOptions {
   readonly args?: readonly string[]
   readonly env?: NodeJS.ProcessEnv
+  /** Another build's entry point, for `start`. */
+  readonly main?: string
 }
 
 /** One machine. Its ports and folder outlast its process, and a test may change them between starts. */
@@ -55,10 +57,10 @@ export class Machine {
   }
 
   /** Resolves when it listens. Rejects with its output if it exits first. */
-  async start({ args = [], env }: StartOptions = {}): Promise<void> {
+  async start({ args = [], env, main }: StartOptions = {}): Promise<void> {
     const { dataDir, port } = this
     const all = { args: [...this.#addressArgs, ...args], env: { ...this.#env, ...env } }
-    this.#house = await startHouse({ dataDir, port, ...all })
+    this.#house = await startHouse({ dataDir, port, ...all, ...(main && { main }) })
   }
 
   /** Runs a start that is expected to be refused, and resolves when it has exited. */
