@@ -9,7 +9,6 @@
  */
 import { randomBytes } from 'node:crypto'
 import { configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
-import type { Metrics } from '../lib/runtime/metrics.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
 import type { Address } from '../lib/wire/stream.ts'
 import { refuseUnprotected, type TcpOptions, tcpDial, tcpListen } from '../lib/wire/tcp.ts'
@@ -17,6 +16,7 @@ import { type MonitorStatus, monitorPage, type RunningMonitor, startMonitor } fr
 import { connectCluster, readClusterView } from '../state-cluster/index.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { type Health, openHealth } from './wiring/health.ts'
+import { countReassignments, measureMonitor, monitorLeaseMsDefault } from './wiring/monitoring.ts'
 import { defineRole, type RoleOptions } from './wiring/role.ts'
 import {
   createTiming,
@@ -31,8 +31,6 @@ import {
   tlsSection,
   warnIfOpen,
 } from './wiring/settings.ts'
-
-export const monitorLeaseMsDefault = 1_200
 
 const monitorSection = configSection('monitor', {
   host: { is: text().default('127.0.0.1'), doc: 'Address to listen on for server heartbeats' },
@@ -149,38 +147,4 @@ async function startParts(
     stop: async (health) => health?.close(),
   })
   return { monitor, health }
-}
-
-export function countReassignments(metrics: Metrics): Parameters<typeof startMonitor>[0]['reassigned'] {
-  const reassignments = metrics.counter({
-    name: 'martillo_monitor_reassignments_total',
-    help: 'Servers whose auctions were reassigned.',
-    labels: { reason: ['closed', 'silent', 'no_pulse', 'left_behind'] },
-  })
-  const moved = metrics.counter({
-    name: 'martillo_monitor_moved_auctions_total',
-    help: 'Auctions that were reassigned.',
-  })
-  const seconds = metrics.histogram({
-    name: 'martillo_monitor_hand_over_seconds',
-    help: 'Time from declaring a server dead until all its auctions were reassigned.',
-  })
-  return ({ reason, auctions, tookMs }) => {
-    reassignments.add(1, { reason })
-    moved.add(auctions)
-    seconds.observe(tookMs / 1000)
-  }
-}
-
-export function measureMonitor(metrics: Metrics, status: () => MonitorStatus): void {
-  metrics.gauge({
-    name: 'martillo_monitor_acting_ratio',
-    help: '1 while this monitor holds the lease of every group.',
-    read: () => +status().isActing,
-  })
-  metrics.gauge({
-    name: 'martillo_monitor_up_items',
-    help: 'Servers that send heartbeats to this monitor.',
-    read: () => status().watched.filter(({ state }) => state === 'up').length,
-  })
 }

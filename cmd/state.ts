@@ -15,14 +15,12 @@ import {
   text,
 } from '../lib/runtime/config.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
-import type { Metrics } from '../lib/runtime/metrics.ts'
 import { type Address, formatAddress } from '../lib/wire/stream.ts'
 import { refuseUnprotected, type TcpOptions } from '../lib/wire/tcp.ts'
 import {
   clusterIdOf,
   defaultReplicaSettings,
   hasRoom,
-  type NodeGroupStatus,
   openStateNode,
   type StateNode,
 } from '../state-cluster/index.ts'
@@ -31,8 +29,9 @@ import { backupService } from './backup/service.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { type Followed, followClusterKeys } from './wiring/cluster-keys.ts'
 import { openHealth } from './wiring/health.ts'
+import { measureNode } from './wiring/node-metrics.ts'
 import { type OnRare, rareEvents } from './wiring/rare-events.ts'
-import { ResumingNode } from './wiring/resuming-node.ts'
+import { curable, ResumingNode } from './wiring/resuming-node.ts'
 import { defineRole, type RoleOptions, type RunningRole } from './wiring/role.ts'
 import {
   acceptClockSetting,
@@ -131,16 +130,6 @@ function isMember(entry: string): boolean {
 function membersOf(checked: readonly string[]): [nodeId: number, address: Address][] {
   return checked.map((entry) => memberOf(entry) as [number, Address])
 }
-
-/** Faults of one node's data that the other nodes can repair. */
-export const curable: ReadonlySet<string> = new Set([
-  'corrupt',
-  'state_differs',
-  'data_lost',
-  'data_damaged',
-  'old_copy',
-  'cluster_exists',
-])
 
 /** An error that says why this node exited and what the operator should do. */
 export class NodeEndError extends Error {
@@ -324,31 +313,4 @@ function statusOf(nodeId: number, node: StateNode | undefined): object {
     peers: node.peers(),
     state: node.status().groups,
   }
-}
-
-export function measureNode(metrics: Metrics, node: () => StateNode | undefined): void {
-  const sum = (figure: (group: NodeGroupStatus) => number) => () =>
-    (node()?.groups() ?? []).reduce((total, group) => total + figure(group), 0)
-  const gauges: readonly [name: string, help: string, read: () => number][] = [
-    [
-      'ready_ratio',
-      '1 while this node leads, or knows the leader of, every group.',
-      () => +(node()?.isReady() ?? false),
-    ],
-    ['leading_items', 'Groups that this node leads.', sum((group) => +group.isLeader)],
-    ['unapplied_entries', 'Committed entries waiting to be applied.', sum((group) => group.unappliedEntries)],
-    ['log_entries', 'Log entries on disk.', sum((group) => group.lastIndex - group.firstIndex + 1)],
-    [
-      'leader_house_offset_seconds',
-      "Largest difference between auction time and the nodes' agreed time among the groups that this node leads; 0 if unknown.",
-      () => (node()?.load().houseOffsetMs ?? 0) / 1_000,
-    ],
-    ['disk_bytes', 'Size of the data file.', () => node()?.load().disk.fileBytes ?? 0],
-  ]
-  metrics.gauge({
-    name: 'martillo_clock_offset_seconds',
-    help: "Offset of this machine's clock from the time agreed by a majority of nodes; 0 if unknown.",
-    read: () => (node()?.load().clockOffsetMs ?? 0) / 1_000,
-  })
-  for (const [name, help, read] of gauges) metrics.gauge({ name: `martillo_state_${name}`, help, read })
 }

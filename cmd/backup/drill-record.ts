@@ -4,8 +4,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { drillReasons } from '../../lib/runtime/drill.ts'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
-import { unlessAbsent } from './snapshot.ts'
-import { publishFile, streamOf } from './streams.ts'
+import { publishFile, streamOf, unlessAbsent } from './streams.ts'
 
 const recordName = 'drill.json'
 

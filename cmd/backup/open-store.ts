@@ -5,8 +5,7 @@ import { dirname, join } from 'node:path'
 import pLimit from 'p-limit'
 import type { S3Access } from '../../lib/runtime/s3.ts'
 import type { ObjectStore } from './object-store.ts'
-import { unlessAbsent } from './snapshot.ts'
-import { createFolder, publishFile } from './streams.ts'
+import { createFolder, publishFile, unlessAbsent } from './streams.ts'
 
 export const isBucket = (location: string): boolean => location.startsWith('s3://')
 

@@ -10,8 +10,8 @@ import { text } from 'node:stream/consumers'
 import { pauseAfterCheck } from './chain.ts'
 import type { Destination } from './destination.ts'
 import { picturesFolder, picturesKeyName } from './layout.ts'
-import { listPictures, unlessAbsent } from './snapshot.ts'
-import { streamOf } from './streams.ts'
+import { listPictures } from './snapshot.ts'
+import { streamOf, unlessAbsent } from './streams.ts'
 
 const keyIdPath = `${picturesFolder}/${picturesKeyName}`
 const concurrentUploads = 4

@@ -29,7 +29,8 @@ import {
   singleNode,
 } from './restore.ts'
 import { backupSection } from './settings.ts'
-import { listFolder, unlessAbsent } from './snapshot.ts'
+import { listFolder } from './snapshot.ts'
+import { unlessAbsent } from './streams.ts'
 
 export interface ReadOptions extends Pick<KeyOptions, 'identity' | 'passphraseFile'> {
   readonly at?: string

@@ -15,7 +15,7 @@ import { z } from 'zod'
 import { fileNamed } from '../../server/index.ts'
 import { readVersion } from '../wiring/installation.ts'
 import { type ArchiveEntry, fileEntry, jsonEntry } from './archive.ts'
-import type { Bytes } from './streams.ts'
+import { type Bytes, unlessAbsent } from './streams.ts'
 
 export const headName = 'backup.json'
 export const archiveFormat = 1
@@ -117,8 +117,4 @@ export async function listPictures(folder: string): Promise<readonly string[]> {
 /** A folder that does not exist is empty. */
 export async function listFolder(folder: string): Promise<readonly string[]> {
   return (await readdir(folder).catch(unlessAbsent)) ?? []
-}
-
-export function unlessAbsent(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') throw error
 }

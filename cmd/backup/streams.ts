@@ -127,3 +127,8 @@ async function renameExclusively(from: string, to: string): Promise<void> {
     await rename(from, to)
   }
 }
+
+/** For `catch`: a file that does not exist reads as `undefined`. */
+export function unlessAbsent(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error
+}

@@ -9,8 +9,8 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import { Loop } from '../../lib/runtime/loop.ts'
 import { describeError } from './backup-error.ts'
 import { type DownloadOptions, openArchive } from './downloads.ts'
-import { listFolder, unlessAbsent } from './snapshot.ts'
-import { type Bytes, createFolder, publishFile, streamOf } from './streams.ts'
+import { listFolder } from './snapshot.ts'
+import { type Bytes, createFolder, publishFile, streamOf, unlessAbsent } from './streams.ts'
 
 const dayMs = 86_400_000
 /** A backup gives up before it takes the space that bids need. */

@@ -2,8 +2,7 @@
 import { readFile, rm } from 'node:fs/promises'
 import { z } from 'zod'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
-import { unlessAbsent } from '../backup/snapshot.ts'
-import { publishFile, streamOf } from '../backup/streams.ts'
+import { publishFile, streamOf, unlessAbsent } from '../backup/streams.ts'
 
 /** The account's URL is kept with its key, because the library would look it up with a request that some authorities refuse. */
 export const acmeAccount = z.object({ accountKey: z.string(), accountUrl: z.string() })

@@ -13,6 +13,16 @@ import { type StateNode, StoreError } from '../../state-cluster/index.ts'
 /** How often to check whether a full disk has space again. */
 const spaceLookMs = 1_000
 
+/** Faults of one node's data that the other nodes can repair. */
+export const curable: ReadonlySet<string> = new Set([
+  'corrupt',
+  'state_differs',
+  'data_lost',
+  'data_damaged',
+  'old_copy',
+  'cluster_exists',
+])
+
 export interface ResumingNodeOptions {
   readonly open: (port: number, onFatal: (error: Error) => void) => Promise<StateNode>
   /** The port for the first start; 0 picks a free one. Restarts reuse the same port. */

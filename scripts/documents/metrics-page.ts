@@ -5,10 +5,10 @@
  */
 import { measureBackup } from '../../cmd/backup/continuous-backup.ts'
 import { measureDrill } from '../../cmd/backup/drill-mode.ts'
-import { countReassignments, measureMonitor } from '../../cmd/monitor.ts'
 import { linkCounter } from '../../cmd/server.ts'
-import { measureNode } from '../../cmd/state.ts'
 import { logFailuresMetric } from '../../cmd/wiring/logs.ts'
+import { countReassignments, measureMonitor } from '../../cmd/wiring/monitoring.ts'
+import { measureNode } from '../../cmd/wiring/node-metrics.ts'
 import { rareCounters } from '../../cmd/wiring/rare-events.ts'
 import { type RoleName, roleNames } from '../../cmd/wiring/table.ts'
 import { lostSpansMetric } from '../../cmd/wiring/traces.ts'
