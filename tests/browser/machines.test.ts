@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { type Machine, Members } from '../support/members.ts'
 import { keepScreenshot, wantsScreenshots } from '../support/screenshots.ts'
+import { findingsOn } from './views.ts'
 
 const patience = { timeout: 120_000 }
 
@@ -38,6 +39,8 @@ test.runIf(hasChromium())(
     first.address = undefined
     await first.start()
     await openClusterPage(page, first)
+    await panel.waitFor(patience)
+    expect(await findingsOn(page)).toEqual([])
     await press('Add a machine')
     expect(await page.getByLabel('Option for martillo start').inputValue()).toContain('--member-address')
     await keepScreenshots(page, 'single-dialog')
@@ -69,6 +72,7 @@ test.runIf(hasChromium())(
     await page
       .getByRole('heading', { name: `Bidding continues without ${lost}`, exact: true })
       .waitFor(patience)
+    expect(await findingsOn(page)).toEqual([])
     await keepScreenshots(page, 'down')
 
     const spanish = await browser.newPage({ locale: 'es' })
