@@ -178,6 +178,7 @@ test('MEMBERS10 a member hangs during a charge and is removed: the card is charg
   })
   onTestFinished(() => receiver.stop().then(() => fake.close()))
   const members = openMembers({
+    MARTILLO_GROUP_COUNT: '3',
     MARTILLO_STRIPE_KEY: fake.key,
     MARTILLO_PAYMENTS_URL: fake.url,
     MARTILLO_STRIPE_RECONCILE_MS: '500',
