@@ -9,7 +9,7 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { ClientError, ProblemError } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
-import { type App, sentenceFor } from '../base/app.ts'
+import { type App, sentenceFor, watchForStaleReads } from '../base/app.ts'
 import { sessionStore } from '../base/storage.ts'
 import { sentenceOf } from '../base/words.ts'
 
@@ -114,13 +114,17 @@ export class SentBids {
   }
 
   async #lookUp(bid: SentBid): Promise<void> {
+    const { http, session } = this.#app
     if (this.#isLatest(bid)) this.#show(bid)
     while (this.#isLatest(bid)) {
       const isLate = Date.now() - bid.atMs > inTransitMs
+      const mayBeStale = watchForStaleReads()
       try {
-        if (isPlaced(bid, await this.#app.http.auction(bid.auctionId)))
-          this.#settle(bid, { status: 'accepted' })
-        else if (isLate) this.#settle(bid, { status: 'not_placed' })
+        const auction = await http.auction(bid.auctionId)
+        // The site is back, so the session need not wait for the end of its backoff.
+        if (session.state.name === 'reconnecting') session.networkChanged(true)
+        if (isPlaced(bid, auction)) this.#settle(bid, { status: 'accepted' })
+        else if (isLate && !mayBeStale()) this.#settle(bid, { status: 'not_placed' })
       } catch (error) {
         const reason = sentenceFor(error)
         if (error instanceof ProblemError && error.problem.status === 404)
