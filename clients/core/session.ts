@@ -127,7 +127,7 @@ export class Session {
   #attemptUrl: string
   /** The address of the last server that sent `hello`. */
   #url: string
-  /** Whether the server has not answered an urgent probe. */
+  /** Whether the server has left a probe unanswered, and the session is looking for another. */
   #isSilent = false
   /** Whether the server says that it cannot reach the state nodes. */
   #isCutOff = false
@@ -816,7 +816,10 @@ export class Session {
       const sentMs = this.#options.clock.monotonicMs()
       this.#syncTime()
       this.#later(everyMs / 2, () => {
-        if (this.#receivedMs < sentMs) this.#setLive(false)
+        if (this.#receivedMs >= sentMs) return
+        // Another server can take over now. With one address, the fault is more likely in the client's own network.
+        this.#isSilent ||= this.#addresses.all.length > 1
+        this.#setLive(false)
       })
     })
     this.#watchServer()

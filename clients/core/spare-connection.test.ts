@@ -247,6 +247,14 @@ describe('CLIENT49 a watcher', () => {
     expect([own.sentOf('sync_time').length, currents]).toEqual([1, []])
   })
 
+  it('of a lot with time left moves as soon as its view is stale, if it knows another server', () => {
+    const { clock, session, transport, watch } = open({ otherUrls: [second] })
+    const currents = watch()
+    clock.advance(8_000)
+    greet(transport.last)
+    expect([currents, session.url]).toEqual([[false], second])
+  })
+
   it('near a close tries a server that is down at least every four seconds', () => {
     const { clock, session, transport, watch } = open()
     watch({ closesAt: serverTime + 20_000 })

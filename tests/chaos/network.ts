@@ -110,6 +110,13 @@ export class Namespaces implements Network {
     this.cutOneWay(other, one)
   }
 
+  /** Drops all of a process's packets for good, also those to and from the test itself. */
+  isolate(name: string): void {
+    const space = this.#spaceOf(name)
+    mustRun('ip', 'netns', 'exec', space, 'iptables', '-A', 'INPUT', '-i', 'eth0', '-j', 'DROP')
+    mustRun('ip', 'netns', 'exec', space, 'iptables', '-A', 'OUTPUT', '-o', 'eth0', '-j', 'DROP')
+  }
+
   heal(): void {
     for (const name of this.#names)
       mustRun('ip', 'netns', 'exec', this.#spaceOf(name), 'iptables', '-F', 'INPUT')

@@ -60,6 +60,7 @@ describe.runIf(canRun)('three members', () => {
   let journey: Journey
   let saleId: SaleId
   let operatorToken: string
+  let vasePicture: string
   let ada: Page
   let ben: Page
   let closePublicName = (): void => {}
@@ -155,10 +156,12 @@ describe.runIf(canRun)('three members', () => {
       newId,
     })
 
-  async function addLot(http: HouseHttp, lot: string, title: string, side: 192 | 512): Promise<void> {
+  /** Returns the path of the lot's picture. */
+  async function addLot(http: HouseHttp, lot: string, title: string, side: 192 | 512): Promise<string> {
     const { buffer, mimeType } = toPhotoFile(title, side)
     const { url } = await http.uploadPicture(new Uint8Array(buffer), mimeType)
     await http.createLot(saleId, { lot, title, tags: [], openingBid: 1_000, item: { images: [{ url }] } })
+    return url
   }
 
   async function openLot(page: Page, title: string): Promise<void> {
@@ -217,7 +220,7 @@ describe.runIf(canRun)('three members', () => {
     for (const name of machines)
       for (const certified of [testDomain, `${name}.${testDomain}`])
         expect(await pebble.readSerial(readPort(), certified, network.addressOf(name))).toMatch(/^[\dA-F]+$/)
-    await addLot(asOperator('first'), '2', 'Blue vase', 512)
+    vasePicture = await addLot(asOperator('first'), '2', 'Blue vase', 512)
   })
 
   step('3. guests come by the public name, with the sign-ins that they had', async () => {
@@ -240,8 +243,7 @@ describe.runIf(canRun)('three members', () => {
       await operator.send('POST', `/sales/${saleId}/move`, { from, to: Date.now() + 60_000 })
       await bidExactly(ben, 20)
       await waitForText(ada.locator('.lot-clock'), /0:\d\d/)
-      network.cutOneWay('test', 'first')
-      for (const other of ['second', 'third']) network.cut('first', other)
+      network.isolate('first')
 
       await bidExactly(ada, clockDollars)
       await journey.screenshot(ada, 'bid-after-the-loss')
@@ -249,7 +251,7 @@ describe.runIf(canRun)('three members', () => {
       await openLot(ben, 'Blue vase')
       await bidExactly(ben, vaseDollars)
 
-      const readPicture = `[...document.images].find(({ naturalWidth, src }) => naturalWidth > 0 && src.includes('uploads'))?.src`
+      const readPicture = `[...document.images].find(({ naturalWidth, src }) => naturalWidth > 0 && src.includes('${vasePicture}'))?.src`
       await expect.poll(() => ben.evaluate(readPicture)).toMatch(/^https:\/\/(second|third)\./)
       await journey.screenshot(ben, 'picture-after-the-loss')
     },

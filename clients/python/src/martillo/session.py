@@ -497,8 +497,16 @@ class Session:
             return
         count = self._received_count
         self._sync_time()
-        self._later(every_s / 2, lambda: self._set_live(self.is_live and self._received_count > count))
+        self._later(every_s / 2, lambda: self._check_probe(count))
         self._later(every_s, lambda: self._keep_alive(every_s, silence_ms_max))
+
+    def _check_probe(self, count: int) -> None:
+        """`count` is the number of frames that had arrived when the probe was sent."""
+        if self._received_count > count:
+            return
+        # Another server can take over now. With one address, the fault is more likely in the client's own network.
+        self._is_silent |= len(self.other_urls) > 0
+        self._set_live(False)
 
     def _check_server_later(self, quiet: int, unanswered: int | None) -> None:
         count = self._received_count
