@@ -175,7 +175,7 @@ export class Greetings {
   }
 }
 
-const describeCopy = (nodeId: number, address: string): string =>
+export const describeCopy = (nodeId: number, address: string): string =>
   `${nameMember(nodeId)} is already running at ${address}. A copy of its data folder cannot be a member too: ` +
   'to add a machine, start it with an empty folder and an invitation'
 

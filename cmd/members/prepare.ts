@@ -9,6 +9,8 @@ import { ConfigError } from '../../lib/runtime/config.ts'
 import { readFolderMembers } from '../../state-cluster/index.ts'
 import { wantsSimulation } from '../wiring/order-providers.ts'
 import { foundCluster } from './found.ts'
+import { describeCopy } from './greetings.ts'
+import { listRunning } from './probe.ts'
 import { parseInvitation } from './invitation.ts'
 import { describeOtherData, joinCluster } from './join.ts'
 import {
@@ -58,9 +60,9 @@ export async function prepareAlone({ clock, config }: MemberOptions): Promise<nu
   if (file.stage === 'removed') throw describeRemoval(file.nodeId, dataDir)
 
   const { nodeId } = file
+  const { address = 'HOST:PORT' } = file.members.find((one) => one.nodeId === nodeId) ?? {}
   const refuse = (others: readonly number[]): void => {
     if (others.every((other) => other === nodeId)) return
-    const { address = 'HOST:PORT' } = file.members.find((one) => one.nodeId === nodeId) ?? {}
     throw new MemberError(
       'member_address_missing',
       `${dataDir} belongs to ${nameMember(nodeId)} of a cluster: start it with --member-address ${address}. ` +
@@ -68,6 +70,7 @@ export async function prepareAlone({ clock, config }: MemberOptions): Promise<nu
     )
   }
   refuse(file.members.map((one) => one.nodeId))
+  if ((await listRunning(file)).length > 0) throw new MemberError('member_copied', describeCopy(nodeId, address))
   refuseLostState(file, dataDir)
   refuse([...(await readFolderMembers(dataDir, clock.nowMs())).keys()])
 

@@ -10,19 +10,15 @@ import { randomBytes } from 'node:crypto'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { recoverFolder } from '../../state-cluster/index.ts'
 import { describeRestored, writeDrillRecord } from '../backup/drill-record.ts'
-import { CallClient, encodeJson, readBody } from './calls.ts'
 import {
   describeRemoval,
   leaveAlone,
-  type MemberFile,
   nameMember,
   readMemberFile,
   writeMemberFile,
 } from './member-file.ts'
-import { MemberNetwork } from './network.ts'
+import { listRunning } from './probe.ts'
 import { MemberError } from './settings.ts'
-
-const probeTimeoutMs = 3_000
 
 /** Resolves with the names of the members that are left behind. Rejects with MemberError or StoreError. */
 export async function recoverMember(dataDir: string, isLossAccepted: boolean): Promise<readonly string[]> {
@@ -50,24 +46,4 @@ export async function recoverMember(dataDir: string, isLossAccepted: boolean): P
   await writeDrillRecord(dataDir, describeRestored(file.cluster))
   await writeMemberFile(dataDir, { ...leaveAlone(file), cluster })
   return file.members.filter(({ nodeId }) => nodeId !== file.nodeId).map(({ nodeId }) => nameMember(nodeId))
-}
-
-async function listRunning(file: MemberFile): Promise<string[]> {
-  const network = new MemberNetwork({ run: 'recovery', readFile: () => file, localAddress: '' })
-  const client = new CallClient()
-  const probes = file.members.map(async ({ address, nodeId }) => {
-    const signal = AbortSignal.timeout(probeTimeoutMs)
-    try {
-      await readBody(
-        await client.call(network.route({ nodeId, address }), 'identify', encodeJson({}), signal),
-      )
-      return [nameMember(nodeId)]
-    } catch (error) {
-      // Members that have removed this one are running, too.
-      return Object(error).code === 'member_removed' ? [nameMember(nodeId)] : []
-    }
-  })
-  const running = await Promise.all(probes)
-  client.destroy()
-  return running.flat()
 }

@@ -1,7 +1,7 @@
 /** Starts and joins that go wrong, and the loss of a majority. Each refusal says what to do, and changes nothing. */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { parseInvitation } from '../../cmd/members/invitation.ts'
@@ -162,6 +162,16 @@ test('members are upgraded one at a time while lots are sold, and the old releas
     'too old for the cluster: install 99.0.0',
   )
   expect(hasData(guest)).toBe(false)
+})
+
+test('MEMBERS6: a copy of the only member cannot run beside it as a single server', async () => {
+  members = new Members()
+  const first = await members.found()
+  const copy = await members.create()
+  cpSync(first.dataDir, copy.dataDir, { recursive: true, filter: (path) => !/lock/.test(path) })
+
+  copy.address = undefined
+  await expectRefusal(copy, {}, `member-1 is already running at ${first.address}`)
 })
 
 test('MEMBERS1: neither process of a member outlives the other', async () => {
