@@ -30,7 +30,8 @@ export const missedZeros = (counts: Readonly<Record<string, number>>): readonly 
     .filter(([, count]) => count > 0)
     .map(([name, count]) => `${name}: ${count}, and must be 0`)
 
-export type HouseKind = 'cluster' | 'members' | 'one process'
+export type HouseKind = 'cluster' | 'one process'
+type DeploymentKind = HouseKind | 'members'
 
 const dayMs = 86_400_000
 const createdAtOnce = 32
@@ -51,7 +52,7 @@ export interface HouseOptions {
 }
 
 export class LoadedHouse {
-  readonly kind: HouseKind
+  readonly kind: DeploymentKind
   readonly load: LoadProcess
   readonly urls: readonly string[]
   readonly operatorToken: string
@@ -59,7 +60,7 @@ export class LoadedHouse {
   readonly #metrics: () => Promise<string>
   readonly #close: () => Promise<unknown>
 
-  static async open(kind: HouseKind, bidders: number, options: HouseOptions = {}): Promise<LoadedHouse> {
+  static async open(kind: DeploymentKind, bidders: number, options: HouseOptions = {}): Promise<LoadedHouse> {
     const load = await LoadProcess.start()
     try {
       const house = new LoadedHouse(
@@ -75,7 +76,7 @@ export class LoadedHouse {
     }
   }
 
-  private constructor(kind: HouseKind, load: LoadProcess, processes: Processes) {
+  private constructor(kind: DeploymentKind, load: LoadProcess, processes: Processes) {
     this.kind = kind
     this.load = load
     this.urls = processes.urls
