@@ -1,15 +1,21 @@
 import { range } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { planLastSecond, seedsPerMoment } from './last-second.ts'
-import { play } from './testing/play.ts'
+import { loadSimulator } from './testing/bundled.ts'
 
-test.each([0, 1])('FAIR3 no failure of any role costs a bidder the lot, at moment %d', async (moment) => {
-  for (const seed of range(moment * seedsPerMoment, (moment + 1) * seedsPerMoment)) {
-    const { counts, violation } = await play({ seed, minutes: 1, lastSecond: planLastSecond(seed) })
+const { play } = await loadSimulator()
+
+// The first moment is the hardest: the failure comes just before the last bids. `npm run sim -- --last-second` tries the others.
+const plans = range(seedsPerMoment).map((seed) => ({ ...planLastSecond(seed), seed }))
+
+test.each(plans)(
+  'FAIR3 no bidder loses the lot: $role, $kind (seed $seed)',
+  async ({ seed, ...lastSecond }) => {
+    const { counts, violation } = await play({ seed, minutes: 1, lastSecond })
     expect(violation, `npm run --silent sim -- --last-second --seed ${seed}`).toBeNull()
     expect(counts['lastSecond.sentInTime']).toBeGreaterThan(10)
-  }
-})
+  },
+)
 
 test('FAIR8 with hard deadlines, the same check finds bids that a frozen server made late', async () => {
   const lastSecond = { role: 'other server', kind: 'freeze', leadMs: 1_150, recoveryMs: 0 } as const
