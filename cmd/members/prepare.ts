@@ -10,7 +10,6 @@ import { readFolderMembers } from '../../state-cluster/index.ts'
 import { wantsSimulation } from '../wiring/order-providers.ts'
 import { foundCluster } from './found.ts'
 import { describeCopy } from './greetings.ts'
-import { listRunning } from './probe.ts'
 import { parseInvitation } from './invitation.ts'
 import { describeOtherData, joinCluster } from './join.ts'
 import {
@@ -22,6 +21,7 @@ import {
   writeMemberFile,
 } from './member-file.ts'
 import { listKeyFiles, type MemberOptions } from './options.ts'
+import { listRunning } from './probe.ts'
 import { joinNeedsAddress, MemberError } from './settings.ts'
 import { fingerprintKeys } from './shared-keys.ts'
 
@@ -70,7 +70,8 @@ export async function prepareAlone({ clock, config }: MemberOptions): Promise<nu
     )
   }
   refuse(file.members.map((one) => one.nodeId))
-  if ((await listRunning(file)).length > 0) throw new MemberError('member_copied', describeCopy(nodeId, address))
+  if ((await listRunning(file)).length > 0)
+    throw new MemberError('member_copied', describeCopy(nodeId, address))
   refuseLostState(file, dataDir)
   refuse([...(await readFolderMembers(dataDir, clock.nowMs())).keys()])
 

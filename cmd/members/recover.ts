@@ -10,13 +10,7 @@ import { randomBytes } from 'node:crypto'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { recoverFolder } from '../../state-cluster/index.ts'
 import { describeRestored, writeDrillRecord } from '../backup/drill-record.ts'
-import {
-  describeRemoval,
-  leaveAlone,
-  nameMember,
-  readMemberFile,
-  writeMemberFile,
-} from './member-file.ts'
+import { describeRemoval, leaveAlone, nameMember, readMemberFile, writeMemberFile } from './member-file.ts'
 import { listRunning } from './probe.ts'
 import { MemberError } from './settings.ts'
 
