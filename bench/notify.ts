@@ -34,7 +34,7 @@ export interface NotifyFigures {
   readonly buyers: number
   readonly runs: readonly NotifyRun[]
   /** For each kind of deployment, the highest rate with a p99 within 20 ms, or 0 if there is none. */
-  readonly quickPerMinute: Readonly<Record<HouseKind, number>>
+  readonly quickPerMinute: Readonly<Record<Exclude<HouseKind, 'members'>, number>>
   readonly rare: Rare
   readonly missed: readonly string[]
 }
