@@ -7,6 +7,7 @@
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import type { Failover } from '../../protocol/cluster-view.ts'
 import type { Cut, Links } from './links.ts'
+import type { ManagedProcess } from './managed-process.ts'
 import type { Supervisor } from './supervisor.ts'
 import type { Trial } from './trial.ts'
 
@@ -69,6 +70,8 @@ interface ChaosParts {
   readonly supervisor: Supervisor
   readonly trial: Trial
   readonly links: Links
+  /** Finds the server with the most bidders, so that its failure affects some. */
+  readonly findBusiestServer: () => ManagedProcess | undefined
 }
 
 export async function runChaos(parts: ChaosParts, running: AbortSignal): Promise<void> {
@@ -86,10 +89,10 @@ export async function runChaos(parts: ChaosParts, running: AbortSignal): Promise
 
 async function inject(
   fault: Fault,
-  { links, supervisor, trial }: ChaosParts,
+  { findBusiestServer, links, supervisor, trial }: ChaosParts,
   running: AbortSignal,
 ): Promise<void> {
-  const victim = supervisor.find(fault.victim)
+  const victim = fault.victim === 'server' ? findBusiestServer() : supervisor.find(fault.victim)
   if (victim === undefined) return
   // The supervisor reports a death, whatever has caused it.
   if (fault.kind === 'kill') return await victim.kill()

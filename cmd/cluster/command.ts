@@ -15,7 +15,7 @@ import { print, type Shell } from '../admin/shell.ts'
 import { packageDir } from '../wiring/installation.ts'
 import { memberFaults, roleFaults, runChaos } from './chaos.ts'
 import { Deployment } from './deployment.ts'
-import { openFront } from './front.ts'
+import { type Front, openFront } from './front.ts'
 import { Links } from './links.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import { LocalMembers } from './local-members.ts'
@@ -71,7 +71,7 @@ export async function runCluster(options: ClusterOptions, shell: Shell): Promise
       note(io, `martillo: starting ${deployment.all.length} ${options.members ? 'members' : 'processes'}`)
     await Promise.race([deployment.start(), sleep(systemClock, 2 ** 31 - 1, io.signal)])
     if (!io.signal.aborted)
-      await supervise(deployment, { ...options, data }, { url: front.url, seconds, links }, shell)
+      await supervise(deployment, { ...options, data }, { front, seconds, links }, shell)
   } finally {
     await deployment.stop()
     links.close()
@@ -96,15 +96,17 @@ async function supervise(
   deployment: LocalCluster,
   options: ClusterOptions,
   {
-    url,
+    front,
     seconds,
     links,
-  }: { readonly url: string; readonly seconds: number | undefined; readonly links: Links },
+  }: { readonly front: Front; readonly seconds: number | undefined; readonly links: Links },
   shell: Shell,
 ): Promise<void> {
   const { io } = shell
   const trial = new Trial((text, facts) => print(shell, options, { text, facts }), io)
   const supervisor = new Supervisor(deployment, trial)
+  const { url } = front
+  const findBusiestServer = () => deployment.all.find(({ port }) => port === front.findBusiestPort())
   try {
     if (!(await supervisor.untilWhole(limitTime(io.signal, recoveryMsMax)))) {
       if (io.signal.aborted) return
@@ -118,7 +120,8 @@ async function supervise(
     if (hasBidders) await trial.startDemo(target)
     const running = seconds === undefined ? io.signal : limitTime(io.signal, seconds * 1_000)
     const faults = options.members ? memberFaults : roleFaults
-    if (options.chaos === true) await runChaos({ faults, supervisor, trial, links }, running)
+    if (options.chaos === true)
+      await runChaos({ faults, supervisor, trial, links, findBusiestServer }, running)
     while (!running.aborted) await sleep(systemClock, 60_000, running)
     if (io.signal.aborted) note(io, 'martillo: stopping; Ctrl-C again to stop immediately')
     if (!hasBidders && seconds === undefined) return

@@ -69,12 +69,11 @@ export class Supervisor {
     return this.isWhole
   }
 
-  /** The Raft leader, the server with the most auctions, or the active monitor. */
-  find(kind: Failover['kind']): ManagedProcess | undefined {
-    const { monitors = [], nodes = [], servers = [] } = this.#view ?? {}
+  /** The Raft leader or the active monitor. */
+  find(kind: 'leader' | 'monitor'): ManagedProcess | undefined {
+    const { monitors = [], nodes = [] } = this.#view ?? {}
     const member = {
       leader: nodes.find(({ status }) => status === 'leader'),
-      server: servers.toSorted((a, b) => b.auctions - a.auctions)[0],
       monitor: monitors.find(({ status }) => status === 'active'),
     }[kind]
     return this.#deployment.all.find((one) => hasId(one, member?.id))
