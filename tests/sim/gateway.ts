@@ -114,6 +114,8 @@ export class SimGateway {
     this.#server.receive(groupId, buildBidCommand(frame, socket.subject, withoutVersions), (outcome) => {
       if (typeof outcome === 'string')
         socket.send({ type: 'error', replyTo, code: faultOf(outcome), message: '' })
+      else if (!outcome.ok && outcome.code === 'outcome_unknown')
+        socket.send({ type: 'error', replyTo, code: outcome.code, message: '', final: true })
       else if (!outcome.ok) socket.send(rejectedFrame(replyTo, requestId, auctionId, outcome))
       else if (outcome.type === 'bid') socket.send(acceptedFrame(replyTo, requestId, outcome))
     })

@@ -91,8 +91,8 @@ export async function playLastSecond(context: RunParts, plan: LastSecondPlan, ra
       })
   }
 
-  // Most failures outlast the lot. The only server must come back before its clients give up.
-  const lengthMs = random.pick([1_300, 3_500, 20_000, plan.role === 'only server' ? 40_000 : 120_000])
+  // Most failures outlast the lot. The only server must be back while the simulator's short memory of requests has its bids.
+  const lengthMs = random.pick([1_300, 3_500, 20_000, plan.role === 'only server' ? 25_000 : 120_000])
   world.schedule(untilMs(plan.leadMs), () => world.schedule(lengthMs, injectFailure(context, servers, plan)))
   const endMs = world.elapsedMs + 110_000
   while (

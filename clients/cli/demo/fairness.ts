@@ -93,6 +93,7 @@ export class FairnessRecord {
     if (outcome.type === 'bid_accepted') {
       if (lot !== undefined) this.#review(lot, outcome.seq)
     } else if (isInTime && outcome.code === 'auction_closed') this.#counts.refusedAsLate += 1
+    else if (isInTime && outcome.code === 'outcome_unknown') this.#counts.neverJudged += 1
     return outcome
   }
 
