@@ -9,6 +9,7 @@
 import { randomBytes } from 'node:crypto'
 import { appendFile } from 'node:fs/promises'
 import { parseLine, readLetterFiles } from './dead-letter-file.ts'
+import type { EraseStep } from './erasure.ts'
 import type { HeldLetter, OutgoingMessage, Queue } from './queue.ts'
 import type { PostResult } from './webhook.ts'
 
@@ -179,5 +180,12 @@ export function fileBox(
         yield { letter, became: fate === 'retry' ? 'delivered' : 'dropped' }
       }
     },
+  }
+}
+
+/** The step of an erasure for a dead-letter queue. */
+export function eraseLetters(visit: DeadLetterBox['visit']): EraseStep {
+  return async (isRemoved) => {
+    for await (const _ of visit(async (letter) => ((await isRemoved(letter)) ? 'drop' : 'keep')));
   }
 }

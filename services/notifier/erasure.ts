@@ -9,7 +9,6 @@ import { type CancelTimer, type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Drill } from '../../lib/runtime/drill.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { isId } from '../../protocol/ids.ts'
-import type { DeadLetterBox } from './dead-letter-box.ts'
 import { type Addressed, type BuyerSource, currentEndpoint } from './recipients.ts'
 
 const firstPassMs = 10_000
@@ -126,12 +125,5 @@ export function isRemovedLine(isRemoved: IsRemoved): (line: string) => Promise<b
       return true
     }
     return typeof record?.recipient === 'string' && isRemoved(record as Addressed)
-  }
-}
-
-/** The step for a dead-letter queue. */
-export function eraseLetters(visit: DeadLetterBox['visit']): EraseStep {
-  return async (isRemoved) => {
-    for await (const _ of visit(async (letter) => ((await isRemoved(letter)) ? 'drop' : 'keep')));
   }
 }
