@@ -20,6 +20,8 @@ import { MemberError } from './settings.ts'
 const entry = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? './replica-main.ts' : './member-replica.js', import.meta.url),
 )
+/** V8 would grow each half of its young generation to 16 MiB or more, and an idle replica would keep that memory. */
+const smallYoungGeneration = '--max-semi-space-size=4'
 /** The monitor's lease counts as held only this long after the last pulse. */
 const pulseLifeMs = 1_000
 
@@ -64,7 +66,11 @@ export class ReplicaChild {
   private constructor(options: ChildOptions) {
     this.#options = options
     this.file = options.file
-    this.#child = fork(entry, { serialization: 'advanced', stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+    this.#child = fork(entry, {
+      execArgv: [...process.execArgv, smallYoungGeneration],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    })
     this.#child.on('message', (message: FromReplica) => this.#receive(message))
     this.#closed = once(this.#child, 'close').then(
       ([code, signal]) => this.#end(`ended with ${signal ?? code}`),
