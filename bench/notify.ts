@@ -40,7 +40,7 @@ export interface NotifyFigures {
 }
 
 interface NotifyRun {
-  readonly house: HouseKind
+  readonly house: LoadedHouse['kind']
   readonly perMinute: number
   readonly accepted: number
   readonly notifications: number
