@@ -4,7 +4,10 @@
  * Lateness is measured from the deadline to the closing event's timestamp, and to its arrival at a watcher.
  * All processes share one clock.
  */
-import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
+import { sumBy } from 'es-toolkit'
+import { lastRelease } from '../tests/support/releases.ts'
+import { alternateBuilds } from './baseline.ts'
+import { type HouseOptions, LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import type { BenchOptions, Spread } from './report.ts'
 
 const bidders = 256
@@ -18,6 +21,7 @@ const bidsPerSecond = 1_000
 const aheadMsMin = 20_000
 const aheadTimes = 3
 const withinMs = 1_000
+const laterMsMax = 300
 
 export interface CloseFigures {
   readonly passed: boolean
@@ -31,8 +35,30 @@ export interface CloseFigures {
   readonly missed: readonly string[]
 }
 
-export async function close({ auctions = endingCount }: BenchOptions): Promise<CloseFigures> {
-  const house = await LoadedHouse.open('cluster', bidders)
+/** Also compares with the last release on two servers, where each close waits for the other server's heartbeat. */
+export async function close({ auctions = endingCount, rounds = 1 }: BenchOptions) {
+  const figures = await measure(auctions, {})
+  const baseline = lastRelease().version
+  const { old, current } = await alternateBuilds(baseline, rounds, (main) =>
+    measure(auctions, { servers: 2, mainOf: () => main }),
+  )
+  const findLatestMs = (runs: readonly CloseFigures[]): number =>
+    Math.max(...runs.map(({ seenLate }) => seenLate.maxMs))
+  const twoServers = {
+    release: baseline,
+    releaseLatestMs: findLatestMs(old),
+    latestMs: findLatestMs(current),
+    extended: sumBy(current, ({ extended }) => extended),
+  }
+
+  const missed = [...figures.missed, ...missedZeros({ 'extended with two servers': twoServers.extended })]
+  if (twoServers.latestMs > twoServers.releaseLatestMs + laterMsMax)
+    missed.push(`results at most ${laterMsMax} ms later than in ${baseline}`)
+  return { ...figures, twoServers, missed, passed: missed.length === 0 }
+}
+
+async function measure(auctions: number, options: HouseOptions): Promise<CloseFigures> {
+  const house = await LoadedHouse.open('cluster', bidders, options)
   try {
     const beganMs = Date.now()
     const others = await house.createAuctions(otherCount)

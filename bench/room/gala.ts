@@ -3,7 +3,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { chunk } from 'es-toolkit'
 import sharp from 'sharp'
-import type { HouseHttp } from '../../clients/core/index.ts'
+import { type AuctionId, type AuctionView, type HouseHttp, isEnded } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 
 /** More than a phone has near its screen, so that its cache does not help. */
@@ -18,6 +18,22 @@ const createPhoto = (): Promise<Buffer> =>
     .resize(1_600)
     .jpeg({ quality: 92 })
     .toBuffer()
+
+/** Creates auctions that close every two seconds, beside the sale. Returns a count of those that have closed, and of moved closes. */
+export async function createClosingAuctions(
+  http: HouseHttp,
+  spanMs: number,
+): Promise<() => Promise<{ readonly ended: number; readonly moved: number }>> {
+  const ids: AuctionId[] = []
+  for (let durationMs = 2_000; durationMs <= spanMs; durationMs += 2_000)
+    ids.push((await http.createAuction({ title: 'A clock', openingBid: 5_000, durationMs })).id)
+
+  return async () => {
+    const views = await Promise.all(ids.map((id) => http.auction(id)))
+    const count = (holds: (view: AuctionView) => boolean): number => views.filter(holds).length
+    return { ended: count(isEnded), moved: count(({ extensions }) => extensions > 0) }
+  }
+}
 
 export async function createGala(http: HouseHttp, lotCount: number): Promise<SaleId> {
   const { id } = await http.send<{ id: SaleId }>('POST', '/sales', {

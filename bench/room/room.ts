@@ -14,7 +14,7 @@ import { removeFolder, startHouse, temporaryFolder } from '../../tests/support/p
 import { Child } from '../child.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
-import { createGala } from './gala.ts'
+import { createClosingAuctions, createGala } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
 import { measurePhone, openPhone, type PhoneFigures } from './phone.ts'
 import type { Traffic } from './traffic.ts'
@@ -40,6 +40,8 @@ interface Evening {
   readonly phases: Partial<Record<Phase, PhaseFigures>>
   readonly lastMinute: PhaseFigures
   readonly phone?: PhoneFigures | undefined
+  /** Auctions beside the sale that fell due before the restart. Without a failure, none may move. */
+  readonly closes?: { readonly ended: number; readonly moved: number }
 }
 
 async function visitInChromium({ saleId, seconds, url }: Setting): Promise<PhoneFigures> {
@@ -83,9 +85,11 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
     const phone = isWhole && hasChromium() ? await visitInChromium(setting) : undefined
     const file = fileURLToPath(new URL('guests.ts', import.meta.url))
     child = (await Child.start(file, [JSON.stringify(setting)], [...process.execArgv, ...generatorFlags]))[0]
+    const countCloses = await createClosingAuctions(http, isWhole ? 4_000 * size.seconds : 0)
     await measure('arrival')
     await measure('browsing')
     const lastMinute = await measure('lastMinute')
+    const closes = await countCloses()
     if (isWhole) {
       await house.stop('SIGKILL')
       house = await startHouse({ dataDir, env, port })
@@ -95,7 +99,7 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
       )
       await measure('invoices', () => http.send('POST', `/sales/${setting.saleId}/invoices`))
     }
-    return { phases, lastMinute, phone }
+    return { phases, lastMinute, phone, closes }
   } finally {
     child?.stop()
     await house.stop('SIGKILL')
@@ -136,9 +140,9 @@ function judgeGenerator(name: string, { generatorCpuMs, lateP99Ms, ms }: PhaseFi
 }
 
 export function compareEvenings(evening: Evening, bare: PhaseFigures, tenth: PhaseFigures) {
-  const { lastMinute: pages, phases, phone } = evening
+  const { closes, lastMinute: pages, phases, phone } = evening
   const invalid = [...judgeGenerator('pages', pages), ...judgeGenerator('bare sockets', bare)]
-  if (invalid.length > 0) return { passed: false, missed: invalid, bare, pages, phases }
+  if (invalid.length > 0) return { passed: false, missed: invalid, closes, bare, pages, phases }
   const divide = (a: number, b: number): number => Math.round((100 * a) / b) / 100
   const ratios = {
     cpu: divide(pages.cpuMs, bare.cpuMs),
@@ -151,6 +155,7 @@ export function compareEvenings(evening: Evening, bare: PhaseFigures, tenth: Pha
   const failedReads = sum(Object.values(phases).map((one) => (one === phases.restart ? 0 : one.failedReads)))
   const missed = [
     failedReads > 0 && 'no failed read',
+    (closes?.moved ?? 0) > 0 && 'no close that moves without a failure',
     ratios.cpu > 2 && 'at most twice the CPU of bare sockets',
     ratios.bytes > 2 && 'at most twice the bytes of bare sockets',
     ratios.bidP99 > 2 && 'at most twice the bid p99 of bare sockets',
@@ -163,6 +168,7 @@ export function compareEvenings(evening: Evening, bare: PhaseFigures, tenth: Pha
     ratios,
     ownBytes,
     failedReads,
+    closes,
     missed,
     phone,
     bare,
