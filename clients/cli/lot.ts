@@ -16,6 +16,7 @@ interface LotOptions extends TargetOptions {
   readonly reason?: string
   readonly telephone?: true
   readonly belowReserve?: true
+  readonly unlessReconnecting?: true
   readonly lower?: true
   readonly override?: true
 }
@@ -33,6 +34,10 @@ type BuildBody<Id extends keyof Api> = (
 ) => Input<Id> extends { body?: infer Body } ? Body & object : never
 
 const readPaddle = (text: string): number => readInteger('PADDLE', text, 1, 1_000_000)
+const unlessReconnecting = [
+  '--unless-reconnecting',
+  'refuse while online bidders are reconnecting after a server has failed',
+] as const
 const belowReserve = ['--below-reserve', 'allow a price below the reserve; this is recorded'] as const
 
 /** Returns the functions that declare a command of `lot`, and those that create its handler. */
@@ -91,13 +96,17 @@ export function registerLotVerbs(program: Command, io: Io): Command {
   verb('retract <id>', 'retract the last bid').action(act('retractBid'))
   verb('sell <id> [paddle]', 'bring the hammer down; give the paddle if the leading bid has none')
     .option(...belowReserve)
+    .option(...unlessReconnecting)
     .action(
-      act('hammerLot', ([paddle], _, { belowReserve }) => ({
+      act('hammerLot', ([paddle], _, { belowReserve, unlessReconnecting }) => ({
         ...(paddle !== undefined && { paddle: readPaddle(paddle) }),
         belowReserve,
+        unlessReconnecting,
       })),
     )
-  verb('pass <id>', 'end a lot unsold').action(act('passLot'))
+  verb('pass <id>', 'end a lot unsold')
+    .option(...unlessReconnecting)
+    .action(act('passLot', (_, __, { unlessReconnecting }) => ({ unlessReconnecting })))
   withTargetOptions(
     lot.command('say <id> <text>').description('send a message to everyone following the sale'),
   ).action(act('announce', ([text = '']) => ({ text })))

@@ -216,6 +216,7 @@ export class Auditor {
     this.exchange = new ExchangeRule(checks)
     this.recovery = new RecoveryRule({
       servers: this.servers,
+      lots: this.lots,
       sales: this.sales,
       nowMs: () => this.#atMs,
       settings: () => this.#settings,
@@ -248,6 +249,7 @@ export class Auditor {
     const expected = commands.map((command, at) =>
       isOfExchange(command) ? (replies[at] as Reply) : this.#answer(command, replies[at]),
     )
+    this.recovery.endEntry(this.#events.map(({ type }) => type))
     commands.forEach((command, at) => {
       this.#checks.hold(isSame(replies[at], expected[at]), 'the auditor agrees', () => {
         const facts = `entry ${index}, ${JSON.stringify(command)}`
@@ -1639,6 +1641,7 @@ export class Auditor {
   #enlist(id: string, webhooksOnly: boolean): Reply {
     const server = this.#serverOf(id)
     server.webhooksOnly = webhooksOnly
+    this.recovery.returned(server)
     if (server.lots.size > 0) server.outageGapMs += this.#atMs - server.lastConductedMs
     server.lastConductedMs = this.#atMs
     server.epoch += 1

@@ -10,6 +10,7 @@ import type { SaleBook } from './sale-book.ts'
 /** What this rule needs of the auditor. */
 interface Auditing {
   readonly servers: ReadonlyMap<string, ModelServer>
+  readonly lots: ReadonlyMap<string, ModelLot>
   readonly sales: SaleBook
   nowMs(): number
   settings(): HouseSettings
@@ -35,6 +36,9 @@ export class RecoveryRule {
   readonly #auditing: Auditing
   readonly #awaited = new Map<ModelServer, Awaited>()
   readonly #addedMs = new Map<ModelLot, number>()
+  /** Owners whose outage has been counted before their next heartbeat. */
+  readonly #silent = new Set<ModelServer>()
+  #lastOrdinal = 0
   #untilMs = 0
   #reconnectingUntilMs = 0
   #hasWork = false
@@ -54,10 +58,15 @@ export class RecoveryRule {
   heard(server: ModelServer, hasClients: boolean, gapMs: number): void {
     const heardMs = this.#auditing.nowMs()
     this.forget(server)
+    this.returned(server)
     if (this.#recoveryMs === 0 || server.standing !== 'live') return
     const isNear = this.#earliestDue([server, ...this.#awaited.keys()]) <= heardMs + 5_000
     const timeoutMs = isNear ? Math.min(2_000, Math.max(900, 2 * gapMs)) : 2_000
     this.#awaited.set(server, { heardMs, hasClients, timeoutMs, excusedMs: 0, isLate: false })
+  }
+
+  returned(server: ModelServer): void {
+    this.#silent.delete(server)
   }
 
   forget(server: ModelServer): void {
@@ -87,11 +96,25 @@ export class RecoveryRule {
       }
     }
 
+    countsOutages ||= commands.some((one) => {
+      const lot = 'auctionId' in one ? this.#auditing.lots.get(one.auctionId ?? '') : undefined
+      return lot?.status === 'open' && lot.closesAt <= nowMs && this.#silent.has(lot.owner)
+    })
     for (const owner of countsOutages ? this.#auditing.servers.values() : [])
       if (owner.lots.size > 0 && nowMs - owner.lastConductedMs > owner.pulseTimeoutMs) {
         this.#auditing.endSilence(owner)
+        this.#silent.add(owner)
         this.#hasWork = true
       }
+    this.extendLots()
+  }
+
+  /** Call after each entry's commands, with the types of its events. */
+  endEntry(types: readonly unknown[]): void {
+    const hasOpened = ['auction_opened', 'auction_resumed', 'lot_reopened'].some((type) =>
+      types.includes(type),
+    )
+    this.#hasWork ||= hasOpened && this.#recoveryMs > 0 && this.#auditing.nowMs() < this.#untilMs
     this.extendLots()
   }
 
@@ -107,6 +130,7 @@ export class RecoveryRule {
     this.#untilMs = Math.max(this.#untilMs, this.#auditing.nowMs() + (hasClients ? this.#recoveryMs : minMs))
     if (hasClients) this.#reconnectingUntilMs = this.#untilMs
     this.#hasWork = true
+    this.#lastOrdinal = this.#auditing.lots.size
     this.count += 1
   }
 
@@ -119,7 +143,7 @@ export class RecoveryRule {
     for (const lot of open.sort((a, b) => dueOf(a) - dueOf(b) || a.ordinal - b.ordinal)) {
       const fromMs = Math.max(dueOf(lot), nowMs)
       const toMs = Math.min(this.#untilMs, fromMs + this.leftMs(lot))
-      if (toMs <= fromMs) continue
+      if (toMs <= fromMs || lot.ordinal > this.#lastOrdinal) continue
       if (lot.falling === undefined) this.#extendInOrder(lot, toMs, open)
       else {
         this.add(lot, toMs - fromMs)
@@ -134,6 +158,7 @@ export class RecoveryRule {
     const later = open
       .filter((lot) => sale !== undefined && lot !== first && sales.ofLot(lot) === sale)
       .filter((lot) => lot.falling === undefined && lot.closesAt >= first.closesAt)
+      .filter((lot) => !(this.#addedMs.has(lot) && lot.closesAt === this.#untilMs))
       .sort((a, b) => a.closesAt - b.closesAt || a.ordinal - b.ordinal)
 
     let lastOldMs = first.closesAt

@@ -28,7 +28,10 @@ export function describeSchedule(
   first: AuctionView | undefined,
   nowMs: number,
 ): string | undefined {
-  const { closesAt, closesEveryMs, mode, timeZone } = sale
+  const { closesEveryMs, mode, timeZone } = sale
+  // A failure moves the lots, and leaves the sale's terms as they were announced.
+  const hasMoved = first?.extendedByOutage === true && sale.closesAt !== undefined
+  const closesAt = hasMoved ? first.closesAt : sale.closesAt
   const at = (ms: number): string => momentInWords(ms, timeZone)
   if (sale.pausedAt !== undefined) return t`Paused`
   // The lots of a live sale have no times of their own.

@@ -16,6 +16,7 @@ import { conductCommand } from './conduct.ts'
 import { enlistServerCommand } from './enlist-server.ts'
 import { leaseKind, MonitorLease } from './monitor-lease.ts'
 import { reassignCommand } from './reassign.ts'
+import { includeOpenedLots } from './recovery.ts'
 import { Recovery, recoveryKind } from './recovery-row.ts'
 import { releaseServerCommand } from './release-server.ts'
 import { noticeSilence } from './silence.ts'
@@ -73,7 +74,11 @@ export const owners: Domain = {
     finish: () => [],
   }),
   beginEntry: noticeSilence,
-  endEntry: ({ state: { outbox, servers } }) => servers.dropIdle((id) => outbox.lengthOf(id)),
+  endEntry(context) {
+    const { outbox, servers } = context.state
+    includeOpenedLots(context)
+    servers.dropIdle((id) => outbox.lengthOf(id))
+  },
   shiftClock,
   highestEpoch: ({ epochs, lease, servers }) =>
     servers.sorted().reduce((most, { epoch }) => Math.max(most, epoch), Math.max(epochs.gone, lease.token)),

@@ -10,13 +10,20 @@ import { Stored } from '../../core/changes.ts'
 export const recoveryKind = 51
 
 /** key: recovery */
-const row = record('recovery', { untilMs: count, reconnectingUntilMs: count, isExtending: flag })
+const row = record('recovery', {
+  untilMs: count,
+  reconnectingUntilMs: count,
+  lastOrdinal: count,
+  isExtending: flag,
+})
 
 export class Recovery extends Stored {
-  /** Lots that were open at the failure close no earlier than this (epoch ms). */
+  /** Lots that existed at the failure close no earlier than this (epoch ms). */
   untilMs = 0
   /** The same, for the latest failure that disconnected clients. */
   reconnectingUntilMs = 0
+  /** The latest auction at the failure. Later ones keep the times that their sellers give them. */
+  lastOrdinal = 0
   /** Some lots may still need their extension, so nothing closes. */
   isExtending = false
 

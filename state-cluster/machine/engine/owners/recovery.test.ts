@@ -231,6 +231,29 @@ describe('which lots move', () => {
     expect(sale.beatUntil(45_000, 's1').view().askingBid).toBe(800)
   })
 
+  it('FAIR5: lots that resume or open during a recovery wait for its end, and a new lot keeps its own time', () => {
+    const sale = withLot(8_000)
+    sale.lot('2', { opensAtMs: startMs + 9_000, durationMs: 10_000 })
+    const formatTerms = { floor: 100, fallBy: 100, fallEveryMs: 1_000 }
+    sale.auction('a1', { format: 'dutch', openingBid: 1_000, formatTerms, opensAtMs: startMs + 9_000 })
+    sale.beatUntil(5_000, 's1', 's2').manage('pause_auction', 'sam', lot('1'))
+    sale.declareDead('s2')
+
+    sale.beatUntil(7_000, 's1').manage('resume_auction', 'sam', lot('1'))
+    sale.auction('new', { durationMs: 3_000 })
+    sale.beatUntil(34_750, 's1')
+    expect(sale.closes('1', '2')).toEqual([35_000, 35_000])
+    expect(sale.view('a1').askingBid).toBe(1_000)
+    expect(sale.view('new')).toMatchObject({ status: 'passed', extensions: 0 })
+    sale.check()
+  })
+
+  it('FAIR3: a lot whose dead owner no monitor replaces takes a bid after its deadline', () => {
+    const sale = withLot().beatUntil(10_000, 's1', 's2').beatUntil(90_000, 's2')
+    expect(sale.closes('1')[0]).toBeLessThan(90_000)
+    expect(sale.bid('ann', 100, 'max', lot('1'))).toMatchObject({ ok: true })
+  })
+
   it('FAIR6: nothing closes until all lots are extended, and a bid does not wait for its batch', () => {
     const sale = new TwoServers({}, { ...limits, conductBatchMax: 2 })
     const ids = Array.from({ length: 9 }, (_, at) => `a${at}`)

@@ -18,14 +18,31 @@ import { addRecoveredTime, findRecoveryLeftMs, findRecoveryMs } from './recovery
 
 /** Starts or lengthens a recovery. Without clients to wait for, lots get only the minimum of an outage. */
 export function beginRecovery({ atMs, state }: ApplyContext, hasClients: boolean): void {
-  const { changes, house, recovery } = state
+  const { auctions, changes, house, recovery } = state
   const recoveryMs = findRecoveryMs(state)
   const lengthMs = hasClients ? recoveryMs : Math.min(recoveryMs, house.settings.outageExtensionMinMs)
 
   recovery.untilMs = Math.max(recovery.untilMs, atMs + lengthMs)
   if (hasClients) recovery.reconnectingUntilMs = recovery.untilMs
+  recovery.lastOrdinal = auctions.made.auctions
   recovery.isExtending = true
   changes.touch(recovery)
+}
+
+/** Runs after each entry. A lot that opens or resumes during a recovery stays open as long as the others. */
+export function includeOpenedLots(context: ApplyContext): void {
+  const { atMs, events, state } = context
+  if (atMs >= state.recovery.untilMs || findRecoveryMs(state) === 0) return
+  if (
+    !events.some(
+      ({ type }) => type === 'auction_opened' || type === 'auction_resumed' || type === 'lot_reopened',
+    )
+  )
+    return
+
+  state.recovery.isExtending = true
+  state.changes.touch(state.recovery)
+  continueRecovery(context)
 }
 
 /** Extends one batch of lots. `commands` are about to run, and must not find their lots still waiting for a later batch. */
@@ -85,6 +102,7 @@ function extendNamedLots(context: ApplyContext, commands: readonly Command[]): v
 
 /** When the recovery lets an open auction close, or lower its price. `undefined` if the auction stays as it is. */
 function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction): number | undefined {
+  if (auction.ordinal > state.recovery.lastOrdinal) return undefined
   const fromMs = Math.max(auction.dueMs, atMs)
   const earliestMs = Math.min(state.recovery.untilMs, fromMs + findRecoveryLeftMs(state, auction))
   return earliestMs > fromMs ? earliestMs : undefined
@@ -123,10 +141,13 @@ function extendWithLaterLots(context: ApplyContext, first: Auction, closesAtMs: 
 function listLaterLots(state: DomainState, first: Auction): Auction[] {
   const sale = state.sales.ofLot(first)
   if (sale === undefined) return []
+  // A lot that this recovery has already moved may have been the earlier one.
+  const isHeld = ({ closesAtMs, recoveredMs = 0 }: Auction): boolean =>
+    recoveredMs > 0 && closesAtMs === state.recovery.untilMs
   return listUnfinishedLots(state, sale)
     .filter(({ clock, status, terms }) => status === 'open' && clock === undefined && !terms.isLive)
     .filter((lot) => lot !== first && lot.terms.section === first.terms.section)
-    .filter((lot) => lot.closesAtMs >= first.closesAtMs)
+    .filter((lot) => lot.closesAtMs >= first.closesAtMs && !isHeld(lot))
     .sort((x, y) => x.closesAtMs - y.closesAtMs || x.ordinal - y.ordinal)
     .slice(0, state.limits.movedLotsMax)
 }

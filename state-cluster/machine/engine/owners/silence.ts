@@ -13,6 +13,7 @@
  * Source: docs/reference/spec.md FAIR1 to FAIR4.
  */
 import type { ApplyContext, Command, DomainState } from '../../core/domain.ts'
+import { isPastClose } from '../auctions/lifecycle.ts'
 import type { Contact, Server } from '../auctions/servers.ts'
 import { measureOutage, noticedOutageMs } from './outage.ts'
 import { beginRecovery, continueRecovery } from './recovery.ts'
@@ -55,12 +56,31 @@ export function noticeSilence(context: ApplyContext, silentMs: number, commands:
       const isClosing = state.servers.sorted().some(({ running }) => running.peekDueMs() <= atMs + promisedMs)
       for (const server of state.servers.sorted()) judgeSilence(context, server, isClosing)
     }
+    if (namesStrandedLot(context, commands)) countOwnersOutages(context)
   }
   continueRecovery(context, commands)
 }
 
 const isFromServer = (command: Command): boolean =>
   command.type === 'conduct' || command.type === 'enlist_server' || 'auctionId' in command
+
+/**
+ * Whether a command is for an overdue lot whose silent owner no monitor has replaced. The lot would be extended when it gets an
+ * owner again, so it must not refuse a bid as late now.
+ */
+function namesStrandedLot({ atMs, state }: ApplyContext, commands: readonly Command[]): boolean {
+  for (const { id, running, silentSinceMs } of state.servers.all()) {
+    if (silentSinceMs === undefined || running.peekDueMs() > atMs) continue
+    for (const command of commands) {
+      const lot =
+        'auctionId' in command &&
+        command.auctionId !== undefined &&
+        state.auctions.inMemory(command.auctionId)
+      if (lot && lot.owner.id === id && isPastClose(lot, atMs)) return true
+    }
+  }
+  return false
+}
 
 /** No server is to blame for a short silence of the whole log, such as an election. Returns whether any server is overdue. */
 function excuseSilence({ atMs, state }: ApplyContext, silentMs: number): boolean {
