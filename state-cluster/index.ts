@@ -8,7 +8,13 @@
  */
 
 export * from './cluster.ts'
-export { findMonitorName, notifierPrincipal, ordersPrincipal, readClusterView } from './cluster-view.ts'
+export {
+  findMonitorName,
+  isServerPrincipal,
+  notifierPrincipal,
+  ordersPrincipal,
+  readClusterView,
+} from './cluster-view.ts'
 export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from './link/client/remote.ts'
 export type { CountLink } from './link/client/retry-queue.ts'
 export { heirsMax, type RecordedFailover } from './link/survey-wire.ts'

@@ -21,6 +21,7 @@ import {
 } from './roster.ts'
 import type { RunningMember } from './running-member.ts'
 import { leaveHandler } from './serving.ts'
+import { fingerprintTokenKey, sharedKeysPart, sharedKeysSchema } from './shared-keys.ts'
 
 const ttlSecondsDefault = 3_600
 /** Invitations that the members remember. A further one ends the oldest. */
@@ -118,9 +119,10 @@ async function invite(
   const id = randomBytes(9).toString('base64url')
   const createdAt = member.parts.timing.clock.nowMs()
   const expiresAt = createdAt + ttlSeconds * 1_000
+  const tokenKey = fingerprintTokenKey(await member.share(sharedKeysPart, sharedKeysSchema).read())
   const roster = await member.share(rosterPart, rosterSchema).change((before) => {
     const known = before as Roster
-    const invitation = { id, keyName: nameKey(findNewestKey(known)), by, createdAt, expiresAt }
+    const invitation = { id, keyName: nameKey(findNewestKey(known)), by, tokenKey, createdAt, expiresAt }
     const others = known.invitations.filter((one) => one.id !== id)
     return { ...known, invitations: [...others, invitation].slice(-invitationsMax) }
   })

@@ -22,6 +22,7 @@ import type { MemberFile } from './member-file.ts'
 import { formatGuest, MemberNetwork } from './network.ts'
 import { MemberPort } from './port.ts'
 import { editMember, type Roster, rosterPart, rosterSchema } from './roster.ts'
+import { fingerprintTokenKey, sharedKeysPart, sharedKeysSchema } from './shared-keys.ts'
 import { SharedRecord, writeParts } from './shared-record.ts'
 
 const clock = systemClock
@@ -38,7 +39,16 @@ async function openMember(lifeMs = 3_600_000) {
     keys: [key],
     nextNodeId: 2,
     members: [{ nodeId: 1, address, keyName, hasJoined: true }],
-    invitations: [{ id: 'one', keyName, by: 'olga', createdAt, expiresAt: createdAt + lifeMs }],
+    invitations: [
+      {
+        id: 'one',
+        keyName,
+        by: 'olga',
+        tokenKey: fingerprintTokenKey(undefined),
+        createdAt,
+        expiresAt: createdAt + lifeMs,
+      },
+    ],
   }
   const cluster = await openSingleNode({ dataDir: folder, onFatal: () => undefined })
   await writeParts(cluster, 0, { [rosterPart]: roster })
@@ -145,6 +155,14 @@ it("MEMBERS2: an invitation ends at its time, and with its operator's access", a
 
   const member = await openMember()
   await member.cluster.propose(0 as GroupId, { type: 'revoke_tokens', subject: 'olga' as SubjectId })
+  await expect(member.join(await freeAddress())).rejects.toMatchObject({ code: 'invitation_revoked' })
+})
+
+it('MEMBERS2: an invitation ends when the token key changes', async () => {
+  const member = await openMember()
+  const record = await member.openRecord()
+  onTestFinished(() => record.close())
+  await record.part(sharedKeysPart, sharedKeysSchema).change(() => ({ 'jwt.secret': 'another key' }))
   await expect(member.join(await freeAddress())).rejects.toMatchObject({ code: 'invitation_revoked' })
 })
 

@@ -21,7 +21,7 @@ import { type MemberFile, nameMember } from './member-file.ts'
 import type { GuestCaller, MemberNetwork } from './network.ts'
 import type { MemberPort } from './port.ts'
 import { findNewestKey, type Roster, rosterPart, rosterSchema } from './roster.ts'
-import { findOtherKey, sharedKeysPart, sharedKeysSchema } from './shared-keys.ts'
+import { findOtherKey, fingerprintTokenKey, sharedKeysPart, sharedKeysSchema } from './shared-keys.ts'
 import type { SharedRecord } from './shared-record.ts'
 
 /** Members of one cluster: five that vote, and two replacements. A further machine cannot join. */
@@ -54,8 +54,13 @@ async function admit(parts: AdmissionParts, guest: GuestCaller, request: JoinReq
   const roster = record.part(rosterPart, rosterSchema)
   await record.refresh()
   const house = await cluster.read(reads.house, { groupId: 0 as GroupId })
+  const tokenKey = fingerprintTokenKey(record.part(sharedKeysPart, sharedKeysSchema).value)
   const claim = (before: Roster | undefined): Roster =>
-    claimInvitation(before as Roster, guest, request.address, { ...house, nowMs: timing.clock.nowMs() })
+    claimInvitation(before as Roster, guest, request.address, {
+      ...house,
+      tokenKey,
+      nowMs: timing.clock.nowMs(),
+    })
 
   // A guest with a bad invitation learns nothing else, and cannot make the members connect anywhere.
   claim(roster.value)
@@ -75,7 +80,11 @@ export function claimInvitation(
   roster: Roster,
   { invitationId, keyName }: Omit<GuestCaller, 'kind'>,
   address: string,
-  { nowMs, revoked }: { readonly nowMs: number; readonly revoked: RevokedTokens },
+  {
+    nowMs,
+    revoked,
+    tokenKey,
+  }: { readonly nowMs: number; readonly revoked: RevokedTokens; readonly tokenKey: string },
 ): Roster {
   const invitation = roster.invitations.find((one) => one.id === invitationId && one.keyName === keyName)
   const claimant = roster.members.find(({ nodeId }) => nodeId === invitation?.nodeId)
@@ -87,7 +96,7 @@ export function claimInvitation(
     )
   if (invitation === undefined || invitation.expiresAt <= nowMs)
     throw new CallError('invitation_expired', `the invitation has expired: ${newInvitation}`)
-  if (hasLostAccess(invitation, revoked))
+  if (invitation.tokenKey !== tokenKey || hasLostAccess(invitation, revoked))
     throw new CallError(
       'invitation_revoked',
       `the operator who made the invitation has been signed out since: ${newInvitation}`,

@@ -6,6 +6,7 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import { nameIdOf } from '../../lib/wire/cluster-id.ts'
 import { listenWithKeys } from '../../lib/wire/psk.ts'
 import { formatAddress } from '../../lib/wire/stream.ts'
@@ -28,7 +29,8 @@ import { listFeaturesOff } from '../wiring/features-off.ts'
 import { readVersion } from '../wiring/installation.ts'
 import { createMemberKey, nameKey } from './keys.ts'
 import { readSignersFile, signersPart } from './ledger-signers.ts'
-import { type MemberFile, nameInRaft, writeMemberFile } from './member-file.ts'
+import { type MemberFile, nameInRaft, nameMember, writeMemberFile } from './member-file.ts'
+import { parseCaller } from './network.ts'
 import { listKeyFiles, type MemberOptions } from './options.ts'
 import { planListening } from './port.ts'
 import { type Roster, rosterPart } from './roster.ts'
@@ -36,6 +38,9 @@ import { MemberError } from './settings.ts'
 import { readKeyTexts, sharedKeysPart } from './shared-keys.ts'
 import { officePart } from './shared-office.ts'
 import { writeParts } from './shared-record.ts'
+
+/** Members greet each other every second. */
+const listenForCallsMs = 2_500
 
 /** `earlier` is the file of a folder that was a member before, and has run alone since. */
 export async function foundCluster(
@@ -49,8 +54,7 @@ export async function foundCluster(
   const office = await readSavedSettings(dataDir)
   await refuseSeparateRoles(dataDir, nodeId, clock.nowMs())
   // An address that cannot be used must fail before the features are switched on, which is final.
-  const trial = { identify: () => undefined, accept: () => undefined }
-  await (await listenWithKeys(planListening(address).listen, trial)).close()
+  await checkAddress(address, earlier === undefined ? listenForCallsMs : 0, clock)
 
   const node = await openSingleNode({
     dataDir,
@@ -95,6 +99,36 @@ export async function foundCluster(
   } finally {
     await node.close()
   }
+}
+
+/**
+ * Opens the port for `waitMs`. If members of a running cluster call it meanwhile, this machine is one of theirs that has lost its
+ * data folder, or has a restored one, and must not become a second site.
+ */
+async function checkAddress(address: string, waitMs: number, clock: Clock): Promise<void> {
+  const called = new AbortController()
+  let calledId = 0
+  const port = await listenWithKeys(planListening(address).listen, {
+    identify(identity) {
+      const caller = parseCaller(identity)
+      if (caller?.kind !== 'member' || caller.to === 0) return undefined
+      calledId = caller.to
+      called.abort()
+      return undefined
+    },
+    accept: () => undefined,
+  })
+  await sleep(clock, waitMs, called.signal)
+  await port.close()
+  if (waitMs === 0 || calledId === 0) return
+
+  const name = nameMember(calledId)
+  throw new MemberError(
+    'address_taken',
+    `a running cluster expects ${name} at ${address}, but this data folder is not that member's. If its disk is not ` +
+      `mounted, mount it. To replace it, run \`martillo member remove ${name}\` and \`martillo member invite\` on ` +
+      'another member, and join with an empty folder. To start a separate cluster, use another address',
+  )
 }
 
 async function refuseSeparateRoles(dataDir: string, nodeId: number, nowMs: number): Promise<void> {

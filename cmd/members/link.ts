@@ -7,6 +7,7 @@ import type { Timing } from '../../lib/wire/timing.ts'
 import {
   ClusterError,
   connectCluster,
+  isServerPrincipal,
   MembershipClient,
   type RemoteCluster,
   type RemoteClusterOptions,
@@ -14,7 +15,7 @@ import {
   type Survey,
 } from '../../state-cluster/index.ts'
 import { deadlines, linkFault } from '../wiring/settings.ts'
-import { type MemberFile, nameInRaft, parseMemberName, wasRemoved } from './member-file.ts'
+import { type MemberFile, nameInRaft, parseMemberName } from './member-file.ts'
 import type { MemberNetwork } from './network.ts'
 
 const startTimeoutMs = 45_000
@@ -65,18 +66,22 @@ export async function changeRaftMembers(
   }
 }
 
-/** For the view of the cluster: replaces the names by which Raft knows the members with their addresses, and leaves out removed members. */
+/**
+ * For the view of the cluster: replaces the names by which Raft knows the members with their addresses, and leaves out
+ * the processes of removed members and of the deployment that a restore came from.
+ */
 export function showAddresses(survey: Survey, file: MemberFile): Survey {
   const locate = <Row extends Survey['members'][number]>(row: Row): Row => {
     const member = file.members.find(({ nodeId }) => nodeId === row.nodeId)
     return member === undefined ? row : { ...row, address: parseAddress(member.address) }
   }
-  const isRemoved = (principal: string): boolean => {
+  const isGone = (principal: string): boolean => {
+    if (!isServerPrincipal(principal) && !principal.startsWith('monitor:')) return false
     const nodeId = parseMemberName(principal.replace(/^\w+:/, ''))
-    return nodeId !== undefined && wasRemoved(file, nodeId)
+    return !file.members.some((member) => member.nodeId === nodeId)
   }
   const reports = [...survey.reports].map(([nodeId, report]) => {
-    const clients = report.clients.filter(({ name }) => !isRemoved(name))
+    const clients = report.clients.filter(({ name }) => !isGone(name))
     const groups = report.groups.map((group) =>
       group.members === undefined ? group : { ...group, members: group.members.map(locate) },
     )

@@ -31,6 +31,8 @@ export const rosterSchema = z.looseObject({
       id: z.string(),
       keyName: z.string(),
       by: z.string(),
+      /** The fingerprint of the token key when it was made. */
+      tokenKey: z.string(),
       createdAt: z.number(),
       expiresAt: z.number(),
       /** The member that used it. */

@@ -41,6 +41,10 @@ const hash = (text: string): string => createHash('sha256').update(text).digest(
 /** A file may also name the previous key, after the current one. */
 const hashCurrentKey = (text: string): string => hash(text.trim().split(/\s/)[0] ?? '')
 
+/** Identifies the key that signs tokens now. An invitation ends when that changes, as its maker's sign-in may have. */
+export const fingerprintTokenKey = (shared: Texts | undefined): string =>
+  hashCurrentKey(shared?.['jwt.secret'] ?? '')
+
 const readText = async ({ given, path }: KeyFile): Promise<string | undefined> =>
   given ?? (await readFile(path, 'utf8').catch(unlessAbsent))
 

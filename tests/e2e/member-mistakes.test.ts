@@ -64,6 +64,10 @@ test('MEMBERS7: bad input is refused with its reason, and spends no invitation',
   await guest.stop()
   rmSync(join(guest.dataDir, 'state'), { recursive: true })
   await expectRefusal(guest, {}, 'its data is gone')
+
+  rmSync(guest.dataDir, { recursive: true })
+  await expectRefusal(guest, {}, `a running cluster expects member-2 at ${guest.address}`)
+  expect(hasData(guest)).toBe(false)
 })
 
 test('MEMBERS2: a join that was interrupted can be repeated, even with an emptied folder', async () => {
