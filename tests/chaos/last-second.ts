@@ -17,7 +17,6 @@ import {
   Session,
 } from '../../clients/core/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { Random } from '../../lib/runtime/random.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { removeFolder, temporaryFolder, until } from '../support/processes.ts'
 import { keptReleases, unpackRelease } from '../support/releases.ts'
@@ -32,7 +31,7 @@ const kinds = ['kill', 'freeze', 'cut', 'cut incoming', 'cut outgoing', 'cut fro
 export type Failure = readonly [role: (typeof roles)[number], kind: (typeof kinds)[number]]
 
 const names = ['node-1', 'node-2', 'node-3', 'server-1', 'server-2', 'monitor-1', 'monitor-2']
-/** When the lots close after the failure. A round leaves out some of the first, because they make it easier for the others. */
+/** When the lots close after the failure. The first is the hardest, and helps the others, so each further run leaves out one more. */
 const leadsMs = [1_300, 2_200, 4_000, 7_000, 10_000]
 /** The time for creating and watching a round's lots. */
 const setUpMs = 3_000
@@ -148,7 +147,6 @@ export async function playLastSeconds(
     possible.length < failures.length ? [`cuts, because there are no network namespaces: ${opened}`] : []
 
   const releaseFolder = temporaryFolder()
-  const random = new Random(seed)
   const missed: string[] = []
   let cluster: TestCluster | undefined
   try {
@@ -156,10 +154,10 @@ export async function playLastSeconds(
     cluster = await TestCluster.open({ monitors: 2, env: openLimits, ...build, ...(network && { network }) })
     const bidders = new LastSecondBidders(cluster.serverUrls, cluster.operatorToken())
     const rounds = Array.from({ length: runs }, () => possible).flat()
-    for (const failure of rounds) {
+    for (const [round, failure] of rounds.entries()) {
       if (signal.aborted) throw new Error('stopped')
       const before = bidders.read()
-      const closesAfterMs = leadsMs.slice(random.pick([0, 0, 1, 2]))
+      const closesAfterMs = leadsMs.slice(Math.floor(round / possible.length) % leadsMs.length)
       await bidders.play(await prepare(cluster, network, failure), closesAfterMs)
       await heal(cluster, network)
 
