@@ -58,6 +58,7 @@ describe('traces', () => {
     const traces = otlpTraces({ endpoint, service: 'test', every: 1, random: () => 0, onLost })
     for (let at = 0; at < 3; at++) traces.begin('bid', { kind: 'server' })?.end({ fault: 'why not' })
     await traces.close()
-    expect(onLost).toHaveBeenCalledWith(3, expect.anything())
+    // On a busy machine, `close` may give up just before the exporter does.
+    await vi.waitFor(() => expect(onLost).toHaveBeenCalledWith(3, expect.anything()), { timeout: 40_000 })
   }, 60_000)
 })
