@@ -417,6 +417,8 @@ describe.runIf(hasChromium())('saleroom', () => {
     await type('rr', 'Hammer at £280')
     await type('uw', 'Hammer at £260')
     await waitForText(bidder, 'Fair warning')
+    // The server was killed a moment ago, and the desk asks the clerk to wait for the online bidders.
+    await clerk.getByText('online bidders are reconnecting').waitFor({ state: 'hidden' })
     await type(`h${dealer.paddle}\n`, 'Sold for')
     // The wrong paddle is noticed at once, so the hammer is undone.
     await type(`uh${walkIn.paddle}`, walkIn.name)

@@ -13,6 +13,7 @@ import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
+import { findSection } from '../auction/sale-words.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
 import { shortMoney, typedAmount } from '../base/money-text.ts'
@@ -70,7 +71,7 @@ export class Clerk {
   /** The lot that the hammer has paused, so that no online bid arrives while the clerk answers a prompt. */
   readonly held = signal<AuctionView['id'] | undefined>(undefined)
   readonly #http: App['http']
-  readonly #rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots'>
+  readonly #rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots' | 'sale'>
   /** The lot for which `entry` and `prompt` were typed. */
   #typedFor: AuctionView['id'] | undefined
   /** The latest bid that appeared on the screen, and when. */
@@ -80,7 +81,7 @@ export class Clerk {
   /** The lot that the clerk may end although online bidders are reconnecting, because the desk has warned of that. */
   #warnedFor: AuctionView['id'] | undefined
 
-  constructor(http: App['http'], rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots'>) {
+  constructor(http: App['http'], rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots' | 'sale'>) {
     this.#http = http
     this.#rostrum = rostrum
     let before: AuctionView | undefined
@@ -332,11 +333,12 @@ export class Clerk {
 
   /** Sells or passes a lot. While online bidders are reconnecting, the first attempt only warns. */
   async #end(
-    { id, seq }: AuctionView,
+    { id, section, seq }: AuctionView,
     request: (terms: NonNullable<Parameters<typeof passLot>[2]>) => Promise<AuctionView>,
   ): Promise<Outcome> {
+    const unlessReconnecting = this.#warnedFor !== id && !findSection(this.#rostrum.sale, section)?.roomOnly
     try {
-      return await this.#send(request({ expect: { seq }, unlessReconnecting: this.#warnedFor !== id }))
+      return await this.#send(request({ expect: { seq }, unlessReconnecting }))
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.code !== 'bidders_reconnecting') throw error
       this.#warnedFor = id

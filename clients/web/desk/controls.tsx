@@ -127,7 +127,7 @@ const keySigns: Readonly<Record<string, string>> = { Enter: 'â†µ', Backspace: 'â
 const spellKeys = (keys: readonly string[]): string =>
   keys.map((key) => keySigns[key] ?? key.toUpperCase()).join(' ')
 
-function Entry({ saleId, clerk, lot, reserve }: ControlsProps): JSX.Element {
+function Entry({ saleId, rostrum, clerk, lot, reserve }: ControlsProps): JSX.Element {
   const input = useRef<HTMLInputElement>(null)
   const prompt = clerk.prompt.value
   const dropped = clerk.dropped.value
@@ -137,7 +137,8 @@ function Entry({ saleId, clerk, lot, reserve }: ControlsProps): JSX.Element {
   const paddle =
     prompt?.kind === 'reserve' ? String(prompt.paddle ?? '') : prompt?.kind === 'ask' ? '' : entry
   const holder = useHolder(saleId, paddle, lot.currency, prompt !== undefined || !lot.live)
-  const isReconnecting = usePushed('recovery', saleId) !== undefined
+  const recovery = usePushed('recovery', saleId)
+  const isReconnecting = recovery !== undefined && !findSection(rostrum.sale, lot.section)?.roomOnly
   const short = (amount: number | null): string => shortMoney(amount ?? 0, lot.currency)
   return (
     <form
