@@ -49,8 +49,8 @@ export async function prepareMember(options: MemberOptions, address: string): Pr
 }
 
 /**
- * For a start without a member address. Resolves with the node id of a folder that was a member, and is the last one.
- * Rejects with MemberError while there are others.
+ * Prepares a start without a member address. If the folder belongs to the only member left, resolves with its node id.
+ * Rejects with MemberError if its cluster still has other members.
  */
 export async function prepareAlone({ clock, config }: MemberOptions): Promise<number | undefined> {
   const { dataDir } = config.server

@@ -54,7 +54,7 @@ export interface GateOptions {
 
 export interface Passage {
   readonly stop: AbortSignal
-  /** Aborts when the message must go back to the queue. It ends a wait, but never a transmission. */
+  /** Aborts when the message must go back to the queue. A post or e-mail that is already being sent goes on. */
   readonly recall?: AbortSignal | undefined
   /** Asked just before a post or an e-mail leaves. If false, another member may be delivering it. */
   readonly isOwned?: (() => boolean) | undefined

@@ -19,7 +19,7 @@ import { measureOutage, noticedOutageMs } from './outage.ts'
 import { beginRecovery, continueRecovery } from './recovery.ts'
 import { findRecoveryMs } from './recovery-time.ts'
 
-/** A bid that is sent this long before a deadline is judged on an open lot. */
+/** A bid that is sent at least this long before a deadline is judged on an open lot. */
 const promisedMs = 1_000
 /** The shortest silence that makes a server late. A bid can miss the promise only after a longer one. */
 const lateMs = 900
@@ -51,7 +51,7 @@ export function noticeSilence(context: ApplyContext, silentMs: number, commands:
   const { atMs, state } = context
   if (findRecoveryMs(state) > 0) {
     const isOverdue = excuseSilence(context, silentMs)
-    // While no server speaks, nobody can bid. The recovery begins when one is back.
+    // Nobody can bid while every server is silent, so the recovery time starts with a server's next command.
     if (isOverdue && commands.some(isFromServer)) {
       const isClosing = state.servers.sorted().some(({ running }) => running.peekDueMs() <= atMs + promisedMs)
       for (const server of state.servers.sorted()) judgeSilence(context, server, isClosing)
