@@ -76,4 +76,8 @@ export const featureNumbers = {
   fair_closes: 32,
   /** Members share their settings and secrets in one encrypted record. */
   members: 33,
+  /** People are told when their balance, statement or closing time differs from the last message, and previews list all that an act moves. */
+  one_answer: 34,
+  /** The site's webhook can ask for the results of lots, and a block covers auctions outside sales. */
+  site_users: 35,
 } as const satisfies Readonly<Record<string, number>>
