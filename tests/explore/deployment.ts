@@ -2,7 +2,7 @@
 import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { Agent, type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
+import { buffer, text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers/promises'
 import { sumBy } from 'es-toolkit'
@@ -112,6 +112,14 @@ export class Deployment {
 
   read(path: string): Promise<Reply> {
     return this.send({ method: 'GET', path, caller: operator })
+  }
+
+  /** Resolves with `undefined` if the server has no such file. */
+  async download(path: string): Promise<Buffer | undefined> {
+    const response = await this.#open({ method: 'GET', path }, await this.#findToken(operator))
+    const bytes = await buffer(response)
+    if (response.statusCode === 500) throw this.explain('500 for a file', `GET ${path}`)
+    return response.statusCode === 200 ? bytes : undefined
   }
 
   /** Creates a finding with the server's last errors. */

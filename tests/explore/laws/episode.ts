@@ -8,11 +8,13 @@ import type { Cast, Key } from '../stories/cast.ts'
 import type { Act, Refusal, Stage } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import type { Acquaintance } from './access.ts'
+import type { Unexplained } from './bills.ts'
 import type { LastWords } from './last-word.ts'
 
 export interface Episode {
   /** The sale in which the move was played. */
   readonly saleId: string
+  readonly startedAtMs: number
   readonly acts: readonly Act[]
   readonly refusals: readonly Refusal[]
   /** The fault that struck in mid-work. The move's request may then have counted without a response. */
@@ -32,6 +34,8 @@ export interface Scene extends Episode {
   readonly past: readonly Episode[]
   readonly lastWords: LastWords
   readonly acquaintance: Acquaintance
+  readonly unexplainedBefore: Unexplained
+  readonly unexplained: Unexplained
 }
 
 /** The rule that was broken, and the evidence. */

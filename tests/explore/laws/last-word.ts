@@ -1,9 +1,9 @@
 /** Law 6. It reads the mailbox as a guest would, and keeps the last claim that each address got about each lot and bill. */
-import { sum, takeRightWhile } from 'es-toolkit'
+import { difference, intersection, sum, sumBy, takeRightWhile } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import { isPractice, type View } from '../stories/view.ts'
-import { type Breach, isLive, parseDollars, type Scene, sumNet } from './episode.ts'
+import { type Breach, listNew, parseDollars, type Scene, sumNet } from './episode.ts'
 
 interface Claim {
   /** A later claim about the same topic replaces this one. */
@@ -14,19 +14,9 @@ interface Claim {
   readonly refute: (view: View, ids: readonly string[]) => string | undefined
 }
 
-const findLot = ({ realSales }: View, id: string): Json =>
-  realSales.flatMap(({ lots }) => lots).find((lot) => lot.id === id)
-
-/** A second one of a lot can go to its winner. */
-function listWins(view: View, lotId: string, ids: readonly string[]): Json[] {
-  const isTheirs = ({ bidderId, saleId }: Json): boolean =>
-    ids.some((id) => view.shareBill(saleId, id, bidderId))
-  return view.purchases.filter((one) => isLive(one) && one.auctionId === lotId && isTheirs(one))
-}
-
 function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<Claim> {
   const lotId = decodeURIComponent(/#\/auction\/(\S+)/.exec(text)?.[1] ?? '')
-  const lot = findLot(then, lotId)
+  const lot = then.findLot(lotId)
   // A removed sale lists no lots, but its purchases remain.
   if (lot === undefined && then.purchases.every(({ auctionId }) => auctionId !== lotId)) return
   const claim = (topic: string, rule: string, refute: Claim['refute']): Claim => ({
@@ -35,21 +25,30 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
     about: 'news',
     refute,
   })
-  const [, price] = /Winning bid: (\S+)/.exec(text) ?? []
+  const [, price] = /(?:Winning bid|Total for these units): (\S+)/.exec(text) ?? []
   if (price !== undefined)
     yield claim(lotId, 'somebody who was told that they won has won, at that price', (view, ids) => {
-      const prices = listWins(view, lotId, ids).map((win) => win.price)
+      const prices = view.listWins(lotId, ids).map((win) => win.price)
       return prices.includes(parseDollars(price))
         ? undefined
         : `their purchase of ${lotId} is ${prices[0] ?? 'gone'}`
     })
   else if (/not the buyer|open again|outbid|did not win|lead again|Withdrawn/.test(subject))
     yield claim(lotId, 'somebody who was told that they have not won has not won', (view, ids) =>
-      listWins(view, lotId, ids).length > 0 ? `they are the buyer of ${lotId}` : undefined,
+      view.listWins(lotId, ids).length > 0 ? `they are the buyer of ${lotId}` : undefined,
     )
+  if (price !== undefined && lot?.format === 'multi_unit')
+    yield claim(`units of ${lotId}`, 'a winner of several units is told how many', (view, ids) => {
+      const numbers = `${subject} ${text}`.replace(/http\S+/g, '').match(/(?<![\d.,€$])\d+(?![\d.,]\d)/g)
+      const wins = view.listWins(lotId, ids)
+      const isTold =
+        wins.every(({ quantity }) => quantity === 1) ||
+        wins.some(({ quantity }) => numbers?.includes(String(quantity)))
+      return isTold ? undefined : `they won ${wins[0].quantity} units`
+    })
   if (lot !== undefined && /^Closes: /m.test(text))
     yield claim(`close of ${lotId}`, 'a lot stays open until the time that was told', (view) => {
-      const now = findLot(view, lotId)
+      const now = view.findLot(lotId)
       return now?.status === 'open' && now.closesAt < lot.closesAt ? `${lotId} now closes earlier` : undefined
     })
 }
@@ -87,6 +86,45 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
     yield { topic: `bill in ${saleId}`, rule, about: 'money', refute: (view) => refute(view, saleId) }
 }
 
+const listSoldLots = ({ lots }: Json): string[] =>
+  lots.filter(({ status }: Json) => status === 'sold').map(({ auctionId }: Json) => auctionId)
+
+/** Proceeds, less commission, expenses, their tax and the payouts. */
+function sumStatement({ expenses, lots, payouts, writtenOff = 0 }: Json): number {
+  const sold = lots.filter(({ status }: Json) => status === 'sold')
+  return (
+    sumBy<Json>(sold, ({ commission, price, tax }) => price - commission - (tax?.amount ?? 0)) -
+    sumBy<Json>(expenses, ({ amount, tax }) => amount + (tax?.amount ?? 0)) -
+    sumBy<Json>(payouts, ({ amount, kind }) => (kind === 'repayment' ? -amount : amount)) +
+    writtenOff
+  )
+}
+
+function* readStatementClaims({ subject, text, to }: ReceivedMail, then: View): Generator<Claim> {
+  const [, direction, amount] = /^Balance due (to|from) you: (\S+)/m.exec(text) ?? []
+  const isMailed = ({ email, saleTitle }: Json): boolean => email === to && subject.endsWith(`: ${saleTitle}`)
+  const sales = then.realSales.filter(({ statements }) => statements.some(isMailed))
+  const [sale] = sales
+  // The message names its sale only by the title.
+  if (direction === undefined || sale === undefined || sales.length > 1) return
+  const mailed = sale.statements.find(isMailed)
+  const told = parseDollars(amount) * (direction === 'to' ? 1 : -1)
+  yield {
+    topic: `statement in ${sale.id}`,
+    rule: "a consignor's last statement has the balance",
+    about: 'money',
+    refute(view) {
+      const now = view.findSale(sale.id)?.statements.find((one) => one.consignorId === mailed.consignorId)
+      if (now === undefined || sumStatement(now) === told) return undefined
+      // A provisional statement says that more lots may sell.
+      const hasSoldMore = difference(listSoldLots(now), listSoldLots(mailed)).length > 0
+      return hasSoldMore && now.settledAt === undefined
+        ? undefined
+        : `they were told ${told}, and the balance is ${sumStatement(now)}`
+    },
+  }
+}
+
 interface Word extends Claim {
   readonly mail: ReceivedMail
   /** The records that had the address when the message arrived. */
@@ -115,7 +153,11 @@ export class LastWords {
       if (/share a paddle|account was merged/.test(mail.subject))
         for (const [key, word] of words)
           if (word.about === 'news' && word.mail.to === mail.to) words.delete(key)
-      for (const claim of [...readLotClaims(mail, after), ...readBillClaims(mail, after)]) {
+      for (const claim of [
+        ...readLotClaims(mail, after),
+        ...readBillClaims(mail, after),
+        ...readStatementClaims(mail, after),
+      ]) {
         // A person whose address has changed, or whose records were merged, reads both mailboxes.
         for (const [key, word] of words)
           if (
@@ -135,8 +177,8 @@ export class LastWords {
   }
 }
 
-const isReachable = (view: View, { about, ids }: Word): boolean =>
-  ids.some((id) => view.findAddress(id, about))
+const isReachable = (view: View, { about, ids, mail }: Word): boolean =>
+  mail.to.startsWith('consignor.') || ids.some((id) => view.findAddress(id, about))
 
 /** Only a bidder's own device shows their standing. */
 async function leadsAgain(scene: Scene, { ids, mail, topic }: Word): Promise<boolean> {
@@ -149,12 +191,35 @@ async function leadsAgain(scene: Scene, { ids, mail, topic }: Word): Promise<boo
   )
     return false
   const device = cast.keys.findLast(({ kind, subject }) => kind === 'device' && ids.includes(subject))
-  if (device === undefined || findLot(after, topic)?.status !== 'open') return false
+  if (device === undefined || after.findLot(topic)?.status !== 'open') return false
   const { body } = await stage.send(device, 'GET', `/auctions/${topic}`)
   return body.you?.status === 'winning'
 }
 
+/** The lots on an invoice, and its other lines by their ids. */
+const listSubjects = ({ lines }: Json): string[] => lines.map(({ auctionId, id }: Json) => auctionId ?? id)
+
+/** A payer who was mailed an invoice must not be left with only the news that it is cancelled. */
+function* checkSuccessors({ after, before, mail, past }: Scene): Generator<Breach> {
+  const earlierMail = past.flatMap((episode) => episode.mail)
+  for (const invoice of listNew(before.invoices, after.invoices).filter(({ balance }) => balance > 0)) {
+    const address = after.findAddress(invoice.bidderId, 'money')
+    const isNamedIn = (messages: readonly ReceivedMail[], { number }: Json): boolean =>
+      messages.some(({ subject, text, to }) => to === address && `${subject} ${text}`.includes(number))
+    const held = before.invoices.find(
+      (one) =>
+        isNamedIn(earlierMail, one) && intersection(listSubjects(one), listSubjects(invoice)).length > 0,
+    )
+    if (held !== undefined && !isNamedIn(mail, invoice))
+      yield [
+        'an invoice that continues a mailed one is mailed',
+        `${address} holds ${held.id}, and is not told of ${invoice.id} with its balance of ${invoice.balance}`,
+      ]
+  }
+}
+
 export async function* lastWordIsTrue(scene: Scene): AsyncGenerator<Breach> {
+  yield* checkSuccessors(scene)
   for (const word of scene.lastWords.update(scene).values()) {
     if (!isReachable(scene.after, word)) continue
     if (word.mail.subject.includes('outbid') && (await leadsAgain(scene, word)))

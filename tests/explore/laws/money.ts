@@ -42,12 +42,19 @@ function* checkReceipts({ acts, after, before, mail, struck }: Scene): Generator
   const amount = sumNet(listReal(after.invoices)) - sumNet(listReal(before.invoices))
   const paid = after.invoices.filter((invoice) => listReal([invoice]).some(isFresh))
   const addresses = uniq(paid.map(({ bidderId }) => after.findAddress(bidderId, 'money')))
-  const isPayment = acts.every(({ name }) => /pay|card|charge/i.test(name) && !/undo|move/i.test(name))
+  const isPayment = acts.every(
+    ({ name }) => /pay|card|charge|checkOut/i.test(name) && !/undo|move/i.test(name),
+  )
   if (amount <= 0 || !isPayment || struck || addresses.length !== 1 || addresses[0] === undefined) return
   const receipts = mail.filter(({ text, to }) => to === addresses[0] && /received your payment/.test(text))
   const stated = receipts.map(({ text }) => parseDollars(/payment of (\$[\d,]+(\.\d\d)?)/.exec(text)?.[1]))
   if (sum(stated) !== amount || (receipts.length > 1 && acts.every(({ name }) => name !== 'chargeInvoices')))
     yield ['a payment gets one receipt', `${amount} was paid, and the receipts say [${stated}]`]
+  // A partner may pay the shared bill on their own phone.
+  const { device } = acts.find(({ name }) => name === 'openCardCheckout') ?? {}
+  const payer = device && after.findAddress(device.subject, 'money')
+  if (payer && !mail.some(({ text, to }) => to === payer && /received your payment/.test(text)))
+    yield ['a receipt goes to the person who paid', `${payer} paid ${amount}, and got no receipt`]
   for (const { balance, bidderId, id, number } of after.invoices)
     if (
       // A receipt shows no invoice of another person.
@@ -93,7 +100,9 @@ function describeTakings({ invoices }: View): string {
 
 export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
   const { acts, after, before, refusals, struck } = scene
-  const movesMoney = acts.some(({ body, name }) => body.amount || /undo|card|charge|problem/i.test(name))
+  const movesMoney = acts.some(
+    ({ body, name }) => body.amount || /undo|card|charge|problem|advice/i.test(name),
+  )
   if (!movesMoney && !struck && describeTakings(before) !== describeTakings(after))
     yield [
       'moved money keeps its method and date',

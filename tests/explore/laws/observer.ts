@@ -1,23 +1,31 @@
 /**
- * The outside observer. After each episode it compares the API's reads with Stripe, the mailbox and the webhook receiver.
+ * The outside observer. After each episode it compares the API's reads with Stripe, the mailbox, the PDFs, the pages and the webhook receiver.
  * No file in this folder imports the product.
  */
 import type { Stage } from '../stories/stage.ts'
 import { Acquaintance, accessEnds, forgetEndedKeys, recordHasOnePerson } from './access.ts'
+import { adviceSettles } from './advice.ts'
+import { amountsAreTrue } from './amounts.ts'
+import { Unexplained } from './bills.ts'
 import type { Breaches, Episode, Scene } from './episode.ts'
 import { LastWords, lastWordIsTrue } from './last-word.ts'
 import { booksMatchWorld, moneyKeepsOrigin, paidMeansPaid } from './money.ts'
+import { outcomesAreTrue } from './outcomes.ts'
+import { actOnPersonIsPreviewed, historyShowsAmounts } from './person-acts.ts'
 import { practiceLeavesNoTrace } from './practice.ts'
 import { previewIsEffect, replacementInherits } from './replacements.ts'
 import { wholeOrNotAtAll } from './whole.ts'
+import { writtenOffIsNotRaised } from './write-offs.ts'
 
-const laws: readonly (readonly [string, (scene: Scene) => Breaches])[] = [
+type Check = (scene: Scene) => Breaches
+
+const laws: readonly (readonly [string, ...Check[]])[] = [
   ['The books match the world', booksMatchWorld],
   ['Money keeps its origin', moneyKeepsOrigin],
   ['A replacement inherits', replacementInherits],
-  ['The preview is the effect', previewIsEffect],
-  ['"Paid" means paid', paidMeansPaid],
-  ['The last word is true', lastWordIsTrue],
+  ['The preview is the effect', previewIsEffect, actOnPersonIsPreviewed, historyShowsAmounts],
+  ['"Paid" means paid', paidMeansPaid, writtenOffIsNotRaised],
+  ['The last word is true', lastWordIsTrue, amountsAreTrue, outcomesAreTrue, adviceSettles],
   ['Practice leaves no trace', practiceLeavesNoTrace],
   ['A record has one person', recordHasOnePerson],
   ['Access ends', accessEnds],
@@ -39,6 +47,7 @@ export class Observer {
   readonly #stage: Stage
   readonly #lastWords = new LastWords()
   readonly #acquaintance = new Acquaintance()
+  #unexplained = new Unexplained()
   readonly #past: Episode[] = []
   #webhooksRead: number
 
@@ -59,15 +68,19 @@ export class Observer {
       webhooks: receiver.received.slice(this.#webhooksRead),
       lastWords: this.#lastWords,
       acquaintance: this.#acquaintance,
+      unexplainedBefore: this.#unexplained,
+      unexplained: this.#unexplained.after(episode),
     }
   }
 
   async #check(episode: Episode, numbers: readonly number[]): Promise<Violation[]> {
     const scene = this.#setScene(episode)
     const violations: Violation[] = []
-    for (const law of numbers)
-      for await (const [rule, detail] of laws[law - 1]?.[1](scene) ?? [])
-        violations.push({ law, rule, detail })
+    for (const law of numbers) {
+      const [, ...checks] = laws[law - 1] ?? ['']
+      for (const check of checks)
+        for await (const [rule, detail] of check(scene)) violations.push({ law, rule, detail })
+    }
     return violations
   }
 
@@ -76,15 +89,20 @@ export class Observer {
     return this.#check(episode, episode.struck === 'backup' ? [10] : [10, 1, 2, 3, 4, 5, 6, 7, 8, 9])
   }
 
-  /** Only law 2 promises that a request is accepted. */
-  judgeRefusals(episode: Episode): Promise<Violation[]> {
-    return this.#check(episode, [2])
+  /** Only card refunds and suggested actions have to be accepted. */
+  async judgeRefusals(episode: Episode): Promise<Violation[]> {
+    const refused = [...adviceSettles(this.#setScene(episode))]
+    return [
+      ...(await this.#check(episode, [2])),
+      ...refused.map(([rule, detail]) => ({ law: 6, rule, detail })),
+    ]
   }
 
   remember(episode: Episode): void {
     const scene = this.#setScene(episode)
     this.#lastWords.remember(scene)
     this.#acquaintance.remember(scene)
+    this.#unexplained = scene.unexplained
     forgetEndedKeys(scene)
     this.#past.push(episode)
     this.#webhooksRead += scene.webhooks.length

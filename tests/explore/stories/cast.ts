@@ -36,6 +36,8 @@ export class Cast {
   /** The id of each person, sale and consignor. */
   readonly ids = new Map<string, string>([['olga', 'olga']])
   readonly sales: string[] = []
+  /** Auctions of several units. A sale cannot have such lots. */
+  readonly auctions: string[] = []
   /** By sale and person: the person to whose paddle staff have joined theirs. No list shows it afterwards. */
   readonly joinedPaddles = new Map<string, string>()
   keys: Key[] = []

@@ -4,7 +4,7 @@ import { type Json, receiverUrl } from '../steps.ts'
 import { type Guest, guests, type Name, plantedReserve } from './cast.ts'
 import type { Stage } from './stage.ts'
 
-/** Who has a paddle in each sale. `market` belongs to the independent seller. */
+/** Who has a paddle in each sale. `spring` is a live sale, and `market` belongs to the independent seller. */
 export const guestsBySale: Readonly<Record<string, readonly Guest[]>> = {
   gala: guests,
   spring: ['ann', 'bob', 'cy'],
@@ -60,23 +60,27 @@ export async function setScene(stage: Stage): Promise<void> {
     await must('olga', `/buyers/${registered.id}`, { email: details.email, vouch: true }, 'PATCH')
   }
 
-  const code = `c${cast.serial}`
   const commission = { bands: [{ from: 0, basisPoints: 1_500 }] }
-  const consignor = await must('olga', '/consignors', { name: `Consignor ${cast.serial}`, code, commission })
+  const outsider = { name: `Consignor ${cast.serial}`, email: `consignor.${cast.serial}@example.invalid` }
+  const codes: Record<string, string> = { gala: `c${cast.serial}`, spring: `b${cast.serial}` }
+  const consignor = await must('olga', '/consignors', { ...outsider, code: codes['gala'], commission })
   cast.ids.set('consignor', consignor.id)
+  // Bob both buys and sells, so his proceeds can pay his debts.
+  await must('olga', '/consignors', { ...cast.describe('bob'), code: codes['spring'], commission })
 
   for (const [sale, bidders] of Object.entries(guestsBySale)) {
     const owner = sale === 'market' ? 'sol' : 'olga'
-    const { id } = await must(owner, '/sales', { title: sale, charges })
+    const isLive = sale === 'spring'
+    const { id } = await must(owner, '/sales', { title: sale, charges, mode: isLive ? 'live' : undefined })
     cast.addSale(sale, id)
     const lots = range(1, 6).map((lot) => ({
       lot: String(lot),
       title: lot === 5 ? 'Painting' : 'Clock',
       openingBid: 10_000,
-      durationMs: 86_400_000,
+      durationMs: isLive ? undefined : 86_400_000,
       item: { fairValue: 3_000 },
       reserve: lot === 5 ? plantedReserve : undefined,
-      private: owner === 'olga' ? { consignor: code } : undefined,
+      private: owner === 'olga' ? { consignor: codes[sale] } : undefined,
     }))
     await must(owner, `/sales/${id}/lots/batch`, { lots })
     for (const guest of bidders)

@@ -1,5 +1,6 @@
 /** Plays the moves of one story on a deployment, as its people would, and keeps their devices and codes. */
 import type { Deployment } from '../deployment.ts'
+import type { Browser } from '../pages/browser.ts'
 import { Pool } from '../pool.ts'
 import { repairBody } from '../requests.ts'
 import { type Json, operator, type Reply } from '../steps.ts'
@@ -27,11 +28,16 @@ export interface Refusal extends Omit<Act, 'response'> {
   readonly code: string
 }
 
+/** Plays a move that is not a single operation. */
+export type Play = (stage: Stage, move: Move, view: View) => Promise<void>
+
 const salesMax = 5
 
 export class Stage {
   readonly deployment: Deployment
   readonly cast: Cast
+  /** Absent for a build that has no pages. */
+  readonly browser: Browser | undefined
   /** What has happened since the observer last emptied these lists. */
   readonly acts: Act[] = []
   readonly refusals: Refusal[] = []
@@ -40,7 +46,8 @@ export class Stage {
   #sent = 0
   #mailRead: number
 
-  constructor(deployment: Deployment, cast: Cast) {
+  constructor(deployment: Deployment, cast: Cast, browser: Browser | undefined) {
+    this.browser = browser
     this.deployment = deployment
     this.cast = cast
     this.#mailRead = deployment.services.mail.messages.length

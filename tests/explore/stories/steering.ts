@@ -73,6 +73,10 @@ const themes = {
   access: ['access', 'access', 'sign-in', 'sign-in', 'mail', 'door'],
   practice: ['access', 'guests', 'door', 'paddles', 'copies', 'consignors', 'merges'],
   lots: ['auctions', 'bid-corrections', 'bidding', 'copies', 'resale', 'sales'],
+  outcomes: ['bidding', 'bidding', 'bidding', 'resale', 'auctions', 'bid-corrections'],
+  dashboard: ['stripe', 'stripe', 'stripe', 'payment-problems', 'invoices', 'resale', 'cards'],
+  gala: ['door', 'door', 'links', 'giving', 'paddles', 'invoices'],
+  consignors: ['consignors', 'consignors', 'customers', 'resale', 'invoices'],
 } as const
 type Theme = keyof typeof themes
 
@@ -88,6 +92,7 @@ export class Steering {
   readonly #touched = new Map<string, Set<string>>()
   #guest: Guest
   #other: Guest
+  #hasArrived = false
 
   constructor(seed: number, number: number, cast: Cast, coverage: Coverage) {
     const random = new Random(seed, number)
@@ -100,16 +105,19 @@ export class Steering {
     const isListed = ['access', 'practice'].includes(this.#theme) && random.chance(0.5)
     this.#guest = isListed ? 'dee' : random.pick(['ann', 'ann', 'bob'])
     this.#other = random.pick(this.#guest === 'ann' ? ['ann2', 'bob', 'cy'] : ['ann'])
-    this.#sale = this.#guest === 'ann' && random.chance(0.15) ? 'market' : 'gala'
+    const mayBeLive = !isListed && this.#theme !== 'accounts'
+    const ordinary = mayBeLive && random.chance(0.3) ? 'spring' : 'gala'
+    this.#sale = this.#guest === 'ann' && random.chance(0.15) ? 'market' : ordinary
   }
 
   /** Two guests buy, and some of them are invoiced and pay. */
   *drawBeginning(): Generator<Move> {
     const [random, theme] = [this.#random, this.#theme]
+    const usesCards = theme === 'cards' || theme === 'dashboard'
     const buyers = [
       [this.#guest, this.#sale, theme === 'access' ? 0.2 : 1],
       [this.#guest, this.#sale, theme === 'access' ? 0 : 0.4],
-      [this.#other, this.#sale, theme === 'couples' ? 1 : 0.2],
+      [this.#other, this.#sale, theme === 'couples' || theme === 'gala' ? 1 : 0.2],
       [this.#guest, 'spring', theme === 'accounts' ? 1 : 0.1],
     ] as const
     for (const [guest, sale, chance] of buyers) {
@@ -122,14 +130,15 @@ export class Steering {
         fixed,
       })
       if (random.chance(0.2)) yield move('admitBidder', { taxExempt: true })
-      if (random.chance(theme === 'cards' ? 0.4 : 0.1)) yield move('openCardSetup')
+      if (random.chance(usesCards ? 0.4 : 0.1)) yield move('openCardSetup')
       if (random.chance(0.25)) yield move('importResults', { premiumBasisPoints: 500 })
-      else yield move(random.chance(0.1) ? 'winByTimer' : 'win')
-      if (random.chance(0.3)) yield move('donate', { amount: 5_000 })
+      else if (random.chance(theme === 'gala' ? 0.7 : 0.1)) yield move('sellToPaddle')
+      else yield move(random.chance(0.1) && sale !== 'spring' ? 'winByTimer' : 'win')
+      if (random.chance(theme === 'gala' ? 0.8 : 0.3)) yield move('donate', { amount: 5_000 })
       if (random.chance(0.15)) continue
       yield move('issueInvoices')
-      if (sale === 'spring' && random.chance(0.8)) continue
-      if (random.chance(theme === 'cards' ? 0.9 : 0.2)) yield move('openCardCheckout')
+      if (sale !== this.#sale && random.chance(0.8)) continue
+      if (random.chance(usesCards ? 0.9 : 0.2)) yield move('openCardCheckout')
       else if (random.chance(0.4) || (theme === 'accounts' && sale !== 'spring'))
         yield move(
           'recordPayment',
@@ -140,18 +149,31 @@ export class Steering {
     }
     // An invoice that is issued from now on would get another due date.
     yield { ...this.#drawMove('configureHouse'), staff: 'olga', fixed: { paymentDays: 10 } }
+    if (theme === 'consignors') yield { ...this.#drawMove('sendStatement'), staff: 'olga', sale: this.#sale }
     if (theme === 'practice') yield { ...this.#drawMove('rehearse'), staff: 'olga', sale: this.#sale }
   }
 
   /** What an office would do next anyway. */
   #listChores(view: View): string[] {
-    const { invoices = [], totals } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
+    const {
+      invoices = [],
+      problems = [],
+      totals,
+    } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
+    const theme = this.#theme
+    const isOwed = totals?.outstanding > 0
+    const hasArrived = this.#hasArrived
     const isInCredit = invoices.some(({ balance }) => balance < 0)
     const chores = {
       issueInvoices: totals?.uninvoiced > 0,
       recordRefund: isInCredit && this.#theme !== 'accounts',
       setOff: isInCredit && view.invoices.some(({ balance }) => balance > 0),
-
+      followAdvice: problems.length > 0,
+      remind: isOwed && (theme === 'dashboard' || theme === 'gala'),
+      payOwnBill: isOwed && (theme === 'dashboard' || theme === 'couples'),
+      thank: theme === 'gala' && invoices.some(({ writtenOff }) => writtenOff > 0),
+      checkIn: theme === 'gala' && !hasArrived,
+      undoCheckIn: hasArrived,
       win: !totals?.sold && !['access', 'practice'].includes(this.#theme),
     }
     return Object.entries(chores).flatMap(([name, isDue]) => (isDue ? name : []))
@@ -164,7 +186,7 @@ export class Steering {
     if (random.chance(0.03)) this.#other = random.pick(guests.filter((guest) => guest !== this.#guest))
     const chores = this.#listChores(view)
     const move =
-      chores.length > 0 && random.chance(0.25)
+      chores.length > 0 && random.chance(0.3)
         ? { ...this.#drawMove(random.pick(chores)), staff: 'olga' as const, sale: this.#sale }
         : this.#drawMove(this.#pickName())
     const spansSales = ['customers', 'merges', 'copies'].includes(findFeature(move.name))
@@ -209,6 +231,7 @@ export class Steering {
   /** `records` are the ids of the invoices, people and lots that a successful move has changed or named. `total` counts the whole run. */
   note({ name }: Move, records: readonly string[], hasChanged: boolean, total: Coverage): void {
     if (!featureByMove.has(name)) return
+    if (name === 'checkIn' || name === 'undoCheckIn') this.#hasArrived = name === 'checkIn'
     const earlier = uniq(records.flatMap((id) => [...(this.#touched.get(id) ?? [])]))
     for (const coverage of uniq([this.#coverage, total])) {
       coverage.noteOutcome(name, hasChanged)

@@ -1,7 +1,9 @@
 /** Runs stories on one server, and shortens those that break a law. */
 import { chunk } from 'es-toolkit'
+import { builtMain } from '../../support/processes.ts'
 import { type Build, Deployment } from '../deployment.ts'
 import { formatLaw } from '../laws/observer.ts'
+import { Browser } from '../pages/browser.ts'
 import type { Fault, Move } from './moves.ts'
 import { Coverage, Steering } from './steering.ts'
 import { type Report, Story } from './story.ts'
@@ -12,25 +14,28 @@ const storyLength = 14
 export class Theatre {
   readonly coverage: Coverage
   readonly #deployment: Deployment
+  readonly #browser: Browser | undefined
   #serial = 0
 
-  private constructor(deployment: Deployment, coverage: Coverage) {
+  private constructor(deployment: Deployment, browser: Browser | undefined, coverage: Coverage) {
+    this.#browser = browser
     this.#deployment = deployment
     this.coverage = coverage
   }
 
-  static use<Result>(
+  static async use<Result>(
     build: Build,
     coverage: Coverage,
     work: (theatre: Theatre) => Promise<Result>,
   ): Promise<Result> {
-    return Deployment.use({ ...build, isInstrumented: true }, (deployment) =>
-      work(new Theatre(deployment, coverage)),
+    const browser = await Browser.start(build.main ?? builtMain())
+    return await Deployment.use({ ...build, isInstrumented: true }, (deployment) =>
+      work(new Theatre(deployment, browser, coverage)),
     )
   }
 
   async #tell(work: (story: Story) => Promise<void>): Promise<Report[]> {
-    const story = await Story.begin(this.#deployment, ++this.#serial)
+    const story = await Story.begin(this.#deployment, this.#browser, ++this.#serial)
     await work(story).finally(() => story.cast.closeSockets())
     return story.reports
   }

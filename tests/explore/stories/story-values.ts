@@ -68,9 +68,13 @@ export class StoryValues extends Values {
     return left.at(isLatest ? -1 : Math.floor(place * left.length))
   }
 
-  findOpenLot(): Json {
+  /** In a live sale, the lot may still wait for the auctioneer. */
+  findOpenLot(wanted = 'Clock'): Json {
     const lots = this.#view.findSale(this.#saleId)?.lots ?? []
-    return lots.find(({ status, title }) => status === 'open' && title === 'Clock')
+    return lots.find(
+      ({ live, status, title }) =>
+        title === wanted && (status === 'open' || (live && status === 'scheduled')),
+    )
   }
 
   drawRequest(operation: Operation): { method: string; path: string; body: Json } {
@@ -92,6 +96,8 @@ export class StoryValues extends Values {
   }
 
   #findRecord(kind: string): Json {
+    const findConsignor = (): string =>
+      this.#view.findSale(this.#saleId)?.statements[0]?.consignorId ?? this.#cast.findId('consignor')
     const records: Record<string, () => Json> = {
       sale: () => this.#saleId,
       buyer: () => this.#guestId,
@@ -104,8 +110,8 @@ export class StoryValues extends Values {
       payment: () => this.#prefer(this.invoice?.payments ?? [], ({ method }) => method !== 'credit')?.id,
       line: () => this.#prefer(this.invoice?.lines ?? [])?.id,
       paymentProblem: () => this.#view.findSale(this.#saleId)?.problems.at(-1)?.id,
-      statement: () => this.#cast.findId('consignor'),
-      consignor: () => this.#cast.findId('consignor'),
+      statement: findConsignor,
+      consignor: findConsignor,
       endpoint: () => 'second',
     }
     return Object.hasOwn(records, kind) ? records[kind]?.() : undefined
@@ -121,6 +127,7 @@ export class StoryValues extends Values {
     const { invoice, lot, random } = this
     const path = this.#operation?.path ?? ''
     if (/^\/(auctions|bids)/.test(path)) return (lot?.askingBid ?? 0) + random.pick([0, 1_000, 5_000])
+    if (path.includes('/statements/')) return random.pick([700, 2_000])
     const owed = this.#view.invoices
       .filter(({ balance, bidderId }) => balance > 0 && bidderId === this.#guestId)
       .reduce((sum, { balance }) => sum + balance, 0)
@@ -181,7 +188,9 @@ export class StoryValues extends Values {
       title: () => 'Vase',
       description: () => 'Brass',
       name: () => random.pick([name, name, `${name} Ltd`]),
-      email: () => random.pick([email, email.replace('.', '.new.')]),
+      // A consignor keeps the address to which their statements went.
+      email: () =>
+        path.startsWith('/consignors') ? undefined : random.pick([email, email.replace('.', '.new.')]),
       phone: () => `+1303${5_000_000 + random.below(10 ** 6)}`,
       postalAddress: () => '1 Other Street',
       url: () => `${receiverUrl}/${cast.serial}/${guest}`,

@@ -4,6 +4,7 @@ import { isEmptyObject, isEqual, uniq } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
 import { listDifferences } from '../differences.ts'
 import { Observer, type Violation } from '../laws/observer.ts'
+import type { Browser } from '../pages/browser.ts'
 import { Finding, type Json } from '../steps.ts'
 import { Cast } from './cast.ts'
 import { plays } from './deeds.ts'
@@ -50,13 +51,16 @@ function listRecords(before: View, after: View, acts: readonly Act[]): string[] 
   ]).filter(Boolean)
 }
 
-const omitLots = ({ people, sales }: View): unknown => [
+const omitLots = ({ auctions, people, sales }: View): unknown => [
   people,
-  sales.map(({ invoices, paddles, purchases, statements }) => [
+  auctions.length,
+  sales.map(({ donations, invoices, paddles, problems, purchases, statements }) => [
+    donations,
     invoices,
     paddles,
+    problems,
     purchases,
-    statements.length,
+    statements.map(({ balance }) => balance),
   ]),
 ]
 
@@ -80,8 +84,8 @@ export class Story {
     this.#observer = new Observer(stage)
   }
 
-  static async begin(deployment: Deployment, serial: number): Promise<Story> {
-    const stage = new Stage(deployment, new Cast(serial))
+  static async begin(deployment: Deployment, browser: Browser | undefined, serial: number): Promise<Story> {
+    const stage = new Stage(deployment, new Cast(serial), browser)
     await setScene(stage)
     await deployment.drain()
     stage.collectMail()
@@ -131,11 +135,12 @@ export class Story {
     const before = this.#view
     this.#viewBefore = before
     const keys = [...this.cast.keys]
+    const startedAtMs = Date.now()
     const struck = await this.#perform(move)
     const [acts, refusals] = [stage.acts.splice(0), stage.refusals.splice(0)]
     this.#lines.push(...acts.map(formatAct))
     if (struck !== undefined) this.#lines.push(`(${struck} at event ${move.fault?.at} of ${move.name})`)
-    const episode = { saleId, acts, refusals, keys, struck, before, after: before, mail: [] }
+    const episode = { saleId, startedAtMs, acts, refusals, keys, struck, before, after: before, mail: [] }
     if (acts.length === 0 && struck === undefined) {
       if (!(await this.#hasChangedAnyway(saleId, refusals))) {
         const lines = refusals.map((refusal) => `${formatAct(refusal)} (refused)`)

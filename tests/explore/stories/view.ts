@@ -15,8 +15,28 @@ export interface SaleView {
   readonly invoices: Json[]
   readonly statements: Json[]
   readonly problems: Json[]
+  /** The checkout list, which has each buyer's deposit and uninvoiced lines. */
+  readonly buyers: Json[]
+  readonly donations: Json[]
   readonly totals: Json
 }
+
+/** An auction outside a sale. */
+export interface AuctionView {
+  readonly lot: Json
+  readonly purchases: Json[]
+}
+
+const saleParts = [
+  'lots',
+  'paddles',
+  'purchases?include=void',
+  'invoices',
+  'statements',
+  'payment-problems',
+  'checkout',
+  'donations',
+]
 
 export const isPractice = (id: string): boolean => id.startsWith('practice-')
 
@@ -27,21 +47,27 @@ async function readSale(deployment: Deployment, id: string, known?: SaleView): P
     if (status !== 200 && status !== 404) throw new Finding(`${status} ${body.code}`, `GET ${path}`)
     return status === 200 ? body : {}
   }
-  const parts = ['lots', 'paddles', 'purchases?include=void', 'invoices', 'statements', 'payment-problems']
   const totals = await read(`/sales/${id}/totals`)
   if (isEqual(totals, known?.totals)) return known as SaleView
   const lists = await Promise.all([
     read(`/people?saleId=${id}`),
-    ...parts.map((part) => read(`/sales/${id}/${part}`)),
+    ...saleParts.map((part) => read(`/sales/${id}/${part}`)),
   ])
   const found = Object.assign({}, ...lists)
   const { invoices = [], lots = [], paddles = [], people = [] } = found
-  const { problems = [], purchases = [], statements = [] } = found
-  return { id, lots, paddles, people, purchases, invoices, statements, problems, totals }
+  const { buyers = [], donations = [], problems = [], purchases = [], statements = [] } = found
+  return { id, lots, paddles, people, purchases, invoices, statements, problems, buyers, donations, totals }
+}
+
+async function readAuction(deployment: Deployment, id: string): Promise<AuctionView> {
+  const lot = await deployment.read(`/auctions/${id}`)
+  const sold = await deployment.read(`/auctions/${id}/purchases?include=void`)
+  return { lot: lot.body, purchases: sold.body.purchases ?? [] }
 }
 
 export class View {
   readonly sales: readonly SaleView[]
+  auctions: readonly AuctionView[] = []
   /** By the id of each record. A merged record shows the one that was kept. */
   readonly people: Readonly<Record<string, Json>>
   /** The lists that span sales, by path. They are read only around a move in a practice sale. */
@@ -73,7 +99,9 @@ export class View {
       const { body, status } = await deployment.read(`/buyers/${id}`)
       return [id, status === 200 ? body : undefined]
     })
-    return new View(sales, Object.fromEntries(await Promise.all(people)), cast)
+    const view = new View(sales, Object.fromEntries(await Promise.all(people)), cast)
+    view.auctions = await Promise.all(cast.auctions.map((id) => readAuction(deployment, id)))
+    return view
   }
 
   static async readWithLists(deployment: Deployment, cast: Cast): Promise<View> {
@@ -99,9 +127,26 @@ export class View {
     return this.realSales.flatMap(({ invoices }) => invoices)
   }
 
-  /** Of the real sales. */
+  /** Of the real sales, and of the auctions outside them. */
   get purchases(): Json[] {
-    return this.realSales.flatMap(({ purchases }) => purchases)
+    return [...this.realSales, ...this.auctions].flatMap(({ purchases }) => purchases)
+  }
+
+  /** Of the real sales, and the auctions outside them. */
+  get lots(): Json[] {
+    return [...this.realSales.flatMap(({ lots }) => lots), ...this.auctions.map(({ lot }) => lot)]
+  }
+
+  findLot(id: string): Json {
+    return this.lots.find((lot) => lot.id === id)
+  }
+
+  /** The live purchases of a lot that are on the bill of one of these records. A second one can go to its winner. */
+  listWins(lotId: string, ids: readonly string[]): Json[] {
+    return this.purchases.filter(
+      ({ auctionId, bidderId, saleId, status }) =>
+        status === 'live' && auctionId === lotId && ids.some((id) => this.shareBill(saleId, id, bidderId)),
+    )
   }
 
   findSale(id: string): SaleView | undefined {

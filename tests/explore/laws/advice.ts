@@ -1,0 +1,78 @@
+/** Law 6 for suggested actions: whoever does what a screen says settles the matter, and creates no new debt. */
+import { findBill, formatRange, isWithin } from './bills.ts'
+import type { Breach, Scene } from './episode.ts'
+
+function* checkProblems({ after, unexplained }: Scene): Generator<Breach> {
+  for (const { amount, bidderId, bookId, id, invoiceId, kind } of after.realSales.flatMap(
+    ({ problems }) => problems,
+  )) {
+    const bill = findBill(after, { saleId: bookId, payerId: bidderId })
+    const refundable = bill === undefined ? amount : Math.max(0, -unexplained.findDue(bill).min)
+    if (kind === 'overpaid' && amount > refundable)
+      yield [
+        'the office suggests no larger refund than is due',
+        `${id} suggests ${amount}, and ${refundable} is due`,
+      ]
+    const successor = after.findInvoice(after.findInvoice(invoiceId)?.replacedBy?.id)
+    if (kind === 'dispute' && successor?.balance > 0)
+      yield [
+        'a problem leads to the invoice that is owed',
+        `${id} names ${invoiceId}, and ${successor.id} is open`,
+      ]
+  }
+}
+
+function* checkResolution({ acts, after, before, refusals, saleId }: Scene): Generator<Breach> {
+  const isAdvice = ({ name }: { readonly name: string }): boolean => name === 'followAdvice'
+  const problem = before.findSale(saleId)?.problems.at(-1)
+  const refusal = refusals.find(isAdvice)
+  // To count a payment towards an invoice, staff may have to choose one.
+  if (refusal !== undefined && refusal.body.action !== 'apply')
+    yield [
+      'a suggested action is accepted',
+      `"${refusal.body.action}" for ${problem.kind} got ${refusal.code}`,
+    ]
+
+  const { action } = acts.find(isAdvice)?.body ?? {}
+  if (action === undefined) return
+  const described = `"${action}" for ${problem.kind} ${problem.id}`
+  if (after.findSale(saleId)?.problems.some(({ id, kind }) => id === problem.id && kind === problem.kind))
+    yield ['a suggested action ends its problem', `the list still has the problem after ${described}`]
+  const [earlier = 0, now = 0] = [before, after].map((view) => {
+    const bill = findBill(view, { saleId, payerId: problem.bidderId })
+    return bill && bill.net - bill.writtenOff
+  })
+  if (now > Math.max(0, earlier))
+    yield [
+      'a suggested action creates no debt',
+      `after ${described}, the bill went from ${earlier} to ${now}`,
+    ]
+}
+
+/** Paying the amount on the screen leaves nothing to ask for. */
+function* checkPayment(scene: Scene): Generator<Breach> {
+  const { acts, after, cast, refusals, saleId, unexplained } = scene
+  const refusal = refusals.find(({ name }) => name === 'payAtDesk')
+  if (refusal !== undefined)
+    yield ['the amount on the checkout list can be paid', `${refusal.body.amount} got ${refusal.code}`]
+
+  const act = acts.find(({ name }) => name === 'payOwnBill' || name === 'payAtDesk')
+  if (act === undefined) return
+  const { amount, bidderId = cast.findId(act.actor ?? ''), shown = amount } = act.body
+  if (amount !== shown)
+    yield ['a button charges what it shows', `it showed ${shown}, and Stripe took ${amount}`]
+  const bill = findBill(after, { saleId, payerId: after.findPaddle(saleId, bidderId)?.linkedTo ?? bidderId })
+  const due = bill && unexplained.findDue(bill)
+  if (due !== undefined && !isWithin(0, due))
+    yield [
+      'paying the amount shown settles the bill',
+      `${bidderId} paid ${amount}, and owes ${formatRange(due)}`,
+    ]
+}
+
+/** It also judges an episode in which everything was refused. */
+export function* adviceSettles(scene: Scene): Generator<Breach> {
+  yield* checkProblems(scene)
+  yield* checkResolution(scene)
+  yield* checkPayment(scene)
+}

@@ -1,0 +1,206 @@
+/** Law 6 for amounts: what PDFs, pages, letters and card charges ask for or promise, against the observer's arithmetic. */
+import { sum, sumBy } from 'es-toolkit'
+import type { ReceivedMail } from '../../support/mail-server.ts'
+import type { Json } from '../steps.ts'
+import {
+  type Bill,
+  formatRange,
+  isWithin,
+  listBills,
+  listChangedBills,
+  type Range,
+  sumCredit,
+  sumInvoice,
+  sumTotals,
+} from './bills.ts'
+import { type Breach, isCarried, listNew, listPayments, type Scene } from './episode.ts'
+import { findAmount, findBalance, linksTo, readPdf, visitAs } from './reading.ts'
+
+const nameBill = ({ payerId, saleId }: Bill): string => `${payerId} in ${saleId}`
+
+/** What all invoices of a bill may ask for together. They leave out what is not invoiced yet. */
+function findInvoiced({ unexplained }: Scene, bill: Bill): Range {
+  const open = sumBy(bill.invoices, (one) => Math.max(0, sumInvoice(one)))
+  const waiting = unexplained.findWaiting(bill)
+  return {
+    min: Math.max(0, open - sumCredit(bill) - bill.writtenOff - waiting.max),
+    max: Math.max(0, open - waiting.min),
+  }
+}
+
+/** `balances` are those that the bill's invoices state, each in one `medium`. */
+function* checkInvoices(
+  scene: Scene,
+  bill: Bill,
+  medium: string,
+  balances: readonly number[],
+): Generator<Breach> {
+  const asked = sum(balances.filter((balance) => balance > 0))
+  const invoiced = findInvoiced(scene, bill)
+  if (!isWithin(asked, invoiced))
+    yield [
+      `invoice ${medium} ask for what is owed`,
+      `those of ${nameBill(bill)} ask for ${asked}, and ${formatRange(invoiced)} is owed`,
+    ]
+
+  const promised = -sum(balances.filter((balance) => balance < 0))
+  const due = scene.unexplained.findDue(bill)
+  const refundable = { min: Math.min(sumCredit(bill), Math.max(0, -due.max)), max: Math.max(0, -due.min) }
+  if (!isWithin(promised, refundable))
+    yield [
+      `invoice ${medium} promise the refund that is due`,
+      `those of ${nameBill(bill)} promise ${promised}, and ${formatRange(refundable)} is due`,
+    ]
+}
+
+/** An invoice that was settled before the episode, and still is, has been read already. */
+const listWorthReading = ({ before }: Scene, { invoices }: Bill): Json[] =>
+  invoices.filter((one) => {
+    const earlier = before.findInvoice(one.id)
+    return earlier === undefined || sumInvoice(earlier) !== 0 || sumInvoice(one) !== 0
+  })
+
+async function* checkPdfs(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
+  const balances: number[] = []
+  for (const { id, lines } of listWorthReading(scene, bill)) {
+    const bytes = await scene.stage.deployment.download(`/invoices/${encodeURIComponent(id)}/pdf`)
+    if (bytes === undefined) return
+    const text = await readPdf(bytes)
+    const total = findAmount(text, 'Total')
+    if (total !== sumTotals(lines))
+      yield [
+        "an invoice's PDF adds up its lines",
+        `${id} has lines of ${sumTotals(lines)}, and says: ${text}`,
+      ]
+    balances.push(findBalance(text) ?? total ?? 0)
+  }
+  yield* checkInvoices(scene, bill, 'PDFs', balances)
+}
+
+async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
+  const { payerId, saleId } = bill
+  const invoices = listWorthReading(scene, bill)
+  const balances = new Map<string, number>()
+  for (const { id } of invoices)
+    await visitAs(scene, payerId, `invoice/${encodeURIComponent(id)}`, ({ text }) => {
+      const balance = findBalance(text)
+      if (balance !== undefined) balances.set(id, balance)
+      return []
+    })
+  if (balances.size > 0 && balances.size === invoices.length)
+    yield* checkInvoices(scene, bill, 'pages', [...balances.values()])
+
+  // A linked guest sees the shared bill, and no longer their own.
+  if (scene.after.findPaddle(saleId, payerId)?.linkedTo !== undefined) return
+  const due = scene.unexplained.findDue(bill)
+  yield* await visitAs(scene, payerId, 'bids', function* (page) {
+    const [panel] = page.findAll(
+      (node) =>
+        node.getAttribute('aria-label')?.startsWith('Your bill') === true && linksTo(node, 'sale', saleId),
+    )
+    const shown = findBalance(panel?.text ?? '') ?? 0
+    if (!isWithin(shown, due))
+      yield [
+        '"My bids" shows what is owed',
+        `${nameBill(bill)} reads ${shown}, and owes ${formatRange(due)}: ${panel?.text}`,
+      ]
+  })
+}
+
+function* checkCheckoutList({ after, unexplained }: Scene, bill: Bill): Generator<Breach> {
+  const buyer = after.findSale(bill.saleId)?.buyers.find(({ bidderId }) => bidderId === bill.payerId)
+  const due = unexplained.findDue(bill)
+  if (buyer !== undefined && !isWithin(buyer.balance, due))
+    yield [
+      'the checkout list shows what is owed',
+      `it shows ${buyer.balance} for ${nameBill(bill)}, who owes ${formatRange(due)}`,
+    ]
+}
+
+/** A message asks for no more than is owed, and promises no more than is due. A reminder covers the whole bill. */
+function* checkMessage(scene: Scene, { subject, text, to }: ReceivedMail): Generator<Breach> {
+  const { after, unexplained } = scene
+  const stated = findBalance(text)
+  const bills = listBills(after).filter(({ invoices }) =>
+    invoices.some(({ number }) => `${subject} ${text}`.includes(number)),
+  )
+  const [bill] = bills
+  if (stated === undefined || bill === undefined) return
+  const detail = `${to} reads ${stated} in "${subject}"`
+  const asked = sumBy(bills, (one) => Math.max(findInvoiced(scene, one).max, unexplained.findDue(one).max))
+  const refundable = sumBy(bills, (one) => Math.max(0, -unexplained.findDue(one).min))
+  if (stated > asked) yield ['mail asks for no more than is owed', `${detail}, and owes at most ${asked}`]
+  if (-stated > refundable)
+    yield ['mail promises no more than is due', `${detail}, and is due at most ${refundable}`]
+
+  const due = unexplained.findDue(bill)
+  if (subject.startsWith('A reminder') && !isWithin(stated, due))
+    yield ['a reminder asks for what is owed', `${detail}, and owes ${formatRange(due)}`]
+}
+
+function* checkRefundWords({ after, mail }: Scene): Generator<Breach> {
+  const refunds = after.invoices
+    .flatMap(({ payments, undonePayments = [] }) => [...payments, ...undonePayments])
+    .filter((one) => one.kind === 'refund' && !isCarried(one))
+  if (refunds.length === 0 || refunds.some(({ chargeback }) => !chargeback)) return
+  for (const { subject, text, to } of mail)
+    if (/A refund has|^Refunded/m.test(text))
+      yield ['a lost dispute is not called a refund', `${to} reads of a refund in "${subject}"`]
+}
+
+async function* checkAttachments({ parsed, subject, text, to }: ReceivedMail): AsyncGenerator<Breach> {
+  for (const { content } of parsed.attachments.filter(
+    ({ contentType }) => contentType === 'application/pdf',
+  )) {
+    const printed = await readPdf(content)
+    for (const label of [
+      'Total received',
+      'Balance due to you',
+      'Balance due from you',
+      'Refund due to you',
+    ]) {
+      const [written, attached] = [text, printed].map((one) => findAmount(one, label))
+      if (written !== undefined && written !== attached)
+        yield [
+          'an attachment agrees with its message',
+          `"${subject}" to ${to} has "${label}" as ${written}, and its PDF as ${attached}`,
+        ]
+    }
+  }
+}
+
+/** Whoever starts it, a card payment takes no more than the bill asked for just before. */
+function* checkCardCharges({ acts, after, before, unexplainedBefore }: Scene): Generator<Breach> {
+  const listCharged = (invoices: readonly Json[]): Json[] =>
+    listPayments(invoices).filter(
+      (one) => one.provider === 'stripe' && one.kind === 'payment' && !isCarried(one),
+    )
+  if (!acts.some(({ name }) => /^(chargeInvoices?|openCardCheckout)$/.test(name))) return
+  for (const bill of listBills(before)) {
+    const now = after.invoices.filter(
+      ({ bidderId, saleId }) => bidderId === bill.payerId && saleId === bill.saleId,
+    )
+    const charged = sumBy(listNew(listCharged(bill.invoices), listCharged(now)), ({ amount }) => amount)
+    const owed = Math.max(0, bill.net + sumCredit(bill) - unexplainedBefore.findWaiting(bill).min)
+    if (charged > owed)
+      yield [
+        'a card is charged no more than is owed',
+        `${nameBill(bill)} owed ${owed}, and was charged ${charged}`,
+      ]
+  }
+}
+
+export async function* amountsAreTrue(scene: Scene): AsyncGenerator<Breach> {
+  for (const bill of listChangedBills(scene)) {
+    yield* checkCheckoutList(scene, bill)
+    yield* checkPdfs(scene, bill)
+    yield* checkPages(scene, bill)
+  }
+  for (const message of scene.mail) {
+    // Between two requests, a message may describe a state that the observer never saw.
+    if (scene.acts.length === 1) yield* checkMessage(scene, message)
+    yield* checkAttachments(message)
+  }
+  yield* checkRefundWords(scene)
+  yield* checkCardCharges(scene)
+}

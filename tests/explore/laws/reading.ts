@@ -1,0 +1,53 @@
+/** How the observer reads a PDF, and a page on a guest's own device. */
+import { extractText, getDocumentProxy } from 'unpdf'
+import type { PageNode } from '../pages/dom.ts'
+import { isGuest } from '../stories/cast.ts'
+import { type Breach, parseDollars, type Scene } from './episode.ts'
+
+export async function readPdf(bytes: Uint8Array): Promise<string> {
+  const document = await getDocumentProxy(new Uint8Array(bytes), { verbosity: 0 })
+  const { text } = await extractText(document).finally(() => document.destroy())
+  return text.join('\n')
+}
+
+/** The amount in cents after the last `label` that starts a line. */
+export function findAmount(text: string, label: string): number | undefined {
+  const pattern = new RegExp(
+    `^(?:${label})(?: \\(\\w{3}\\))?:?\\s(?:[$€]|[A-Z]{3} ?)?([\\d,]+\\.\\d\\d)`,
+    'gm',
+  )
+  const [, amount] = [...text.matchAll(pattern)].at(-1) ?? []
+  return amount === undefined ? undefined : parseDollars(amount)
+}
+
+/** What a message, a PDF or a page asks for. A refund is negative. */
+export function findBalance(text: string): number | undefined {
+  const refund = findAmount(text, 'Refund due to you|Refund due')
+  return refund === undefined ? findAmount(text, 'Balance due|Still to pay') : -refund
+}
+
+/** Opens a page as the person `id`, and returns what `inspect` finds. Somebody who is signed in nowhere reads nothing. */
+export async function visitAs(
+  { after, cast, stage }: Scene,
+  id: string,
+  hash: string,
+  inspect: (page: PageNode) => Iterable<Breach>,
+): Promise<Breach[]> {
+  const device = cast.keys.findLast(
+    ({ holder, kind, subject }) => kind === 'device' && isGuest(holder) && subject === id,
+  )
+  if (stage.browser === undefined || device === undefined || after.resolve(id) !== id) return []
+  // A token may have ended, or may work in only one sale.
+  const { status } = await stage.deployment.send({
+    method: 'GET',
+    path: `/buyers/${id}/bills`,
+    token: device.secret,
+  })
+  if (status !== 200) return []
+  const address = new URL(`#/${hash}`, stage.deployment.url)
+  return await stage.browser.visit(address, device.secret, (page) => [...inspect(page)])
+}
+
+/** Whether a part of a page links to the page `#/kind/id`. */
+export const linksTo = (node: PageNode, kind: string, id: string): boolean =>
+  node.findAll((one) => one.getAttribute('href') === `#/${kind}/${encodeURIComponent(id)}`).length > 0

@@ -1,0 +1,126 @@
+/** What banks and Stripe's dashboard do to a payment, and what people do when they follow the figures on their screens. */
+import type { Json } from '../steps.ts'
+import type { Move } from './moves.ts'
+import type { Play, Stage } from './stage.ts'
+
+/** The guest's latest card payment that has money left. */
+function findCharge({ cast, deployment }: Stage, { guest }: Move): Json {
+  const { stripe } = deployment.services
+  return stripe.charges.findLast(
+    ({ amount, id, metadata }) =>
+      metadata.buyer_id === cast.findId(guest) &&
+      stripe.refunded(id) < amount &&
+      !stripe.all('dispute').some(({ payment_intent }) => payment_intent === id),
+  )
+}
+
+function findOpenDispute({ cast, deployment }: Stage, { guest }: Move): Json {
+  const { stripe } = deployment.services
+  return stripe
+    .all('dispute')
+    .findLast(
+      ({ payment_intent, status }) =>
+        status === 'needs_response' && stripe.get(payment_intent)['metadata'].buyer_id === cast.findId(guest),
+    )
+}
+
+/** Stripe lets a bank dispute a refunded payment too, but this stand-in would then take back all of it. */
+function startDispute(stage: Stage, move: Move): Json {
+  const { stripe } = stage.deployment.services
+  const charge = findCharge(stage, move)
+  return charge === undefined || stripe.refunded(charge.id) > 0 ? undefined : stripe.dispute(charge.id)
+}
+
+const sendLetters =
+  (kind: string): Play =>
+  async (stage, { sale }) => {
+    const path = `/sales/${stage.cast.findId(sale)}/letters/${kind}/send`
+    await stage.act('olga', 'sendLetters', path, { again: true })
+  }
+
+export const moneyPlays = {
+  async refundAtStripe(stage, move) {
+    const { stripe } = stage.deployment.services
+    const charge = findCharge(stage, move)
+    if (charge === undefined) return
+    const amount = Math.ceil((charge.amount - stripe.refunded(charge.id)) / (1 + (move.seed % 2)))
+    stripe.refund({ payment_intent: charge.id, amount })
+    stage.note(undefined, 'refundAtStripe', `Stripe's dashboard refunds ${move.guest}`, { amount })
+  },
+
+  async failRefund(stage, { guest }) {
+    const { stripe } = stage.deployment.services
+    const isOwn = ({ payment_intent }: Json): boolean =>
+      stripe.get(payment_intent)['metadata'].buyer_id === stage.cast.findId(guest)
+    const refund: Json = stripe.all('refund').findLast((one) => one['status'] === 'succeeded' && isOwn(one))
+    if (refund === undefined) return
+    stripe.failRefund(refund.id)
+    stage.note(undefined, 'failRefund', `The bank returns a refund to ${guest}`, { amount: refund.amount })
+  },
+
+  async openDispute(stage, move) {
+    const { amount } = startDispute(stage, move) ?? {}
+    if (amount !== undefined)
+      stage.note(undefined, 'openDispute', `${move.guest} disputes a payment`, { amount })
+  },
+
+  async winDispute(stage, move) {
+    const dispute = findOpenDispute(stage, move)
+    if (dispute === undefined) return
+    stage.deployment.services.stripe.closeDispute(dispute.id, 'won')
+    stage.note(undefined, 'winDispute', `The bank rejects the dispute of ${move.guest}`)
+  },
+
+  async loseDispute(stage, move) {
+    const dispute = findOpenDispute(stage, move) ?? startDispute(stage, move)
+    if (dispute === undefined) return
+    stage.deployment.services.stripe.closeDispute(dispute.id, 'lost')
+    stage.note(undefined, 'loseDispute', `The bank takes back the payment of ${move.guest}`, {
+      amount: dispute.amount,
+    })
+  },
+
+  /** Takes one of the actions that the list of payment problems offers. */
+  async followAdvice(stage, move, view) {
+    const { random } = stage.drawValues(move, view)
+    const problem = view.findSale(stage.cast.findId(move.sale))?.problems.at(-1)
+    if (!problem?.actions.length) return
+    const action = random.chance(0.6) ? problem.actions[0] : random.pick(problem.actions)
+    const path = `/payment-problems/${encodeURIComponent(problem.id)}/resolution`
+    await stage.act('olga', 'followAdvice', path, { action })
+  },
+
+  /** Presses "Pay" under "My bids". */
+  async payOwnBill(stage, { guest, sale }) {
+    const { cast, deployment } = stage
+    const saleId = cast.findId(sale)
+    const { bills = [] } = (await stage.send(guest, 'GET', `/buyers/${cast.findId(guest)}/bills`)).body
+    const { balance, card } = bills.find(({ id }: Json) => id === saleId) ?? {}
+    if (card !== 'offered') return
+    const { invoiceId } =
+      (await stage.act(guest, 'checkOut', `/sales/${saleId}/self-checkout`, { balance })) ?? {}
+    if (invoiceId === undefined) return
+
+    const path = `/invoices/${encodeURIComponent(invoiceId)}`
+    const page = await stage.act(guest, 'openCardCheckout', `${path}/card-checkout`, { wholeBill: true })
+    if (page === undefined) return
+    const { amount_total: amount } = deployment.services.stripe.submitPage(
+      page.url,
+      cast.listSecrets(guest).card,
+    )
+    await stage.send(guest, 'POST', `${path}/card-check`, {})
+    stage.note(guest, 'payOwnBill', "(Stripe's page)", { shown: balance, amount })
+  },
+
+  /** The cashier takes the amount that the checkout list shows. */
+  async payAtDesk(stage, { guest, sale }, view) {
+    const saleId = stage.cast.findId(sale)
+    const buyer = view.findSale(saleId)?.buyers.find(({ bidderId }) => bidderId === stage.cast.findId(guest))
+    if (buyer === undefined || buyer.balance <= 0) return
+    const body = { bidderId: buyer.bidderId, amount: buyer.balance, balance: buyer.balance, method: 'cash' }
+    await stage.act('olga', 'payAtDesk', `/sales/${saleId}/payments`, body)
+  },
+
+  remind: sendLetters('reminder'),
+  thank: sendLetters('buyers'),
+} satisfies Record<string, Play>
