@@ -22,7 +22,7 @@ function* checkProblems({ after, unexplained }: Scene): Generator<Breach> {
   }
 }
 
-function* checkResolution({ acts, after, before, refusals, saleId }: Scene): Generator<Breach> {
+function* checkResolution({ acts, after, before, refusals, saleId, unexplained }: Scene): Generator<Breach> {
   const isAdvice = ({ name }: { readonly name: string }): boolean => name === 'followAdvice'
   const problem = before.findSale(saleId)?.problems.at(-1)
   const refusal = refusals.find(isAdvice)
@@ -38,10 +38,10 @@ function* checkResolution({ acts, after, before, refusals, saleId }: Scene): Gen
   const described = `"${action}" for ${problem.kind} ${problem.id}`
   if (after.findSale(saleId)?.problems.some(({ id, kind }) => id === problem.id && kind === problem.kind))
     yield ['a suggested action ends its problem', `the list still has the problem after ${described}`]
-  const [earlier = 0, now = 0] = [before, after].map((view) => {
-    const bill = findBill(view, { saleId, payerId: problem.bidderId })
-    return bill && bill.net - bill.writtenOff
-  })
+  const payer = { saleId, payerId: problem.bidderId }
+  const earlier = findBill(before, payer)?.net ?? 0
+  const bill = findBill(after, payer)
+  const now = bill === undefined ? 0 : unexplained.findDue(bill).min
   if (now > Math.max(0, earlier))
     yield [
       'a suggested action creates no debt',

@@ -14,11 +14,12 @@ import { createWindow, PageNode } from './dom.ts'
 
 const loadTimeoutMs = 60_000
 /** A page may show one thing first, and correct it with a later response. */
-const correctionTimeoutMs = 5_000
+const correctionTimeoutMs = 3_000
 
 /** Does what `main.ts` and the frame do for one page. */
 const entry = `
 import { h, render } from 'preact'
+import { useErrorBoundary } from 'preact/hooks'
 import { connect } from './base/app.ts'
 import { identityOf } from './base/identity.ts'
 import { routeOf } from './base/route.ts'
@@ -26,9 +27,14 @@ import { durableStore } from './base/storage.ts'
 import { AppContext } from './base/ui/app-context.ts'
 import { loadPage } from './pages.tsx'
 
+function Guarded({ children }) {
+  const [error] = useErrorBoundary()
+  return error === undefined ? children : h('failure', null, String(error.stack))
+}
+
 globalThis.showPage = async (url, token, hash, main) => {
   const app = { ...connect({ url, identity: identityOf(token), keep: durableStore }), say() {}, go() {} }
-  render(h(AppContext.Provider, { value: app }, await loadPage(app, routeOf(hash))), main)
+  render(h(AppContext.Provider, { value: app }, h(Guarded, null, await loadPage(app, routeOf(hash)))), main)
   return () => {
     render(null, main)
     app.session.close()
@@ -115,5 +121,7 @@ export class Browser {
       quietTurns = isLoading ? 0 : quietTurns + 1
       if (performance.now() > deadlineMs) throw new Finding('a page does not load', `${hash}\n${page.text}`)
     }
+    const [failure] = page.findAll(({ localName }) => localName === 'failure')
+    if (failure !== undefined) throw new Finding('a page fails', `${hash}\n${failure.text}`)
   }
 }

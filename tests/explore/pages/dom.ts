@@ -54,6 +54,21 @@ export class PageNode extends EventTarget {
     this.#attributes.delete(name)
   }
 
+  /** Pages search the document only to measure it, or to move the focus. */
+  closest(): null {
+    return null
+  }
+
+  querySelector(): null {
+    return null
+  }
+
+  matches(): boolean {
+    return false
+  }
+
+  focus(): void {}
+
   /** The visible elements below this one that pass a test, in the order of the page. */
   findAll(test: (node: PageNode) => boolean): PageNode[] {
     return this.childNodes
@@ -90,10 +105,10 @@ export function createWindow(): Record<string, unknown> {
     hidden: false,
     documentElement: new PageNode('html'),
     body: new PageNode('body'),
+    createElement: (name: string) => new PageNode(name),
     createElementNS: (namespace: string, name: string) => new PageNode(name, namespace),
     createTextNode: (data: string) => Object.assign(new PageNode('#text'), { data }),
     getElementById: () => null,
-    querySelector: () => null,
   })
   // A timer that a page leaves behind must not keep the explorer running.
   const setTimer = (fire: () => void, delayMs?: number): NodeJS.Timeout => setTimeout(fire, delayMs).unref()
