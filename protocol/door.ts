@@ -1,8 +1,10 @@
 /** Schemas of check-in and self-checkout. Source: docs/reference/spec.md GUEST1 to GUEST7. */
+
 import { z } from 'zod'
 import { savedCardBody } from './billing/cards.ts'
 import { pledgeBody } from './billing/giving.ts'
 import { invoiceLineBody } from './billing/invoices.ts'
+import { positionBody } from './billing/position.ts'
 import { amount, count, currency, instantMs, integer, list, saleId, subjectId } from './fields.ts'
 import { personAddedBody } from './guests.ts'
 import { paddleNumberMax, searchLengthMax } from './limits.ts'
@@ -36,6 +38,7 @@ const billBody = z.strictObject({
   currency,
   lines: list(invoiceLineBody).describe('Everything that the guest has bought or pledged, invoiced or not'),
   balance: z.int().describe('What the guest owes now, without `feeCover`. Negative if a refund is due'),
+  position: positionBody,
   settled: z.int().describe('What payments, deposits and credits take off the sum of the lines'),
   feeCover: amount
     .exactOptional()

@@ -20,6 +20,7 @@ export const paymentProblemKinds = [
   'dispute',
   'parked',
   'page_failed',
+  'outside_refund',
 ] as const
 export type PaymentProblemKind = (typeof paymentProblemKinds)[number]
 
@@ -27,9 +28,11 @@ export type PaymentProblemKind = (typeof paymentProblemKinds)[number]
  * - `apply`: counts a payment towards an invoice, or towards its payer's purchases of the same lots.
  * - `refund`: asks Stripe to return the money.
  * - `refunded`: records that the money was returned in another way.
- * - `dismiss`: takes the problem off the list. A parked sale, or one with a stuck charge, can then be charged.
+ * - `dismiss`: takes the problem off the list. A parked sale, or one with a stuck charge, can then be charged. After a refund
+ *   from outside, the buyer is asked for the money again.
+ * - `credit`: issues a credit note for a refund from outside, so that the buyer keeps the money.
  */
-export const resolutionActions = ['apply', 'refund', 'refunded', 'dismiss'] as const
+export const resolutionActions = ['apply', 'refund', 'refunded', 'dismiss', 'credit'] as const
 export type ResolutionAction = (typeof resolutionActions)[number]
 
 /** How long a buyer has to pay after a card problem, unless the charger sets another deadline. */

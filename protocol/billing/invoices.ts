@@ -34,6 +34,7 @@ import {
   settlementMethods,
 } from './invoice-terms.ts'
 import { otherDebts } from './other-debts.ts'
+import { invoicePositionBody, positionBody } from './position.ts'
 
 const signed = integer(-amountMax, amountMax, 'minor units')
 const text = z.string()
@@ -226,7 +227,10 @@ export const invoiceBody = z.strictObject({
     .strictObject({ reason: text, ...recorded })
     .exactOptional()
     .describe('The latest write-off. Only staff see it'),
-  balance: signed.describe('total - credited - paid + refunded - writtenOff. If negative, a refund is due'),
+  balance: signed.describe(
+    'total - credited - paid + refunded - writtenOff. Ask for, or refund, what `position` says',
+  ),
+  position: invoicePositionBody.describe("This invoice's share of its payer's position"),
   status: z.enum(invoiceStatuses),
   payments: list(paymentBody),
   funds: list(fundBody)
@@ -245,6 +249,7 @@ export const invoiceBody = z.strictObject({
   card: cardBody.exactOptional().describe('Why a card has not paid the balance'),
   disputes: list(disputeBody).exactOptional(),
   overpaid: amount.exactOptional().describe('What a provider took beyond the amount that is owed'),
+  otherDebts,
 })
 export type InvoiceBody = z.infer<typeof invoiceBody>
 
@@ -305,8 +310,9 @@ const checkoutBuyerBody = z.strictObject({
     .exactOptional()
     .describe('What a provider has taken for purchases that are not invoiced yet'),
   balance: signed.describe(
-    'What the buyer has to pay now: the balances of the invoices plus the uninvoiced total, less prepayments and the usable deposit',
+    'What the buyer has to pay now: the balances of the invoices plus the uninvoiced total, less prepayments, the usable deposit and what waits for staff',
   ),
+  position: positionBody,
   capped: z
     .literal(true)
     .exactOptional()

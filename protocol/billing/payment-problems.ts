@@ -1,4 +1,5 @@
 /** Schemas of the payment problems that staff see and settle. Source: docs/reference/billing.md. */
+
 import { z } from 'zod'
 import { amount, count, currency, instantMs, line, list, subjectId } from '../fields.ts'
 import {
@@ -7,6 +8,7 @@ import {
   providerReasonLengthMax,
   resolutionActions,
 } from './card-terms.ts'
+import { otherDebts } from './other-debts.ts'
 
 const text = z.string()
 
@@ -37,6 +39,7 @@ const paymentProblemBody = z.strictObject({
     .describe("The buyer's deadline, or the deadline for evidence in a dispute"),
   actions: list(z.enum(resolutionActions)).describe('The resolutions that fit this problem'),
   at: instantMs,
+  otherDebts,
 })
 export type PaymentProblemBody = z.infer<typeof paymentProblemBody>
 

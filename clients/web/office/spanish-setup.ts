@@ -123,6 +123,13 @@ export const spanish: Readonly<Record<string, string>> = {
   'The provider’s smallest plan allows {0}. Enter the limit of your own plan.':
     'El plan más pequeño del proveedor permite {0}. Escribe el límite de tu plan.',
   'Enter the limit of your plan, if it has one.': 'Escribe el límite de tu plan, si lo tiene.',
+  'Refunded in Stripe’s dashboard': 'Reembolsado desde el panel de Stripe',
+  'Stripe has refunded this amount, but no credit note explains it. The buyer is not asked or charged for it until you decide. If a lot was returned, open the invoice and credit that lot instead.':
+    'Stripe ha reembolsado este importe, pero ninguna nota de crédito lo explica. No se le pide ni se le cobra al comprador hasta que decidas. Si se devolvió un lote, abre la factura y abona ese lote.',
+  'The buyer keeps it: issue a credit note': 'El comprador se lo queda: emitir una nota de crédito',
+  'The buyer owes it: ask for it again': 'El comprador lo debe: volver a pedírselo',
+  'Nothing is charged until you resolve this buyer’s payment problem.':
+    'No se cobra nada hasta que resuelvas el problema de pago de este comprador.',
   'The payment page did not open': 'La página de pago no se abrió',
   'This buyer tried to pay, but Stripe opened no page. Correct the cause and ask them to try again, or record another payment.':
     'Este comprador intentó pagar, pero Stripe no abrió la página. Corrige la causa y pídele que lo intente de nuevo, o registra otro pago.',

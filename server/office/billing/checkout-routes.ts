@@ -13,6 +13,7 @@ import type {
   MethodTotalBody,
   TillBody,
 } from '../../../protocol/billing/invoices.ts'
+import { netPosition } from '../../../protocol/billing/position-terms.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
@@ -21,7 +22,6 @@ import { matchPerson } from '../../../protocol/search.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,
-  type PayerAccountView,
   type PayerView,
   reads,
   type TakingView,
@@ -38,6 +38,7 @@ import { capSum, markCapped } from './capped-sums.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { sendToBook } from './find-book.ts'
 import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
+import { readPayerPosition, sumUninvoiced } from './read-position.ts'
 
 /** Buyers in the result of one search. */
 const buyersShown = 20
@@ -82,7 +83,9 @@ async function searchCheckout(
     const { bidderId, deposit, lines, paddle, prepaid, purchases, stillBidding, taxExempt } = account
     const invoices = described.filter((invoice) => invoice.bidderId === bidderId)
     const { email, name } = disclose(call, account, people.get(bidderId)) ?? invoices.at(-1) ?? {}
-    const { balance, total } = sumAccount(account)
+    const position = readPayerPosition(account)
+    const balance = netPosition(position)
+    const total = sumUninvoiced(account)
     return {
       bidderId,
       ...(paddle !== undefined && { paddle }),
@@ -90,6 +93,7 @@ async function searchCheckout(
       ...(email !== undefined && { email }),
       ...(prepaid > 0 && { prepaid }),
       ...markCapped({ balance, total }),
+      position,
       ...{ taxExempt, uninvoiced: { purchases, lines, total }, invoices, deposit, balance, stillBidding },
     }
   })
@@ -98,17 +102,6 @@ async function searchCheckout(
     buyers: await addOtherDebts(call, book, buyers),
     hasMore: found.length > buyersShown,
   } satisfies CheckoutBody)
-}
-
-/** What the next issue will invoice, and what the buyer will owe then. This follows the state machine's issue.ts. */
-export function sumAccount({ deposit, invoices, lines, prepaid, purchases }: PayerAccountView): {
-  total: number
-  balance: number
-} {
-  let total = sum([...purchases, ...lines].map((line) => Math.max(0, line.total)))
-  for (const line of lines) if (line.total < 0 && -line.total <= total) total += line.total
-  const owed = sum([total, -prepaid, ...invoices.map(({ balance }) => balance)])
-  return { total, balance: total === 0 ? owed : owed - Math.max(0, Math.min(deposit, owed)) }
 }
 
 async function findPayers(

@@ -23,6 +23,7 @@ import { firstGroup } from '../../engine/access/revoked.ts'
 import { readStaffNames } from '../../engine/access/staff-names.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
+import { readInvoicePosition } from './read-position.ts'
 
 /** `theServer` sees every invoice, and an anonymous client sees none. A route's `Call` is a `Reader`. */
 export interface Reader {
@@ -153,11 +154,13 @@ export async function describeInvoices(
       const payer = { bidderId: view.bidderId, disclosure }
       const shown = disclose(reader, payer, recipient)
       const { email, name } = shown ?? disclose(reader, payer, current.get(view.bidderId)) ?? {}
+      const position = readInvoicePosition(view)
       const payUrl =
-        takesCards && view.balance > 0 && view.payeeId === undefined && reader.buildPayUrl?.(view.id)
+        takesCards && position.toAsk > 0 && view.payeeId === undefined && reader.buildPayUrl?.(view.id)
       const payee = supplier && disclose(reader, supplier, supplier.details)
       return {
         ...view,
+        position,
         ...(payUrl && { payUrl }),
         bookId: book.id,
         ...(book.kind === 'sale' ? { saleId: book.id as SaleId } : { auctionId: book.id as AuctionId }),

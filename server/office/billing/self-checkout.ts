@@ -4,6 +4,7 @@ import { maxBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { findChargeFault } from '../../../lib/stripe/amounts.ts'
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
+import { netPosition } from '../../../protocol/billing/position-terms.ts'
 import type { BillBody, BillsBody, CardSaleBody, CheckedOutBody } from '../../../protocol/door.ts'
 import { computeFeeCover, findCardFee } from '../../../protocol/guest-terms.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
@@ -11,6 +12,7 @@ import type { SaleId } from '../../../protocol/ids.ts'
 import { listCloses } from '../../../protocol/sale-modes.ts'
 import {
   type BillingBookView,
+  type InvoiceView,
   type PayerAccountView,
   reads,
   type SaleView,
@@ -23,11 +25,11 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readJoinedSales } from '../directory/account-use.ts'
 import { capSum } from './capped-sums.ts'
 import { type Cards, findCards } from './cards/cards.ts'
-import { sumAccount } from './checkout-routes.ts'
 import { readBookIdsOf, sendToBook } from './find-book.ts'
 import { readIssuer } from './invoice-reader.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
 import { areCardsOn, describeCard, readSavedCards } from './provider-payments.ts'
+import { readInvoicePosition, readPayerPosition, sumUninvoiced } from './read-position.ts'
 
 interface Context extends Pick<Issuer, 'config'> {
   readonly cards: Cards | undefined
@@ -62,8 +64,8 @@ async function readBill(
     ...account.invoices.flatMap((one) => one.lines).filter(({ credited }) => !credited),
     ...waiting,
   ]
-  const sums = sumAccount(account)
-  const balance = sums.balance - unpaidCover
+  const position = readPayerPosition(account)
+  const balance = netPosition(position) - unpaidCover
   const takesCard =
     findCards({ cards }, id) !== undefined && balance > 0 && !findChargeFault(balance, currency)
   const isPending = account.invoices.some((one) => one.balance > 0 && one.card?.status === 'pending')
@@ -72,8 +74,14 @@ async function readBill(
     takesCard && sale && (cardFee || asksForGifts) ? computeFeeCover(balance, findCardFee(sale.terms)) : 0
   const bill: BillBody = {
     ...{ id: id as SaleId, title, currency, lines, balance, unpaidCover, mayWinMore },
-    settled: capSum(lines.reduce((sum, { total }) => sum + BigInt(total), BigInt(-sums.balance))),
-    hasUninvoiced: sums.total > 0,
+    settled: capSum(
+      lines.reduce(
+        (sum, { total }) => sum + BigInt(total),
+        BigInt(-netPosition(position) - position.waiting),
+      ),
+    ),
+    position,
+    hasUninvoiced: sumUninvoiced(account) > 0,
     card: isPending ? 'pending' : takesCard ? 'offered' : 'off',
     ...(feeCover > 0 && { feeCover }),
     ...(collection !== undefined && { collection }),
@@ -93,8 +101,9 @@ async function listBills(context: Context, call: Call): Promise<HttpAnswer> {
     const found = book?.kind === 'sale' && !book.isDraft && (await readBill(context, call, book))
     if (found) all.unshift(found.bill)
   }
-  const settled = all.filter(({ balance, lines }) => balance === 0 && lines.length > 0)
-  const bills = [...all.filter(({ balance }) => balance !== 0), ...settled.slice(0, settledShown)]
+  const isOpen = ({ balance, position }: BillBody): boolean => balance !== 0 || position.waiting > 0
+  const settled = all.filter((bill) => !isOpen(bill) && bill.lines.length > 0)
+  const bills = [...all.filter(isOpen), ...settled.slice(0, settledShown)]
   const cardSales = await listCardSales(context, call)
   return jsonAnswer(200, { bills, ...(cardSales.length > 0 && { cardSales }) } satisfies BillsBody)
 }
@@ -162,7 +171,8 @@ async function checkOut(
   if (!issued.ok) return rejectionAnswer(issued)
   const { account, bill } = (await readBill(context, call, book)) ?? first
   if (bill.balance > (balance ?? bill.balance)) return balanceChanged()
-  const open = account.invoices.filter((one) => one.balance > 0 && one.payeeId === undefined)
-  const invoiceId = maxBy(open, (one) => one.balance)?.id
+  const measureAsked = (invoice: InvoiceView): number => readInvoicePosition(invoice).toAsk
+  const open = account.invoices.filter((one) => measureAsked(one) > 0 && one.payeeId === undefined)
+  const invoiceId = maxBy(open, measureAsked)?.id
   return jsonAnswer(200, { ...bill, ...(invoiceId && { invoiceId }) } satisfies CheckedOutBody)
 }

@@ -1,4 +1,5 @@
 /** Payment problems: a notice on every office page while there are any, and the page on which staff settle them. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { providerReasonLengthMax, type ResolutionAction } from '../../../../protocol/billing/card-terms.ts'
@@ -15,12 +16,13 @@ import { ActionButton, type Bound, FieldError, Form, TextField } from '../../bas
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
+import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, PageHead, SelectField } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { problemsVersion } from './state.ts'
-import { actionWords, problemAdvice, problemWords } from './words.ts'
+import { describeAction, problemAdvice, problemWords } from './words.ts'
 
 function useProblems() {
   const { http } = useApp()
@@ -149,12 +151,13 @@ function ResolutionDialog({
       </p>
       <p>{problemAdvice[kind]}</p>
       <Subject problem={problem} />
+      <DebtWarning personId={bidderId} debts={problem.otherDebts} />
       <Form submit={t`Resolve`} onSubmit={resolve}>
         <SelectField
           label={t`What do you want to do?`}
           name="action"
           value={action}
-          options={[['', ''], ...actions.map((one) => [one, actionWords[one]] as const)]}
+          options={[['', ''], ...actions.map((one) => [one, describeAction(kind, one)] as const)]}
         />
         {action.value === 'apply' && <InvoiceChoice problem={problem} value={invoiceId} />}
         {action.value === 'dismiss' && kind === 'parked' && (

@@ -16,6 +16,7 @@ export const problemWords: Readonly<Record<PaymentProblemKind, string>> = {
   dispute: t`Disputed payment`,
   parked: t`Sold again after a payment`,
   page_failed: t`The payment page did not open`,
+  outside_refund: t`Refunded in Stripe’s dashboard`,
 }
 
 const stillOwed = t`The amount is still owed. The buyer can pay with the link on the invoice, or you can record another payment there.`
@@ -33,14 +34,21 @@ export const problemAdvice: Readonly<Record<PaymentProblemKind, string>> = {
   dispute: t`The buyer has disputed this payment with their bank. Respond in Stripe’s dashboard. If you lose, the buyer owes the amount again.`,
   parked: t`This lot was paid for before a backup was restored, and has been sold again. Nothing is charged until you decide.`,
   page_failed: t`This buyer tried to pay, but Stripe opened no page. Correct the cause and ask them to try again, or record another payment.`,
+  outside_refund: t`Stripe has refunded this amount, but no credit note explains it. The buyer is not asked or charged for it until you decide. If a lot was returned, open the invoice and credit that lot instead.`,
 }
 
-export const actionWords: Readonly<Record<ResolutionAction, string>> = {
+const actionWords: Readonly<Record<ResolutionAction, string>> = {
   apply: t`Count it towards an invoice`,
   refund: t`Refund it through Stripe`,
   refunded: t`Record that it was returned in another way`,
   dismiss: t`Dismiss: take it off this list`,
+  credit: t`The buyer keeps it: issue a credit note`,
 }
+
+export const describeAction = (kind: PaymentProblemKind, action: ResolutionAction): string =>
+  kind === 'outside_refund' && action === 'dismiss'
+    ? t`The buyer owes it: ask for it again`
+    : actionWords[action]
 
 export const outcomeWords: Readonly<Record<ChargeOutcome, string>> = {
   charged: t`The card was charged.`,
@@ -51,6 +59,6 @@ export const outcomeWords: Readonly<Record<ChargeOutcome, string>> = {
   no_consent: problemWords.no_consent,
   balance_changed: t`The amount owed has changed.`,
   nothing_owed: t`Nothing is owed on this invoice.`,
-  parked: problemAdvice.parked,
+  parked: t`Nothing is charged until you resolve this buyer’s payment problem.`,
   taken_back: t`A card payment on this invoice was refunded or disputed, so it is not charged again. Ask the buyer to pay.`,
 }

@@ -50,8 +50,8 @@ export class Collector {
   /** Returns the address of the one page on which the balance can be paid. `backUrl` is where the buyer goes afterwards. */
   openCheckout(invoice: InvoiceBody, backUrl: string, isWholeBill?: true): Promise<string> {
     const link = this.#link
-    const fault =
-      invoice.balance > 0 && !isWholeBill ? findChargeFault(invoice.balance, invoice.currency) : undefined
+    const { toAsk } = invoice.position
+    const fault = toAsk > 0 && !isWholeBill ? findChargeFault(toAsk, invoice.currency) : undefined
     if (fault !== undefined) throw new CardRefusal('amount', fault)
     return link.exclusively(invoice.id, async () => {
       for (let round = 0; round <= rivalsPerRequest; round++) {
@@ -63,7 +63,7 @@ export class Collector {
         if (outcome !== 'in_progress')
           throw new CardRefusal(
             'other',
-            'a lot on this invoice may be paid already, so staff must check it first',
+            'a lot on this invoice may be paid already, or was refunded, so staff must check it first',
           )
         if (attempt === undefined) break
         const url = attempt.isWholeBill === isWholeBill ? await this.#reusePage(attempt, backUrl) : undefined
@@ -180,7 +180,7 @@ export class Collector {
     const { amount, bookId, isWholeBill, payerId } = attempt
     if (isWholeBill)
       return (await this.#link.cluster.read(reads.openInvoicesTotal, { bookId, payerId })) !== amount
-    return (await readInvoice(this.#link, attempt))?.balance !== attempt.amount
+    return (await readInvoice(this.#link, attempt))?.position.toAsk !== attempt.amount
   }
 
   async #follow(attempt: ChargeAttempt, { closesPage = false } = {}): Promise<void> {
@@ -215,7 +215,8 @@ export class Collector {
 
     // The attempt may have waited, and a cashier may have taken cash meanwhile.
     const invoice = await readInvoice(link, attempt)
-    const isWanted = card !== undefined && invoice?.card?.status === 'pending' && invoice.balance === amount
+    const isWanted =
+      card !== undefined && invoice?.card?.status === 'pending' && invoice.position.toAsk === amount
     const now = isWanted
       ? await beginCharge(link.cluster, { invoiceId, provider: 'stripe', hasLooked: true })
       : undefined

@@ -3,6 +3,7 @@
  *
  * Webhooks, reconciliation and requests all end here. Every function can be called any number of times and in any order.
  */
+
 import type {
   CardDispute,
   CardPayment,
@@ -11,6 +12,7 @@ import type {
   CheckoutPage,
   Metadata,
 } from '../../../../lib/stripe/objects.ts'
+import type { InvoicePosition } from '../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type InvoiceView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
@@ -26,6 +28,7 @@ import {
   recordProviderPayment,
   recordProviderRefund,
 } from '../provider-payments.ts'
+import { readInvoicePosition } from '../read-position.ts'
 import type { StripeLink } from './stripe-link.ts'
 
 /** Marks what this deployment creates, because several may share one Stripe account. */
@@ -37,8 +40,9 @@ export const mark = ({ parts }: StripeLink, metadata: Metadata): Metadata => ({
 export async function readInvoice(
   { cluster }: StripeLink,
   { bookId, invoiceId }: Pick<Purpose, 'bookId' | 'invoiceId'>,
-): Promise<InvoiceView | undefined> {
-  return invoiceId === undefined ? undefined : await cluster.read(reads.invoice, { bookId, invoiceId })
+): Promise<(InvoiceView & { readonly position: InvoicePosition }) | undefined> {
+  const view = invoiceId === undefined ? undefined : await cluster.read(reads.invoice, { bookId, invoiceId })
+  return view && { ...view, position: readInvoicePosition(view) }
 }
 
 /** Returns what a payment was for, or `undefined` if it is not this deployment's. */

@@ -13,6 +13,7 @@ const words = {
     pay: 'Pay by card',
     paid: 'This invoice is paid. Thank you.',
     credited: 'Nothing is owed on this invoice.',
+    underReview: 'The organiser is reviewing this invoice. Nothing is due for now.',
     pending: 'A card payment is being processed. Please do not pay again.',
     check: 'Check again',
     testMode: 'Card payments are in test mode. No money will move.',
@@ -32,6 +33,7 @@ const words = {
     pay: 'Pagar con tarjeta',
     paid: 'Esta factura está pagada. Gracias.',
     credited: 'No se debe nada de esta factura.',
+    underReview: 'La organización está revisando esta factura. Por ahora no se debe nada.',
     pending: 'Se está procesando un pago con tarjeta. No vuelvas a pagar.',
     check: 'Volver a comprobar',
     testMode: 'Los pagos con tarjeta están en modo de prueba. No se moverá dinero.',
@@ -54,20 +56,22 @@ export function showPayPage(
   problem: string,
   isTestMode: boolean,
 ): HttpAnswer {
-  const { balance, card, currency, issuer, number, status } = invoice
+  const { card, currency, issuer, number, position, status } = invoice
+  const { toAsk, waiting } = position
   const text = words[language]
   const show = (lead: string, html = ''): HttpAnswer => {
     const title = [issuer?.name, `${text.invoice} ${number}`].filter(Boolean).join(': ')
-    const notes = [isSimulated(invoice) && text.notReal, isTestMode && balance > 0 && text.testMode]
+    const notes = [isSimulated(invoice) && text.notReal, isTestMode && toAsk > 0 && text.testMode]
     const warnings = notes.map((note) => (note ? `<p><strong>${note}</strong></p>` : '')).join('')
     return showPlainPage(language, title, lead, warnings + html, { leavesSite: true })
   }
-  if (balance <= 0) return show(status === 'paid' ? text.paid : text.credited)
+  if (toAsk === 0 && waiting > 0) return show(text.underReview)
+  if (toAsk === 0) return show(status === 'paid' ? text.paid : text.credited)
   const checkLink = `<p><a href="?check">${text.check}</a></p>`
   if (card?.status === 'pending' || problem === 'pending') return show(text.pending, checkLink)
   const [, message] = Object.entries(text.problems).find(([name]) => name === problem) ?? []
   const alert = message === undefined ? '' : `<p role="alert">${escapeHtml(message)}</p>`
   const form = problem === 'off' ? '' : `<form method="post"><button>${text.pay}</button></form>`
-  const owed = `${text.owed} ${createAmountFormat(currency, language, 'currency')(balance)}`
+  const owed = `${text.owed} ${createAmountFormat(currency, language, 'currency')(toAsk)}`
   return show(owed, alert + (problem === 'unconfirmed' ? checkLink : form))
 }

@@ -11,18 +11,17 @@ import type {
 import { computeTax, type PremiumBand } from '../../../../protocol/charges.ts'
 import { parseLocalTime } from '../../../../protocol/local-time.ts'
 import { placeOfLot } from '../../../../protocol/lots.ts'
-import { ignoreWriteOff } from './mailed-balance.ts'
+import { ignoreWriteOff, listBalance } from './mailed-balance.ts'
 import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
 import type { Receipt } from './receipts.ts'
 import { type Stationery, sum } from './stationery.ts'
 import type { Words } from './words.ts'
 
-/** `premium` has the sale's present rates. `carried` comes from `readCarried`. */
+/** `premium` has the sale's present rates. */
 export function composeInvoice(
   paper: Stationery,
   issued: InvoiceBody,
   premium: readonly PremiumBand[] = [],
-  carried = 0,
 ): Sheet {
   const { words } = paper
   const invoice = ignoreWriteOff(issued)
@@ -52,8 +51,8 @@ export function composeInvoice(
     ]),
     blocks: [
       tabulateLines(paper, lines, creditNotes, commonRate ? undefined : premium),
-      { totals: hasHistory ? [...totals, ...listBalance(paper, invoice, carried)] : totals },
-      ...(balance > 0 ? [explainPayment(paper, invoice)] : []),
+      { totals: hasHistory ? [...totals, ...listHistory(paper, invoice)] : totals },
+      ...(invoice.position.toAsk > 0 ? [explainPayment(paper, invoice)] : []),
       ...(payUrl === undefined ? [] : [{ heading: words.payByCard, text: words.scanToPay, url: payUrl }]),
       { text: notes.filter(Boolean).join(' ') },
     ],
@@ -106,7 +105,7 @@ function listReceived(paper: Stationery, { invoice: { funds = [], payments }, or
 
 export function composeReceipt(paper: Stationery, receipt: Receipt): Sheet {
   const { words } = paper
-  const { carried, invoice } = receipt
+  const { invoice } = receipt
   const { balance, issuedAt, lines, number, paid, payments, refunded, total } = invoice
   const rows = listReceived(paper, receipt)
   const gifts = explainGifts(paper, invoice)
@@ -129,7 +128,7 @@ export function composeReceipt(paper: Stationery, receipt: Receipt): Sheet {
           paper.subtotal(words.invoiceTotal, total),
           ...listCredits(paper, invoice),
           paper.total(words.totalReceived, paid - refunded),
-          ...(balance === 0 ? [] : describeBalance(paper, balance, carried)),
+          ...(balance === 0 ? [] : describeBalance(paper, invoice)),
         ],
       },
       ...gifts,
@@ -203,7 +202,7 @@ export function describeUndone(
   })
 }
 
-/** Money that went to another invoice of the buyer was not refunded, so it is shown apart. */
+/** Money that went to another invoice, or that a bank took back, was not refunded, so it is shown apart. */
 export function listMoney(
   words: Words,
   { paid, payments, refunded }: InvoiceBody,
@@ -211,13 +210,17 @@ export function listMoney(
   const sumOf = (kind: PaymentBody['kind'], method: PaymentBody['method']): number =>
     Number(sum(payments.map((one) => (one.kind === kind && one.method === method ? one.amount : 0))))
   const [moved, setOff] = [sumOf('refund', 'credit'), sumOf('refund', 'set_off')]
+  const reversed = Number(
+    sum(payments.map(({ amount, chargeback, status }) => (chargeback && status !== 'failed' ? amount : 0))),
+  )
   // Credit that came and went, or went and came back, was not paid twice.
   const passing = Math.min(moved, sumOf('payment', 'credit'))
   const rows = [
     [words.paid, passing - paid],
     [words.methods.credit, moved - passing],
     [words.methods.set_off, setOff],
-    [words.refunded, refunded - moved - setOff],
+    [words.chargeback, reversed],
+    [words.refunded, refunded - moved - setOff - reversed],
   ] as const
   return rows.filter(([, amount]) => amount !== 0)
 }
@@ -382,22 +385,18 @@ function listCredits(paper: Stationery, { credited, creditNotes }: InvoiceBody):
   return creditNotes.map(({ number, total }) => paper.subtotal(`${paper.words.creditNote} ${number}`, -total))
 }
 
-function listBalance(paper: Stationery, invoice: InvoiceBody, carried: number): Total[] {
+function listHistory(paper: Stationery, invoice: InvoiceBody): Total[] {
   return [
     ...listCredits(paper, invoice),
     ...listMoney(paper.words, invoice).map(([label, amount]) => paper.subtotal(label, amount)),
-    ...describeBalance(paper, invoice.balance, carried),
+    ...describeBalance(paper, invoice),
   ]
 }
 
-function describeBalance(paper: Stationery, balance: number, carried: number): Total[] {
-  const { words } = paper
-  const left = balance + carried
-  return [
-    ...(carried === 0 ? [] : [paper.subtotal(words.mail.carried, carried)]),
-    paper.total(left < 0 ? words.refundDue : words.balanceDue, Math.abs(left)),
-  ]
-}
+const describeBalance = (paper: Stationery, { position }: InvoiceBody): Total[] =>
+  listBalance(paper.words, position).map(({ amount, isStrong, label }) =>
+    isStrong ? paper.total(label, amount) : paper.subtotal(label, amount),
+  )
 
 function explainPayment({ issuer, words }: Stationery, { number }: InvoiceBody): Block {
   const text = [issuer.paymentInstructions, words.quote(number)].filter(Boolean).join('\n')

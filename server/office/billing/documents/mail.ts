@@ -14,7 +14,7 @@ import { findInvoice, readIssuer } from '../invoice-reader.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
-import { ignoreWriteOff, readMailedBalance } from './mailed-balance.ts'
+import { ignoreWriteOff, listBalanceRows, readIsContinued } from './mailed-balance.ts'
 import { type Printer, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
@@ -82,7 +82,8 @@ async function writeInvoice(
 ): Promise<Letter | undefined> {
   const invoice = await readMailedInvoice(cluster, about)
   if (invoice?.bidderId !== recipient) return undefined
-  const { balance, credited, issuer, lines, number, replaces } = invoice
+  const { balance, credited, issuer, lines, number, position, replaces } = invoice
+  const isAsked = position.toAsk > 0
   const words = wordsByLanguage[language]
   const money = createAmountFormat(invoice.currency, language, 'currency')
   const row = (label: string, amount: number) => ({ label, amount: money(amount) })
@@ -95,9 +96,9 @@ async function writeInvoice(
     })
   const rest = sortLines(lines).slice(linesListed)
   const instructions = [...(issuer?.paymentInstructions?.split('\n') ?? []), words.quote(number)]
-  const card = balance > 0 ? invoice.card : undefined
+  const card = isAsked ? invoice.card : undefined
   const isWaiting = card?.status === 'pending'
-  const { isContinued, rows } = await readMailedBalance(cluster, invoice, words, money)
+  const isContinued = await readIsContinued(cluster, invoice)
   const { earlier, latest } = listCorrections(words, invoice, money)
   const blocks: MailBlock[] = [
     ...(replaces === undefined ? [] : [`${words.replaces} ${replaces.number}.`]),
@@ -124,15 +125,15 @@ async function writeInvoice(
         { ...row(words.total, invoice.total), isStrong: true },
         ...rowIf(words.credited, -credited),
         ...listMoney(words, invoice).map(([label, amount]) => row(label, amount)),
-        ...rows,
+        ...listBalanceRows(words, money, position),
       ],
     },
     ...(earlier.length === 0
       ? []
       : [{ heading: words.mail.earlier, lines: earlier.map(({ text }) => text) }]),
     ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
-    ...(balance > 0 && !isWaiting && payUrl !== undefined ? [{ button: words.payByCard, url: payUrl }] : []),
-    ...(balance > 0 && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
+    ...(isAsked && !isWaiting && payUrl !== undefined ? [{ button: words.payByCard, url: payUrl }] : []),
+    ...(isAsked && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
     ...(balance === 0 && !isContinued ? [words.nothingDue] : []),
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
     ...(issuer?.email === undefined ? [] : [words.mail.questions(issuer.email)]),

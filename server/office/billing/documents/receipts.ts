@@ -1,18 +1,18 @@
 /** Gathers everything that a payment paid for one receipt. Source: docs/reference/spec.md LETTER1. */
-import { groupBy, sumBy } from 'es-toolkit'
+
+import { sumBy } from 'es-toolkit'
 import type { FundBody, InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import { sumPositions } from '../../../../protocol/billing/position-terms.ts'
 import { amountMax } from '../../../../protocol/money.ts'
 import { readLegs, traceSetOff } from '../customers/origins.ts'
 import { type FoundInvoice, findInvoice, type Reader, readInvoices } from '../invoice-reader.ts'
-import { ignoreWriteOff, readCarried } from './mailed-balance.ts'
+import { ignoreWriteOff } from './mailed-balance.ts'
 
 export interface Receipt {
   /** The invoices that it covers, in order of issue. */
   readonly parts: readonly InvoiceBody[]
   /** Their lines and money together. */
   readonly invoice: InvoiceBody
-  /** The part of an overpayment that the payer's next invoice will use. */
-  readonly carried: number
   /** For each set-off, the payments in other sales that it came from. */
   readonly origins: ReadonlyMap<string, readonly FundBody[]>
 }
@@ -50,6 +50,7 @@ function joinInvoices(parts: readonly InvoiceBody[]): InvoiceBody {
   }
   const add = (name: 'total' | 'credited' | 'paid' | 'refunded' | 'balance'): number =>
     sumBy(parts, (one) => one[name])
+  const positions = parts.map(({ position }) => position)
   const last = parts.at(-1) as InvoiceBody
   const unpaid = parts.find(({ status }) => status !== 'paid' && status !== 'credited')
   return {
@@ -66,6 +67,7 @@ function joinInvoices(parts: readonly InvoiceBody[]): InvoiceBody {
     paid: add('paid'),
     refunded: add('refunded'),
     balance: add('balance'),
+    position: { ...sumPositions(positions), carried: sumBy(positions, ({ carried }) => carried) },
   }
 }
 
@@ -105,8 +107,5 @@ export async function readReceipt(
   const origins = new Map<string, readonly FundBody[]>()
   for (const fund of listCounting(joined))
     origins.set(fund.paymentId, await traceSetOff(reader.cluster, invoice.bidderId, fund))
-  // The refund that is due is one total for each sale. Joining a sale's invoices first counts it only once.
-  const bySale = Object.values(groupBy(parts, ({ bookId }) => `in ${bookId}`))
-  const carried = await Promise.all(bySale.map((own) => readCarried(reader.cluster, joinInvoices(own))))
-  return { parts, invoice: joined, carried: sumBy(carried, (one) => one.carried), origins }
+  return { parts, invoice: joined, origins }
 }

@@ -29,7 +29,6 @@ import { describeAll } from '../purchase-routes.ts'
 import { withStatement } from '../statement-routes.ts'
 import { composeAccount } from './account-sheet.ts'
 import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-sheets.ts'
-import { readCarried } from './mailed-balance.ts'
 import { composePickUpList } from './pick-up-sheet.ts'
 import { type Printable, printSheet } from './print.ts'
 import { readReceipt } from './receipts.ts'
@@ -82,12 +81,9 @@ export function documentHandlers(context: DocumentContext) {
     limited((call: PrintCall, { invoice }: Resources['invoice']) => use(call, invoice))
 
   return {
-    getInvoicePdf: limited(async (call: PrintCall, { book, invoice }: Resources['invoice']) => {
-      const { carried } = await readCarried(call.cluster, invoice)
-      return respond(context, call, invoice, (paper) =>
-        composeInvoice(paper, invoice, book.charges?.premium, carried),
-      )
-    }),
+    getInvoicePdf: limited((call: PrintCall, { book, invoice }: Resources['invoice']) =>
+      respond(context, call, invoice, (paper) => composeInvoice(paper, invoice, book.charges?.premium)),
+    ),
     getReceiptPdf: limited(async (call: Call<HttpQueryOf<'invoiceReceipt'>>, found: Resources['invoice']) => {
       const { invoice } = found
       if (invoice.payments.length === 0)

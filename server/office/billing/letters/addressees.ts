@@ -72,7 +72,8 @@ async function readGuests(
   const { invoices } = await readInvoices(reader, book, { bidderId: payerId })
   // Someone whose card payment waits for the bank must not be asked to pay again.
   const open = invoices.filter(
-    ({ balance, card, payeeId }) => balance > 0 && card?.status !== 'pending' && payeeId === undefined,
+    ({ card, payeeId, position }) =>
+      position.toAsk > 0 && card?.status !== 'pending' && payeeId === undefined,
   )
   const byPayer = groupBy(open, ({ bidderId }) => `of ${bidderId}`)
   const found: Addressee[] = []
@@ -87,7 +88,7 @@ async function readGuests(
       const { bidderId: id, gifts, uninvoiced } = supporter
       const person = byId.get(id)
       const unpaid = byPayer[`of ${id}`] ?? []
-      const owed = unpaid.reduce((sum, { balance }) => addCapped(sum, balance), uninvoiced)
+      const owed = unpaid.reduce((sum, { position }) => addCapped(sum, position.toAsk), uninvoiced)
       const amount = isReminder ? owed : sumPrices(gifts)
       if (amount === 0 || person === undefined) continue
       const details = disclose(reader, supporter, pickDetails(person))

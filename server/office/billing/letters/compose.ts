@@ -52,7 +52,7 @@ function askForPayment(
 ): MailBlock[] {
   const row = (label: string, value: number) => ({ label, amount: formatMoney(value, currency, language) })
   const amounts = [
-    ...unpaid.map(({ balance, number }) => row(`${words.invoice} ${number}`, balance)),
+    ...unpaid.map(({ number, position }) => row(`${words.invoice} ${number}`, position.toAsk)),
     ...(uninvoiced === 0 ? [] : [row(letterWords[language].nextInvoice, uninvoiced)]),
     { ...row(words.balanceDue, amount), isStrong: true },
   ]

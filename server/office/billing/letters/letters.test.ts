@@ -175,7 +175,7 @@ it.each([
 })
 
 function toReceipt(invoice: InvoiceBody): Receipt {
-  return { invoice, parts: [invoice], carried: 0, origins: new Map() }
+  return { invoice, parts: [invoice], origins: new Map() }
 }
 
 it('LETTER2: two presses remind each unpaid guest once, unless they pay before the reminder leaves', async () => {

@@ -105,6 +105,7 @@ interface Tender {
   readonly isCorrection: boolean
   readonly invoiceIds: readonly string[]
   readonly transferId?: string
+  readonly isDispute?: true
 }
 
 async function writeReceipt(
@@ -123,13 +124,13 @@ async function writeReceipt(
   )
   if (found === undefined) return undefined
   const whole = await readReceipt(reader, found)
-  const { carried, invoice } = whole
+  const { invoice } = whole
   const legs = transferId === undefined ? [] : await readLegs(cluster, recipient, transferId)
   const amount = Math.max(
     tender.amount,
     sumBy(legs, (leg) => Math.max(0, -leg.amount)),
   )
-  const { receipt, received, updated, updatedReceipt } = letterWords[language]
+  const { disputed, receipt, received, updated, updatedReceipt } = letterWords[language]
   const money = (value: number): string => formatMoney(value, currency, language)
   const row = (label: string, value: number) => ({ label, amount: money(value) })
   const changes = listMoney(words, invoice)
@@ -137,10 +138,10 @@ async function writeReceipt(
     ...whole.parts.map((one) => row(`${words.invoice} ${one.number}`, one.total - one.credited)),
     ...(changes.length > 1 ? changes : []).map(([label, value]) => row(label, -value)),
     row(words.totalReceived, invoice.paid - invoice.refunded),
-    ...listBalanceRows(words, money, invoice.balance, carried),
+    ...listBalanceRows(words, money, invoice.position),
   ]
   const blocks = [
-    isCorrection ? updated : received(money(amount)),
+    tender.isDispute ? disputed : isCorrection ? updated : received(money(amount)),
     ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
     { amounts },
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },

@@ -26,6 +26,8 @@ const english = {
     `Thank you. We have received your payment of ${amount}. Your receipt is attached.`,
   updated:
     'A refund has changed your receipt. The attached one replaces any earlier receipt for this invoice.',
+  disputed:
+    'The outcome of a card dispute has changed your receipt. The attached one replaces any earlier receipt for this invoice.',
   invoiceAndReceipt: (number: string, sale: string) => `Invoice ${number} and your receipt: ${sale}`,
   paidFromCredit: (numbers: string) =>
     `What you paid on ${numbers} covers this invoice. The attached receipt replaces any earlier receipt for that money.`,
@@ -63,6 +65,8 @@ const spanish: typeof english = {
   received: (amount) => `Gracias. Hemos recibido tu pago de ${amount}. Adjuntamos tu recibo.`,
   updated:
     'Un reembolso ha cambiado tu recibo. El adjunto sustituye a cualquier recibo anterior de esta factura.',
+  disputed:
+    'El resultado de una disputa de tarjeta ha cambiado tu recibo. El adjunto sustituye a cualquier recibo anterior de esta factura.',
   invoiceAndReceipt: (number, sale) => `Factura ${number} y tu recibo: ${sale}`,
   paidFromCredit: (numbers) =>
     `Lo que pagaste en ${numbers} cubre esta factura. El recibo adjunto sustituye a cualquier recibo anterior de ese dinero.`,

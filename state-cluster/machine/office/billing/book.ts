@@ -39,6 +39,7 @@ export interface BookPart<Part> {
 /** Collects what the books write during one log entry. */
 export interface BookWriter {
   readonly isTraced: boolean
+  readonly hasPositions: boolean
   queue(context: ApplyContext, event: BookEvent, joined: readonly SubjectId[]): void
 }
 
@@ -137,6 +138,11 @@ export class Book {
   /** Whether the feature `traced_money` is on. No fold may depend on it. */
   get isTraced(): boolean {
     return this.writer.isTraced
+  }
+
+  /** Whether the feature `one_answer` is on, so that commands follow the payer's position. No fold may depend on it. */
+  get hasPositions(): boolean {
+    return this.writer.hasPositions
   }
 
   hasStaff({ operator, subject }: { readonly operator: boolean; readonly subject: SubjectId }): boolean {

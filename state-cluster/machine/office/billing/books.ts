@@ -79,6 +79,10 @@ export class Books implements BookWriter {
     return this.state.group.has('traced_money')
   }
 
+  get hasPositions(): boolean {
+    return this.state.group.has('one_answer')
+  }
+
   /** The book of a sale or of an auction outside a sale, even if nothing is written in it yet. It outlives both. */
   get(id: BookId): Book | undefined {
     const book = this.load(id)

@@ -125,17 +125,19 @@ export function hasTestPayment(book: Book, purchase: Purchase): boolean {
 }
 
 /** The prepayments that will go on the payer's next invoice. */
-export function prepaidBy(book: Book, payerId: SubjectId): Amount {
+export function listPrepaid(book: Book, payerId: SubjectId): Payment[] {
   const held = cardsOf(book).byPayer.get(payerId)?.payments.filter(isPrepayment) ?? []
-  if (held.length === 0) return 0
+  if (held.length === 0) return held
   const lots = new Set(
     livePurchasesOf(book, payerId)
       .filter((one) => !one.hasUnknownCharges)
       .map(lotOf),
   )
-  const used = held.filter((one) => [...one.lots].some((lot) => lots.has(lot)))
-  return used.reduce((sum, { net }) => Math.min(Number.MAX_SAFE_INTEGER, sum + net), 0)
+  return held.filter((one) => [...one.lots].some((lot) => lots.has(lot)))
 }
+
+export const prepaidBy = (book: Book, payerId: SubjectId): Amount =>
+  listPrepaid(book, payerId).reduce((sum, { net }) => Math.min(Number.MAX_SAFE_INTEGER, sum + net), 0)
 
 export const isPrepayment = (payment: Payment): boolean => !payment.isUnmatched && heldOf(payment) > 0
 

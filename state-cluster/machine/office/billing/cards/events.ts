@@ -23,7 +23,7 @@ export const attemptStatus = word({ begun: 1, ...reportedCodes, no_consent: 7, s
 export const returnKind = word({ refund: 1, dispute: 2 })
 export const returnCodes = { pending: 2, succeeded: 3, failed: 4, open: 5, won: 6, lost: 7 }
 export const returnStatus = word({ requested: 1, ...returnCodes })
-export const resolutionAction = word({ apply: 1, refund: 2, refunded: 3, dismiss: 4 })
+export const resolutionAction = word({ apply: 1, refund: 2, refunded: 3, dismiss: 4, credit: 5 })
 
 const about = {
   id: recordId,
@@ -80,6 +80,8 @@ export const returnRecorded = bookEvent('return_recorded', 306, {
   request: optional(text()),
   /** As in its payment. */
   livemode: added(flag),
+  /** Stripe reported a refund that this book did not ask for. Absent before `one_answer`. */
+  isOutside: added(mark),
 })
 
 /** `id` is that of the problem's attempt, payment, refund, dispute or invoice. */

@@ -116,7 +116,19 @@ const recordReturnCommand = declareCommand('record_return', 308, {
         reason !== known.last.reason
       if (known !== undefined && order[status] <= order[known.last.status] && !hasNewReason)
         return decided('repeated', known)
-      const change = compact({ amount: known?.last.amount ?? amount, status, reference, reason, dueAtMs })
+      const isOutside =
+        book.hasPositions &&
+        known === undefined &&
+        kindOf(status) === 'refund' &&
+        payment.recorded.provider === 'stripe'
+      const change = compact({
+        amount: known?.last.amount ?? amount,
+        status,
+        reference,
+        reason,
+        dueAtMs,
+        isOutside: isOutside ? true : undefined,
+      })
       return decided('recorded', writeReturn(context, book, payment, known, change))
     })
   },

@@ -13,10 +13,14 @@ import type { ApplyContext, BookEvent, CommandOf, DomainState, Reply } from '../
 import { refuse } from '../../../core/refuse.ts'
 import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withAnyBook } from '../book-commands.ts'
+import { isMarketplaceBook } from '../consignors/platform-fee.ts'
 import { recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
+import { findPosition } from '../invoices/position.ts'
+import { planCredit } from '../invoices/reductions.ts'
 import { formatNumber } from '../invoices/series.ts'
-import { settleAccount } from '../invoices/settle.ts'
+import { settleAccount, writeCreditNote } from '../invoices/settle.ts'
+import { refuseFull } from '../invoices/with-invoice.ts'
 import { holderIn } from '../view.ts'
 import { updateAttempt } from './charge.ts'
 import { reason } from './commands.ts'
@@ -35,6 +39,7 @@ import {
   latestAttempts,
   viewAbout,
 } from './views.ts'
+import { findUnexplained } from './waiting.ts'
 import { listHolders, measureRefundable } from './whereabouts.ts'
 
 type ResolveProblem = CommandOf<'resolve_problem'>
@@ -49,6 +54,14 @@ const hasNoSavedCard = ({ provider, purchaseId, reason, status }: AttemptRecorde
   (status === 'no_card' || status === 'no_consent') &&
   provider === 'stripe' &&
   (purchaseId ?? reason) === undefined
+
+/** The part of a held payment that its own lots do not need, nor the other lines of the invoice that it will go on. */
+function measureUnneeded(book: Book, payment: Payment): number {
+  const { id, payerId } = payment.recorded
+  const spare = spareOf(book, payment)
+  if (spare === 0 || !book.hasPositions) return spare
+  return Math.min(spare, findPosition(book, payerId).refunds.get(id) ?? spare)
+}
 
 /** Yields a payer's payment problems, including those that staff have dismissed. */
 function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
@@ -86,7 +99,7 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
   }
   for (const payment of payments) {
     const { isUnmatched, recorded, returns } = payment
-    const amount = heldOf(payment) > 0 ? spareOf(book, payment) : 0
+    const amount = heldOf(payment) > 0 ? measureUnneeded(book, payment) : 0
     if (amount > 0) {
       const isParking = isUnmatched && book.purchases.some((one) => isLive(one) && mayBeFor(payment, one))
       const lots = [...payment.lots].filter((lot) => lot !== '=' && lot !== '*')
@@ -110,18 +123,53 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
     }
     yield { ...about, payerId, amount, kind: 'overpaid', actions: returning(payment) }
   }
+  yield* findOutsideRefunds(book, payerId)
+}
+
+/** One problem for each refund, however many invoices it has opened. It leads to the first of them. */
+function findOutsideRefunds(book: Book, payerId: SubjectId): Iterable<Problem> {
+  if (!cardsOf(book).hasOutsideRefunds) return []
+  const invoices = invoicesOf(book).byPayer.get(payerId)?.invoices ?? []
+  const debts = [
+    ...invoices.map((invoice) => ({ invoice, unexplained: findUnexplained(book, invoice) })),
+    ...findPosition(book, payerId).uninvoiced.map(({ unexplained }) => ({ invoice: undefined, unexplained })),
+  ]
+  const found = new Map<Return, Problem>()
+  for (const { invoice, unexplained } of debts)
+    for (const [refund, amount] of unexplained) {
+      const { begunAtMs, last, payment } = refund
+      const earlier = found.get(refund)
+      const invoiceId = earlier?.invoiceId ?? invoice?.id
+      found.set(refund, {
+        ...viewAbout(compact({ ...last, invoiceId, reference: payment.recorded.reference }), begunAtMs),
+        payerId,
+        amount: Math.min(last.amount, (earlier?.amount ?? 0) + amount),
+        kind: 'outside_refund',
+        actions: invoice !== undefined ? ['credit', 'dismiss'] : ['dismiss'],
+      })
+    }
+  return found.values()
+}
+
+/** Money that was paid on one invoice may have moved to another, as after a reissue. */
+function findReturnInvoice(book: Book, { last, payment }: Return): string | undefined {
+  const { byId, payments } = invoicesOf(book)
+  const taken = payments.findLast(({ kind, source }) => kind === 'refund' && source === last.id)
+  const holder = listHolders(book, payment).find(([, held]) => held > 0)?.[0]
+  return (byId.get(taken?.invoiceId ?? '') ?? holder ?? byId.get(payment.invoiceId ?? ''))?.findLatest().id
 }
 
 function findOfReturn(book: Book, returned: Return): Problem[] {
   const { begunAtMs, last, payment } = returned
   const { dueAtMs: payByMs, reason, status } = last
+  if (status === 'succeeded' || status === 'pending' || status === 'won') return []
+  const invoiceId = book.hasPositions ? findReturnInvoice(book, returned) : payment.invoiceId
   const about = {
     ...viewAbout(last, begunAtMs),
-    ...compact({ reason, payByMs, invoiceId: payment.invoiceId, reference: payment.recorded.reference }),
+    ...compact({ reason, payByMs, invoiceId, reference: payment.recorded.reference }),
   }
   if (status === 'open' || status === 'lost') return [{ ...about, kind: 'dispute', actions: ['dismiss'] }]
   if (status === 'requested') return [{ ...about, kind: 'refund_pending', actions: ['refunded', 'dismiss'] }]
-  if (status !== 'failed') return []
   const invoice = invoicesOf(book).byId.get(payment.invoiceId ?? '')
   const invoices = book.isTraced ? listHolders(book, payment).map(([one]) => one) : invoice ? [invoice] : []
   const wasRetried =
@@ -148,12 +196,17 @@ function* findProblems(book: Book, payerId: SubjectId): Iterable<Problem> {
       yield problem
 }
 
-export function viewProblems(book: Book, payerId: SubjectId): PaymentProblemView[] {
+/** In a marketplace, a credit note would leave the seller the whole price. */
+const listAllowed = (state: DomainState, book: Book, { actions }: Problem): ResolutionAction[] =>
+  actions.filter((action) => action !== 'credit' || !isMarketplaceBook(state, book))
+
+export function viewProblems(state: DomainState, book: Book, payerId: SubjectId): PaymentProblemView[] {
   return [...findProblems(book, payerId)].map((problem) => {
     const invoice = invoicesOf(book).byId.get(problem.invoiceId ?? '')
     const livemode = cardsOf(book).byReference.get(problem.reference ?? '')?.[0]?.recorded.livemode
     return {
       ...problem,
+      actions: listAllowed(state, book, problem),
       ...compact({ livemode }),
       ...holderIn(book, payerId),
       ...(invoice && { invoiceNumber: formatNumber(invoice.issued) }),
@@ -185,7 +238,10 @@ export function watchPayers({ books, cardPayers }: DomainState, events: readonly
     const key = `${book.id}/${payerId}`
     if (payerId === undefined || seen.has(key)) continue
     seen.add(key)
-    cardPayers.set(book.id, payerId, { isWatched: needsWatching(book, payerId) })
+    // What one account buys changes the refund that is due to an account that was merged with it.
+    const family = book.hasPositions ? invoicesOf(book).byPayer.get(payerId)?.family : undefined
+    for (const one of family ?? [{ payerId }])
+      cardPayers.set(book.id, one.payerId, { isWatched: needsWatching(book, one.payerId) })
   }
 }
 
@@ -196,7 +252,12 @@ function findProblem(book: Book, id: string): Problem | undefined {
     payments.get(id)?.recorded ??
     invoicesOf(book).byId.get(id)?.issued ??
     {}
-  return payerId && [...findProblems(book, payerId)].find((one) => one.id === id)
+  if (payerId === undefined) return undefined
+  // After a merge or a link, the debt that a refund opened is on another account.
+  const family = returns.get(id)?.last.isOutside ? invoicesOf(book).byPayer.get(payerId)?.family : undefined
+  return (family ?? [{ payerId }])
+    .flatMap((account) => [...findProblems(book, account.payerId)])
+    .find((one) => one.id === id)
 }
 
 export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, {
@@ -205,14 +266,14 @@ export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, 
   invoiceId: optional(recordId),
   note: reason,
 }).as({
-  feature: 'cards',
+  feature: ({ action }) => (action === 'credit' ? 'one_answer' : 'cards'),
   run(context, command) {
     const { action, note: reason, operator, problemId: id, subject: by } = command
     return withAnyBook(context, command, (book) => {
       if (!operator && !context.state.books.get(book.id)?.hasStaff(command)) return refuse('sale_not_found')
       const problem = findProblem(book, id)
       if (problem === undefined) return refuse('state_changed')
-      if (!problem.actions.includes(action)) return refuse('terms_invalid')
+      if (!listAllowed(context.state, book, problem).includes(action)) return refuse('terms_invalid')
       const { amount, currency, invoiceId, payerId, provider, purchaseId } = problem
       const about = { id, payerId, provider, currency, amount, invoiceId, purchaseId }
       const note = (): void => {
@@ -222,6 +283,7 @@ export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, 
       const { attempts, byInvoice, payments, returns } = cardsOf(book)
       const [attempt, returned] = [attempts.get(id), returns.get(id)]
       if (action === 'apply') return apply(context, book, payments.get(id) as Payment, command, note)
+      if (action === 'credit') return creditRefund(context, book, problem, command, note)
       if (attempt !== undefined && isUndecided(attempt))
         updateAttempt(context, book, attempt, { status: 'cancelled' })
       else if (returned?.last.status === 'requested') {
@@ -246,10 +308,39 @@ export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, 
         )
       }
       note()
+      // A deposit may now pay what was waiting.
+      if (book.hasPositions && action === 'dismiss') settleAccount(context, book, payerId)
       return { ok: true, type: 'done' }
     })
   },
 })
+
+/** Issues a credit note on each invoice that a refund from outside has opened. */
+function creditRefund(
+  context: ApplyContext,
+  book: Book,
+  { id, payerId }: Problem,
+  { note: reason = 'Refunded to the card', subject: by }: ResolveProblem,
+  note: () => void,
+): Reply {
+  const refund = cardsOf(book).returns.get(id) as Return
+  const credits = []
+  for (const invoice of invoicesOf(book).byPayer.get(payerId)?.invoices ?? []) {
+    const amount = findUnexplained(book, invoice).get(refund)
+    if (amount === undefined) continue
+    const reductions = amount > invoice.total - invoice.credited ? undefined : planCredit(invoice, amount)
+    if (reductions === undefined) return refuse('terms_invalid')
+    const refusal = refuseFull(invoice)
+    if (refusal !== undefined) return refusal
+    credits.push({ invoice, amount, reductions })
+  }
+
+  note()
+  for (const { invoice, ...credit } of credits)
+    writeCreditNote(context, book, invoice, { ...credit, reason, by, positions: [] })
+  settleAccount(context, book, payerId)
+  return { ok: true, type: 'done' }
+}
 
 function apply(
   context: ApplyContext,

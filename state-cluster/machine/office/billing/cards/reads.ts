@@ -94,7 +94,7 @@ const paymentProblems = readOfGroup({
   scope: ({ groupId }) => ({ groupId }),
   run({ state }, query) {
     const { payers, ...next } = pageWatched(state, query)
-    return { problems: payers.flatMap(([book, payerId]) => viewProblems(book, payerId)), ...next }
+    return { problems: payers.flatMap(([book, payerId]) => viewProblems(state, book, payerId)), ...next }
   },
 })
 

@@ -35,6 +35,8 @@ export interface Return {
   last: ReturnRecorded
   /** An invoice counts it as a refund. */
   isOnInvoice: boolean
+  /** Staff have said whether the debt that it opened is owed (waiting.ts). */
+  isDecided: boolean
 }
 
 export interface Payer {
@@ -70,6 +72,7 @@ export class CardRecords {
   readonly dismissals = new Map<string, ProblemResolved>()
   /** The events with which money arrived or left, in order. */
   readonly movements: (ProviderPaymentRecorded | ReturnRecorded)[] = []
+  hasOutsideRefunds = false
 
   fold(event: BookEvent): void {
     if (event.type === 'attempt_recorded') this.addAttempt(event)
@@ -84,6 +87,8 @@ export class CardRecords {
       if (event.action === 'dismiss') this.dismissals.set(event.id, event)
       const payment = this.payments.get(event.id)
       if (payment !== undefined && event.action === 'apply') this.match(payment)
+      const returned = this.returns.get(event.id)
+      if (returned !== undefined) returned.isDecided = true
     }
   }
 
@@ -117,11 +122,12 @@ export class CardRecords {
   private addReturn(last: ReturnRecorded): void {
     const payment = this.payments.get(last.paymentId) as Payment
     const known = this.returns.get(last.id)
-    const returned = known ?? { payment, begunAtMs: last.atMs, last, isOnInvoice: false }
+    const returned = known ?? { payment, begunAtMs: last.atMs, last, isOnInvoice: false, isDecided: false }
     if (known === undefined) payment.returns.push(returned)
     if (returned.last.status !== last.status) this.dismissals.delete(last.id)
     returned.last = last
     this.returns.set(last.id, returned)
+    this.hasOutsideRefunds ||= last.isOutside === true
     payment.net -= last.moved
     if (last.moved !== 0) this.movements.push(last)
   }

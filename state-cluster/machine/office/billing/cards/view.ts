@@ -92,6 +92,7 @@ export const problemView = message('payment problem', {
     dispute: 10,
     parked: 11,
     page_failed: 12,
+    outside_refund: 13,
   }),
   invoiceNumber: optional(text()),
   lots: optional(list(text())),

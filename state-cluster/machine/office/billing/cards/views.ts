@@ -5,6 +5,7 @@ import { findLegOfRecord } from '../customers/legs.ts'
 import type { PaymentRecorded } from '../invoices/events.ts'
 import { fundsOf, listFunds, type Origin } from '../invoices/funds.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
+import { findInvoicePosition } from '../invoices/position.ts'
 import type { FundView, InvoiceView, PaymentView } from '../invoices/view.ts'
 import { coverOf, dueFor, findParking, invoiceOf, isPrepaid, lotOf, purchasesOn, spareOf } from './cover.ts'
 import type { AttemptRecorded } from './events.ts'
@@ -134,10 +135,14 @@ export function cardStatusOf({ status }: AttemptRecorded): NonNullable<InvoiceVi
 }
 
 /** The payment that made an invoice's refund due, if a provider took more than the invoice now asks for. */
-export function findOverpayment(book: Book, { balance, id, issued }: Invoice) {
+export function findOverpayment(book: Book, invoice: Invoice) {
+  const { balance, id, issued } = invoice
   const payment = (book.isTraced ? listHeldPayments(book, id) : cardsOf(book).byInvoice.get(id))?.at(-1)
-  const amount = payment && balance < 0 ? (coverOf(book, issued.payerId).spare.get(id) ?? 0) : 0
-  return payment && amount > 0 ? { payment, amount } : undefined
+  if (payment === undefined || balance >= 0) return undefined
+  const spare = coverOf(book, issued.payerId).spare.get(id) ?? 0
+  // A lot whose charges are unknown has no place in the position yet, but keeps the money that was paid for it.
+  const amount = book.hasPositions ? Math.min(spare, findInvoicePosition(book, invoice).toRefund) : spare
+  return amount > 0 ? { payment, amount } : undefined
 }
 
 export function viewCardsOn(

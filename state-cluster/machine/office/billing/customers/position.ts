@@ -14,7 +14,7 @@ import { recordId } from '../ids.ts'
 import { findDueDate } from '../invoices/inherit.ts'
 import { freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { formatNumber } from '../invoices/series.ts'
-import { sumOf } from '../invoices/settle.ts'
+import { sumOf } from '../invoices/shares.ts'
 import { listPayable } from '../invoices/tenders.ts'
 import { holderIn } from '../view.ts'
 

@@ -105,7 +105,7 @@ function postToInvoices(context: ApplyContext, book: Book, command: PostLeg): vo
     direction === 'draw'
       ? splitCredit(invoices, amount)
       : origin === undefined
-        ? splitPayment(invoices, amount, true)
+        ? splitPayment(book, invoices, amount, true)
         : splitReturned(book, origin, amount)
   const split = 'ok' in planned || (command.balance ?? owed) !== owed ? new Map<Invoice, number>() : planned
   decide(context, book, command, split.size)

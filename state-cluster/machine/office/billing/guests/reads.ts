@@ -7,6 +7,7 @@ import { listBilledInvoices, sumOpenInvoices } from '../cards/charge.ts'
 import { givingOf } from '../giving/giving.ts'
 import { pledgeView, viewHeldPledge } from '../giving/reads.ts'
 import { bookId, ofBook } from '../ids.ts'
+import { findBillPosition } from '../invoices/position.ts'
 import { accountView } from '../invoices/view.ts'
 import { viewAccount, viewInvoice } from '../invoices/views.ts'
 import { findPayerId, listSharers } from '../shared-bills.ts'
@@ -66,7 +67,7 @@ const ownBill = readOfGroup({
     const unpaidCover = (paddle && findUnpaidCover(book, paddle.bidderId)?.total) ?? 0
     const invoices = listBilledInvoices(book, account.bidderId).map((one) => viewInvoice(state, book, one))
     return {
-      account: { ...account, invoices },
+      account: { ...account, invoices, position: findBillPosition(book, account.bidderId) },
       unpaidCover,
       mayWinMore: paddle?.party.some(({ claimed }) => claimed > 0) === true,
       asksForGifts: donations,

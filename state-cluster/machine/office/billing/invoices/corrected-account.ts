@@ -1,11 +1,12 @@
 /** What the e-mail about a credit note must know of the rest of the account. Source: docs/reference/spec.md INVOICE17. */
-import { amountMax } from '../../../../../protocol/money.ts'
+
+import { sumPositions } from '../../../../../protocol/billing/position-terms.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { isWithPayer } from '../sent-documents.ts'
 import { findPayerId } from '../shared-bills.ts'
 import { type Account, invoicesOf } from './invoice.ts'
-import { sumOf } from './settle.ts'
+import { findPosition } from './position.ts'
 import type { PayerAccountView } from './view.ts'
 
 /** Issuing the next invoice changes nothing here, so a message is true whether it is written before or after that. */
@@ -18,8 +19,7 @@ export function viewCorrections(
   const invoices = family.flatMap((account) => account.invoices)
   const told = invoices.filter((invoice) => invoice.credited > 0 && isWithPayer(state, book, invoice))
   if (told.length === 0) return {}
-  const waiting = family.flatMap((account) => account.waiting())
-  const owed = invoices.reduce((sum, { balance }) => sum + balance, Math.max(0, sumOf(waiting, 'total')))
+  const { toRefund: refundDue } = sumPositions(family.map((account) => findPosition(book, account.payerId)))
   // After a link, the charges continue on the partner's bill.
   const billed = invoicesOf(book).byPayer.get(findPayerId(book, payerId))?.family ?? family
   const replaced = new Set(
@@ -30,5 +30,5 @@ export function viewCorrections(
   const continuedIds = told
     .filter(({ lines }) => lines.some(({ id }) => replaced.has(id)))
     .map(({ id }) => id)
-  return { corrected: { refundDue: Math.min(amountMax, Math.max(0, -owed)), continuedIds } }
+  return { corrected: { refundDue, continuedIds } }
 }

@@ -10,7 +10,7 @@ import { isTaxExempt } from '../resale/offers.ts'
 import { buyerPremiumSet, findOwnPremium } from '../tax/own-premium.ts'
 import { type InvoiceIssued, purchaseMoved } from './events.ts'
 import { type Invoice, invoicesOf, type Line } from './invoice.ts'
-import { sumOf } from './settle.ts'
+import { sumOf } from './shares.ts'
 import { findWriteOff, writeOff } from './write-off.ts'
 
 interface Moves {

@@ -222,6 +222,8 @@ export class Invoices {
   readonly lostDiscounts = new Map<string, readonly InvoiceLineAdded[]>()
   /** The purchases whose lots were lost or broken. */
   readonly lost = new Set<string>()
+  /** The invoices that have ever been written off. */
+  readonly writtenOff = new Set<Invoice>()
   /** Every purchase and extra line that the book has ever had. */
   readonly lines = new Map<string, Line>()
   /** Where each invoiced purchase and extra line is. */
@@ -264,6 +266,7 @@ export class Invoices {
         break
       case 'invoice_written_off':
         this.known(event.invoiceId).apply(event)
+        this.writtenOff.add(this.known(event.invoiceId))
         if (event.isPassedOn) this.known(event.invoiceId).passedOn -= event.amount
         if (event.from !== undefined) this.known(event.from).passedOn -= event.amount
         break

@@ -56,8 +56,8 @@ import { type Account, type Invoice, invoicesOf, type Line, type LotLine } from 
 import { recipient } from './recipients.ts'
 import { assignDiscounts, describeDiscount, measureDiscount } from './reductions.ts'
 import { takeNumber } from './series.ts'
-import { moveCredit, sumOf } from './settle.ts'
-import { addShares, addTax, pickPart, sumNet, sumShares, takeFromLine, toShare } from './shares.ts'
+import { moveCredit } from './settle.ts'
+import { addShares, addTax, pickPart, sumNet, sumOf, sumShares, takeFromLine, toShare } from './shares.ts'
 
 type AddInvoiceLine = CommandOf<'add_invoice_line'>
 

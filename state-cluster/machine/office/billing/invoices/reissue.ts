@@ -19,8 +19,8 @@ import { type Invoice, isDiscount, type LotLine } from './invoice.ts'
 import { writeInvoice } from './issue.ts'
 import { recipient } from './recipients.ts'
 import { describeDiscount, type NewDiscount } from './reductions.ts'
-import { sumOf, writeCreditNote } from './settle.ts'
-import { sumGross } from './shares.ts'
+import { writeCreditNote } from './settle.ts'
+import { sumGross, sumOf } from './shares.ts'
 import { withInvoice } from './with-invoice.ts'
 
 export const reissueInvoiceCommand = declareBookCommand('reissue_invoice', 264, {

@@ -9,11 +9,12 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
+import { measureAsked, measureWaiting } from '../cards/waiting.ts'
 import { type CreditNoteIssued, creditNoteIssued, type PaymentRecorded, paymentRecorded } from './events.ts'
 import { freeDepositOf, type Invoice, invoicesOf, type Line, listPooledInvoices } from './invoice.ts'
 import { listReleased, measureCancellation, type Reduction, writeReductions } from './reductions.ts'
 import { formatNumber, takeNumber } from './series.ts'
-import { addShares, noShare, sumGross, sumShares } from './shares.ts'
+import { addShares, noShare, sumGross, sumOf, sumShares } from './shares.ts'
 import { reviveDebt } from './write-off.ts'
 
 export type NewPayment = Pick<
@@ -51,20 +52,30 @@ export function writePayment(
 /** The largest payment that the invoice needs and can count. */
 const roomIn = ({ balance, paid }: Invoice): Amount => Math.max(0, Math.min(balance, amountMax - paid))
 
-/** Pays the payer's open invoices, oldest first: with what other invoices owe the payer, and then with the deposit. */
+/**
+ * Pays the payer's open invoices, oldest first: with what other invoices owe the payer, and then with the deposit. A debt that
+ * waits for staff gets only the credit that is left, and never the deposit.
+ */
 export function settleAccount(context: ApplyContext, book: Book, payerId: SubjectId): void {
   const invoices = listPooledInvoices(book, payerId)
   context.searched(invoices.length)
   const overpaid = invoices.filter(({ balance }) => balance < 0)
+  const roomAsked = (invoice: Invoice): Amount => Math.min(roomIn(invoice), measureAsked(book, invoice))
+  const useCredit = (invoice: Invoice, measureRoom: (invoice: Invoice) => Amount): void => {
+    for (const source of overpaid)
+      if (source.issued.payeeId === invoice.issued.payeeId)
+        moveCredit(context, book, source, invoice, Math.min(-source.balance, measureRoom(invoice)))
+  }
+
   for (const invoice of invoices) {
     if (roomIn(invoice) === 0) continue
     const { payeeId, payerId: holderId } = invoice.issued
-    for (const source of overpaid)
-      if (source.issued.payeeId === payeeId)
-        moveCredit(context, book, source, invoice, Math.min(-source.balance, roomIn(invoice)))
-    const amount = payeeId === undefined ? Math.min(roomIn(invoice), freeDepositOf(book, holderId)) : 0
+    useCredit(invoice, roomAsked)
+    const amount = payeeId === undefined ? Math.min(roomAsked(invoice), freeDepositOf(book, holderId)) : 0
     if (amount > 0) writePayment(context, book, invoice, { kind: 'payment', amount, method: 'deposit' })
   }
+  if (overpaid.length > 0)
+    for (const invoice of invoices) if (measureWaiting(book, invoice) > 0) useCredit(invoice, roomIn)
 }
 
 /** Takes back up to `amount` of the credit that an invoice gave to others, because a provider has returned that money. */
@@ -99,9 +110,6 @@ export function moveCredit(
   writePayment(context, book, from, { ...moved, kind: 'refund', reference: formatNumber(to.issued) })
   writePayment(context, book, to, { ...moved, kind: 'payment', reference: formatNumber(from.issued) })
 }
-
-export const sumOf = (lines: readonly Pick<Line, 'total' | 'tax'>[], field: 'total' | 'tax'): number =>
-  lines.reduce((sum, line) => sum + line[field], 0)
 
 interface NewCreditNote {
   readonly reason: string

@@ -118,3 +118,6 @@ export const capShare = (share: Share, limit: Share): Share => ({
   fee: Math.min(share.fee, limit.fee),
   tax: Math.min(share.tax, limit.tax),
 })
+
+export const sumOf = (lines: readonly { total: number; tax: number }[], field: 'total' | 'tax'): number =>
+  lines.reduce((sum, line) => sum + line[field], 0)

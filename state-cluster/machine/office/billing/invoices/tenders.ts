@@ -24,6 +24,7 @@ import { positive, type RecordPayment, tenderOptions } from './commands.ts'
 import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
 import { fundsOf } from './funds.ts'
 import { type Invoice, invoicesOf } from './invoice.ts'
+import { findInvoicePosition } from './position.ts'
 import { type NewPayment, settleAccount, writePayment } from './settle.ts'
 import { refuseFull } from './with-invoice.ts'
 
@@ -39,17 +40,22 @@ export const listPayable = (book: Book, payerId: SubjectId): Invoice[] =>
 export const sumTender = (parts: readonly PaymentRecorded[]): number =>
   parts.reduce((sum, { amount }) => sum + amount, 0)
 
-/** Fills the open invoices in order, and then those that were written off. With `keepsCredit`, the last one that gets money also takes the excess. */
+/**
+ * Fills the invoices in order: what is asked for, then what waits for staff, and then what was written off.
+ * With `keepsCredit`, the last one that gets money also takes the excess.
+ */
 export function splitPayment(
+  book: Book,
   invoices: readonly Invoice[],
   amount: number,
   keepsCredit = false,
 ): Split | Rejected {
   const split = new Map<Invoice, number>()
   let rest = amount
-  for (const debt of ['balance', 'writtenOff'] as const)
-    for (const invoice of invoices) {
-      const part = Math.min(rest, invoice[debt])
+  const positions = invoices.map((invoice) => [invoice, findInvoicePosition(book, invoice)] as const)
+  for (const debt of ['toAsk', 'waiting', 'writtenOff'] as const)
+    for (const [invoice, position] of positions) {
+      const part = Math.min(rest, position[debt])
       if (part <= 0) continue
       split.set(invoice, (split.get(invoice) ?? 0) + part)
       rest -= part
@@ -150,7 +156,7 @@ export function takeTender(
   if ((request.balance ?? balance) !== balance) return refuse('balance_changed')
   const split =
     kind === 'payment'
-      ? splitPayment(invoices, amount, keepsCredit)
+      ? splitPayment(book, invoices, amount, keepsCredit)
       : (refuseRefund(book, first, request) ?? refuseFull(first) ?? new Map([[first, amount]]))
   if ('ok' in split) return split
   const id = writeTender(

@@ -116,7 +116,7 @@ function planMove(
   const named = invoicesOf(book).byId.get(toInvoiceId)
   const targets = toPayerId === undefined ? (named ? [named] : []) : listPayable(book, toPayerId)
   if (targets.length === 0 || targets.includes(from)) return refuseField('to')
-  return splitPayment(targets, sumTender(parts), keepsCredit)
+  return splitPayment(book, targets, sumTender(parts), keepsCredit)
 }
 
 /** Returns the invoices of the payments. */

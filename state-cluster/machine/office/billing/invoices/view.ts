@@ -118,6 +118,8 @@ const disputeView = message('dispute', {
   at: count,
 })
 
+export const positionShape = { toAsk: count, toRefund: count, writtenOff: count, waiting: count }
+
 const otherInvoice = message('other invoice', { id: text(), number: text() })
 
 export const invoiceView = message('invoice', {
@@ -158,6 +160,8 @@ export const invoiceView = message('invoice', {
   funds: added(list(fundView)),
   writtenOff: added(count),
   writeOff: added(message('write-off', { reason: text(), ...recorded })),
+  /** Absent if the balance says it all. */
+  position: added(message('position of an invoice', { ...positionShape, carried: count })),
 })
 export type InvoiceView = ValueOf<typeof invoiceView>
 
@@ -179,12 +183,14 @@ export const accountView = message('account', {
   /** Present if the payer was told of a credit note. */
   corrected: added(
     message('corrected account', {
-      /** What is left to refund after all charges, invoiced or not, of this account and those merged with it. */
+      /** For servers of earlier releases: what goes back to this account and those merged with it. */
       refundDue: count,
       /** The invoices with a cancelled line whose corrected charge is on a later invoice, or waits for one. */
       continuedIds: list(text()),
     }),
   ),
+  /** State nodes of earlier releases leave it out. */
+  position: added(message('position of a payer', positionShape)),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

@@ -1,5 +1,6 @@
 /** Builds the views of invoices and accounts. */
 
+import { sumPositions } from '../../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
@@ -13,6 +14,7 @@ import { holderIn } from '../view.ts'
 import { viewCorrections } from './corrected-account.ts'
 import type { CreditNoteIssued, PaymentRecorded } from './events.ts'
 import { freeDepositOf, type Invoice, invoicesOf, isDiscount, type Line, Standing } from './invoice.ts'
+import { findInvoicePosition, findPosition } from './position.ts'
 import { formatNumber } from './series.ts'
 import { findTaxBase, type Share, sumGross, sumNet, sumShares, toShare } from './shares.ts'
 import { sumTender } from './tenders.ts'
@@ -154,6 +156,11 @@ function viewWriteOff({ acts, writtenOff }: Standing): Pick<InvoiceView, 'writeO
   return last ? { writtenOff, writeOff: compact({ reason: last.reason, by: last.by, at: last.atMs }) } : {}
 }
 
+function viewPosition(book: Book, invoice: Invoice): Pick<InvoiceView, 'position'> {
+  const position = findInvoicePosition(book, invoice)
+  return position.waiting === 0 && position.carried === 0 ? {} : { position }
+}
+
 const nameInvoice = (invoice: Invoice | undefined): InvoiceView['replaces'] =>
   invoice && { id: invoice.id, number: formatNumber(invoice.issued) }
 
@@ -212,6 +219,7 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
     ...viewPayments(book, standing),
     ...(funds.length > 0 && { funds }),
     ...viewWriteOff(standing),
+    ...(acts.length === invoice.acts.length && viewPosition(book, invoice)),
     ...compact({
       replaces: nameInvoice(invoicesOf(book).byId.get(issued.replaces ?? '')),
       dueAt: issued.dueAtMs,
@@ -250,5 +258,6 @@ export function viewAccount(
     lines: waiting.filter(({ kind }) => kind !== 'lot'),
     invoices: account?.invoices.map((invoice) => viewInvoice(state, book, invoice)) ?? [],
     ...(account && viewCorrections(state, book, account)),
+    position: sumPositions([findPosition(book, payerId)]),
   }
 }

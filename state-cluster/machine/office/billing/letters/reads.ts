@@ -6,6 +6,7 @@ import {
   flag,
   id,
   list,
+  mark,
   message,
   optional,
   pair,
@@ -17,12 +18,13 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Book, isLive } from '../book.ts'
-import { isPrepaid } from '../cards/cover.ts'
+import { cardsOf } from '../cards/records.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import { disclosure } from '../events.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { fundsOf } from '../invoices/funds.ts'
-import { type Account, freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { type Account, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { findNextPosition, findPosition } from '../invoices/position.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
 import { findLetter, wordedKind, wording } from './records.ts'
 
@@ -72,15 +74,8 @@ function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> 
       return isDonation || line.kind === 'item' ? [{ title: line.description, isDonation, price }] : []
     },
   )
-  const unpaid = waiting.reduce((sum, { id, total }) => {
-    const purchase = book.purchase(id)
-    return purchase && isPrepaid(book, purchase) ? sum : addCapped(sum, total)
-  }, 0)
-  const credit = invoices.reduce(
-    (sum, { balance }) => sum - Math.min(0, balance),
-    freeDepositOf(book, payerId),
-  )
-  return { bidderId: payerId, ...holderIn(book, payerId), gifts, uninvoiced: Math.max(0, unpaid - credit) }
+  const uninvoiced = findNextPosition(findPosition(book, payerId)).toAsk
+  return { bidderId: payerId, ...holderIn(book, payerId), gifts, uninvoiced }
 }
 
 /** The people who bought or gave something, or only `payerId`. */
@@ -115,6 +110,7 @@ const letterCause = readOfGroup({
           isCorrection: flag,
           invoiceIds: list(recordId),
           transferId: added(text()),
+          isDispute: added(mark),
         }),
       ),
       wins: optional(message('wins', { title: text(), purchases: list(purchaseViewCodec) })),
@@ -149,8 +145,10 @@ const letterCause = readOfGroup({
       return counting.length === 0 ? [invoiceId] : counting.map((fund) => fund.invoiceId)
     })
     const transferId = findLegOfRecord(book, event.id)?.transferId
+    const isDispute = cardsOf(book).returns.get(event.source ?? '')?.last.kind === 'dispute'
     const tender = {
       ...(transferId && { transferId }),
+      ...(isDispute && { isDispute }),
       amount: parts.reduce((sum, { amount }) => addCapped(sum, amount), 0),
       isCorrection: event.kind === 'refund' || event.undoes === true,
       // The payer gets a receipt even if all the money has gone on to a joined paddle's invoices.
