@@ -1,4 +1,5 @@
 /** `martillo invoice`: issues, lists and prints invoices, and records payments, refunds and credit notes. */
+
 import { type Command, Option } from 'commander'
 import {
   type InvoiceStatus,
@@ -7,6 +8,7 @@ import {
   paymentMethods,
 } from '../../protocol/billing/invoice-terms.ts'
 import type { InvoiceBody, InvoiceLineBody } from '../../protocol/billing/invoices.ts'
+import { toPlainPosition } from '../../protocol/billing/position-terms.ts'
 import { formatPercent } from '../../protocol/charges.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { buildPath } from '../core/api/call.ts'
@@ -245,7 +247,8 @@ async function recordMoney(
 ): Promise<void> {
   const { again, keepCredit, method, payment, reason, receivedOn, reference } = options
   const { http, invoice, target } = await openInvoice(id, options, io)
-  const { balance, currency, payments } = invoice
+  // Servers of earlier releases send no position.
+  const { balance, currency, payments, position = toPlainPosition(balance) } = invoice
   // A command that is run again must be an identical repeat, although the balance has changed.
   const earlier =
     reference === undefined || again
@@ -253,7 +256,9 @@ async function recordMoney(
       : payments.find((one) => one.reference === reference && one.kind === kind && one.method === method)
   const amount =
     text === undefined
-      ? (earlier?.tenderAmount ?? earlier?.amount ?? (kind === 'payment' ? balance : -balance))
+      ? (earlier?.tenderAmount ??
+        earlier?.amount ??
+        (kind === 'payment' ? position.toAsk : position.toRefund))
       : readAmount(text, currency)
   if (text === undefined && amount <= 0)
     throw new CliFailure(

@@ -3,6 +3,7 @@
  *
  * Source: docs/guides/settlement.md.
  */
+
 import { z } from 'zod'
 import { amount, count, currency, instantMs, integer, line, list, saleId, subjectId } from '../fields.ts'
 import { amountMax } from '../money.ts'
@@ -12,6 +13,7 @@ import {
   paymentReferenceLengthMax,
   settlementMethods,
 } from './invoice-terms.ts'
+import { positionBody } from './position.ts'
 
 const signed = integer(-amountMax, amountMax, 'minor units')
 const text = z.string()
@@ -35,6 +37,7 @@ const openItem = z.strictObject({
   kind: z.enum(['invoice', 'uninvoiced', 'statement']),
   dueAt: instantMs.exactOptional().describe('Absent for credit, and until a purchase is invoiced'),
   daysOverdue: count,
+  waiting: amount.exactOptional().describe('The part of `amount` that waits for staff, and is not asked for'),
 })
 export type OpenItem = z.infer<typeof openItem>
 
@@ -43,6 +46,7 @@ const balanceBody = z.strictObject({
   owed: amount.describe('The sum of the debts'),
   credit: amount.describe('Overpayments, and proceeds that are not paid out'),
   balance: signed.describe('owed − credit'),
+  waiting: amount.exactOptional().describe('The part of `owed` that waits for staff, and is not asked for'),
   capped: z.literal(true).exactOptional().describe('A sum has stopped at the largest amount'),
 })
 export type CustomerBalance = z.infer<typeof balanceBody>
@@ -51,6 +55,9 @@ export const customerAccountBody = z.strictObject({
   ...customer,
   timeZone: text.describe("The organisation's time zone, in which days are counted"),
   balances: list(balanceBody).describe('One for each currency in which anything is open'),
+  positions: list(positionBody.extend({ currency })).describe(
+    'Over all sales: one for each currency in which anything is open or written off',
+  ),
   items: list(openItem).describe('Oldest first'),
   pending: z
     .literal(true)

@@ -298,6 +298,7 @@ describe('the link on the wire', () => {
       unusedLink: { hash: 'hash' },
       endedLinks: { afterMs: 5 },
       namedConsignors: { bookId: 'spring', after: '12' },
+      owedChanges: { bookId: 'spring', since: 3, actor: 'sam' as SubjectId, object: 'spring:1' },
       bookFigures: { bookId: 'spring', id: 'spring:p1' },
       isInOtherSales: { personId: 'bob' as SubjectId, sellerId: 'sam' as SubjectId },
       desk: { auctionId: 'spring:12A' as AuctionId },

@@ -51,7 +51,7 @@ function InvoicesPanel({ invoices }: { readonly invoices: readonly InvoiceBody[]
       <h2>{t`Your invoices`}</h2>
       <ul class="invoice-rows">
         {invoices.map((invoice) => {
-          const { balance, currency, id, number, status, title, total } = invoice
+          const { currency, id, number, position, status, title, total } = invoice
           return (
             <AmountRow
               key={id}
@@ -59,7 +59,9 @@ function InvoicesPanel({ invoices }: { readonly invoices: readonly InvoiceBody[]
               notes={[
                 title,
                 describeCard(invoice),
-                balance > 0 && status !== 'open' && `${t`Still to pay`}: ${money(balance, currency)}`,
+                position.toAsk > 0 &&
+                  (status !== 'open' || position.waiting > 0) &&
+                  `${t`Still to pay`}: ${money(position.toAsk, currency)}`,
               ]}
               amount={money(total, currency)}
             >

@@ -31,20 +31,20 @@ export const buildReturnAddress = (id: string): string => hashOf({ page: 'invoic
 export const isBackFromStripe = (): boolean => location.hash.endsWith(returnMark)
 
 /** A second payment is not offered while the bank decides the first. */
-export const canPayByCard = ({ balance, card, payUrl }: InvoiceBody): boolean =>
-  payUrl !== undefined && balance > 0 && card?.status !== 'pending'
+export const canPayByCard = ({ card, payUrl, position }: InvoiceBody): boolean =>
+  payUrl !== undefined && position.toAsk > 0 && card?.status !== 'pending'
 
 /** Says why a card has not paid the invoice, and by when the buyer must pay. */
-export function describeCard({ balance, card, issuer }: InvoiceBody): string | undefined {
-  if (card === undefined || balance <= 0) return undefined
+export function describeCard({ card, issuer, position }: InvoiceBody): string | undefined {
+  if (card === undefined || position.toAsk === 0) return undefined
   const { payBy, status } = card
   if (payBy === undefined || status === 'pending') return cardAdvice[status]
   return `${cardAdvice[status]} ${t`Please pay by ${momentInWords(payBy, issuer?.timeZone)}.`}`
 }
 
 /** Stripe sends the buyer back to the same address whether or not they paid. */
-function describeReturn({ balance, payments }: InvoiceBody): string | undefined {
-  if (balance > 0)
+function describeReturn({ payments, position }: InvoiceBody): string | undefined {
+  if (position.toAsk > 0)
     return t`This amount has not been recorded as paid. If you have just paid it, do not pay again: it will appear here shortly.`
   return payments.some(({ provider }) => provider === 'stripe')
     ? t`Thank you. Your card payment has been recorded.`

@@ -89,9 +89,9 @@ function Invoice({ invoice }: { readonly invoice: InvoiceBody }): JSX.Element {
       <div class="panel stack">
         <Balance {...invoice} />
         <CardNotice invoice={invoice} />
-        {invoice.balance > 0 && invoice.card?.status !== 'pending' && <HowToPay invoice={invoice} />}
+        {invoice.position.toAsk > 0 && invoice.card?.status !== 'pending' && <HowToPay invoice={invoice} />}
         <Collection text={sale?.collection} lines={invoice.lines} />
-        {invoice.balance < 0 && (
+        {invoice.position.toRefund > 0 && (
           <p>{t`You have paid more than you owe. Ask the organiser for your refund.`}</p>
         )}
       </div>

@@ -1,4 +1,5 @@
 /** The parts of an invoice that buyers and staff both see. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import type {
   FundBody,
@@ -6,6 +7,7 @@ import type {
   InvoiceLineBody,
   PaymentBody,
 } from '../../../protocol/billing/invoices.ts'
+import { netPosition, type Position } from '../../../protocol/billing/position-terms.ts'
 import { buildPath } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -98,8 +100,9 @@ interface InvoiceRowsProps extends InvoiceProps {
 
 /** The lines and the total, followed by everything that has changed the balance. */
 export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRowsProps): JSX.Element {
-  const { balance, creditNotes, currency, id, lines, payments, total, undonePayments = [] } = invoice
+  const { creditNotes, currency, id, lines, payments, position, total, undonePayments = [] } = invoice
   const { writeOff, writtenOff = 0 } = invoice
+  const balance = netPosition(position)
   const timeZone = invoice.issuer?.timeZone
   const firstCredit = payments.find(({ kind, method }) => kind === 'payment' && method === 'credit')
   const origins = listMovedFunds(invoice).map(({ amount, at, method }) =>
@@ -172,7 +175,13 @@ export function InvoiceRows({ invoice, lineActions, paymentActions }: InvoiceRow
           amount={formatSigned(-writtenOff, currency)}
         />
       )}
-      {creditNotes.length + payments.length + writtenOff > 0 && (
+      {position.carried > 0 && (
+        <AmountRow label={t`Carried over to the next invoice`} amount={money(position.carried, currency)} />
+      )}
+      {position.waiting > 0 && (
+        <AmountRow label={t`Under review, not due now`} amount={formatSigned(-position.waiting, currency)} />
+      )}
+      {creditNotes.length + payments.length + writtenOff + position.waiting > 0 && (
         <AmountRow label={describeBalance(balance)} amount={money(Math.abs(balance), currency)} tone="sum" />
       )}
     </ul>
@@ -191,11 +200,23 @@ const joinDetails = (...parts: readonly (string | undefined)[]): string => parts
 const describeBalance = (balance: number): string => (balance < 0 ? t`Refund due` : t`Still to pay`)
 
 /** The amount that is still to pay or to refund, in large type. */
-export function Balance({ balance, currency }: Pick<InvoiceBody, 'balance' | 'currency'>): JSX.Element {
+export function Balance({
+  position,
+  currency,
+}: {
+  readonly position: Position
+  readonly currency: string
+}): JSX.Element {
+  const balance = netPosition(position)
   return (
-    <p class="invoice-balance" data-settled={balance === 0}>
-      <span>{describeBalance(balance)}</span> <strong>{money(Math.abs(balance), currency)}</strong>
-    </p>
+    <>
+      <p class="invoice-balance" data-settled={balance === 0 && position.waiting === 0}>
+        <span>{describeBalance(balance)}</span> <strong>{money(Math.abs(balance), currency)}</strong>
+      </p>
+      {position.waiting > 0 && (
+        <p>{t`${money(position.waiting, currency)} is under review by the organiser, and is not due now.`}</p>
+      )}
+    </>
   )
 }
 

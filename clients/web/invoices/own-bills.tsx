@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { netPosition } from '../../../protocol/billing/position-terms.ts'
 import type { BillBody } from '../../../protocol/door.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { openCardCheckout } from '../../core/billing/cards.ts'
@@ -52,7 +53,7 @@ interface BillProps {
 
 function Bill({ bill, reload }: BillProps): JSX.Element {
   const { card, collection, currency, id, lines, mayWinMore, title } = bill
-  const owed = bill.balance + bill.unpaidCover
+  const owed = netPosition(bill.position)
   return (
     <section class="panel stack" aria-label={`${t`Your bill`}: ${title}`}>
       <div>
@@ -67,7 +68,7 @@ function Bill({ bill, reload }: BillProps): JSX.Element {
           <AmountRow label={t`Payments and credits`} amount={formatSigned(-bill.settled, currency)} />
         )}
       </ul>
-      <Balance balance={owed} currency={currency} />
+      <Balance position={bill.position} currency={currency} />
       {mayWinMore && (
         <p>{t`Your bids on open lots still stand. Anything more that you win will be added here, to pay later.`}</p>
       )}

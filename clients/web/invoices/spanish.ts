@@ -3,6 +3,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Your invoices': 'Tus facturas',
   'Invoice {0}': 'Factura {0}',
   'Still to pay': 'Pendiente de pago',
+  'Under review': 'En revisión',
+  'Under review, not due now': 'En revisión, no se debe por ahora',
+  '{0} is under review by the organiser, and is not due now.':
+    'La organización está revisando {0}, que no se debe por ahora.',
+  'Carried over': 'Traspasado',
+  'Carried over to the next invoice': 'Traspasado a la próxima factura',
   'Offer after the sale': 'Oferta posterior al remate',
   'Purchase confirmed. Your invoice will appear on your account page.':
     'Compra confirmada. Tu factura aparecerá en la página de tu cuenta.',

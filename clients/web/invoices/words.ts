@@ -20,9 +20,16 @@ export const statusWords: Readonly<Record<InvoiceStatus, string>> = {
   written_off: t`Written off`,
 }
 
-export function describeStatus({ balance, card, funds = [], payments: own, status }: InvoiceBody): string {
-  const payments = [...own, ...funds]
-  const words = card?.status === 'pending' && balance > 0 ? t`Waiting for the bank` : statusWords[status]
+function nameStatus({ card, position, status }: InvoiceBody): string {
+  const { carried, toAsk, toRefund, waiting } = position
+  if (card?.status === 'pending' && toAsk + waiting > 0) return t`Waiting for the bank`
+  if (waiting > 0 && toAsk === 0) return t`Under review`
+  return carried > 0 && toRefund === 0 ? t`Carried over` : statusWords[status]
+}
+
+export function describeStatus(invoice: InvoiceBody): string {
+  const payments = [...invoice.payments, ...(invoice.funds ?? [])]
+  const words = nameStatus(invoice)
   if (payments.some(({ livemode }) => livemode === false)) return t`${words} (test)`
   return payments.some(({ simulated }) => simulated) ? t`${words} (simulated)` : words
 }

@@ -138,6 +138,13 @@ export const spanish: Readonly<Record<string, string>> = {
   'Invoiced in this sale': 'Facturado en este remate',
   'Paid by card in this sale': 'Pagado con tarjeta en este remate',
   Limit: 'Límite',
+  Owed: 'Debe',
+  'Tax on commission': 'Impuesto sobre la comisión',
+  'Owed by paddle {0}': 'Debe la paleta {0}',
+  'Owed by these buyers in all': 'Deben estos compradores en total',
+  'Class tax on the hammer price': 'Impuesto de la clase sobre el precio de remate',
+  'Class tax on the premium': 'Impuesto de la clase sobre la prima',
+  'Class tax on commission': 'Impuesto de la clase sobre la comisión',
   'Minimum commission': 'Comisión mínima',
   'Start of tier': 'Inicio del tramo',
 }

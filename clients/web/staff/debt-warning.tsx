@@ -20,10 +20,22 @@ export function AccountLink({
   return <a href={hashOf({ page: 'office', section: 'balances', personId })}>{children}</a>
 }
 
-function describeDebts({ amounts, status }: OtherDebts): string {
+const joinAmounts = (amounts: OtherDebts['amounts']): string =>
+  amounts.map(({ amount, currency }) => money(amount, currency)).join(' + ')
+
+const hasAmounts = ({ amounts, writtenOff = [] }: OtherDebts): boolean =>
+  amounts.length + writtenOff.length > 0
+
+function describeDebts(debts: OtherDebts): string {
+  const { amounts, status, writtenOff = [] } = debts
   if (status === 'unknown') return t`Debts from other sales could not be checked.`
-  if (amounts.length === 0) return t`Owes money from another sale.`
-  return t`Also owes ${amounts.map(({ amount, currency }) => money(amount, currency)).join(' + ')} on their account.`
+  if (!hasAmounts(debts)) return t`Owes money from another sale.`
+  return [
+    amounts.length > 0 && t`Also owes ${joinAmounts(amounts)} on their account.`,
+    writtenOff.length > 0 && t`A debt of ${joinAmounts(writtenOff)} was written off.`,
+  ]
+    .filter(Boolean)
+    .join(' ')
 }
 
 export function DebtWarning({
@@ -37,7 +49,7 @@ export function DebtWarning({
   return (
     <p class="office-warning">
       {describeDebts(debts)}{' '}
-      {debts.amounts.length > 0 && <AccountLink personId={personId}>{t`Open account`}</AccountLink>}
+      {hasAmounts(debts) && <AccountLink personId={personId}>{t`Open account`}</AccountLink>}
     </p>
   )
 }
@@ -47,11 +59,15 @@ export function AccountWarning({ personId }: { readonly personId: string }): JSX
   const { http } = useApp()
   const { data } = useLoad(async (): Promise<OtherDebts | undefined> => {
     try {
-      const { balances } = await apiOf(http).showCustomerAccount({ id: personId })
-      const amounts = balances.flatMap(({ currency, owed: amount }) =>
+      const { balances, positions } = await apiOf(http).showCustomerAccount({ id: personId })
+      const amounts = balances.flatMap(({ currency, owed, waiting = 0 }) =>
+        owed > waiting ? { currency, amount: owed - waiting } : [],
+      )
+      const writtenOff = positions.flatMap(({ currency, writtenOff: amount }) =>
         amount > 0 ? { currency, amount } : [],
       )
-      return amounts.length > 0 ? { status: 'owing', amounts } : undefined
+      const debts: OtherDebts = { status: 'owing', amounts, writtenOff }
+      return hasAmounts(debts) ? debts : undefined
     } catch (error) {
       return error instanceof ProblemError && error.problem.status === 404
         ? undefined

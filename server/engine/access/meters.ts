@@ -6,7 +6,7 @@
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { AmountsKind } from '../../../protocol/operations/effects.ts'
 import type { HistoryEntry } from '../../../protocol/sale-staff.ts'
-import { reads } from '../../../state-cluster/index.ts'
+import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import type { Call } from '../http/route.ts'
 import type { Fields } from './fields.ts'
 import { idOf } from './guards.ts'
@@ -25,6 +25,12 @@ export type Reading = (response: Fields) => Promise<readonly ActPart[]>
 
 /** Runs before the handler. Resolves with `undefined` if this request cannot change an amount. */
 export type Meter = (call: Call, body: Fields) => Promise<Reading | undefined>
+
+/** Runs around every staff act in a sale, whatever the operation declares. Resolves with what reads the act's changes. */
+export type OwedMeter = (
+  call: Call,
+  homeId: string,
+) => Promise<(() => Promise<ActPart['amounts']>) | undefined>
 
 export type Meters = Readonly<Record<AmountsKind, Meter>>
 
@@ -62,6 +68,16 @@ export const measureBands = (name: string, bands: Bands): Figures =>
     ),
   )
 
+/** For example: `classTaxRate1` for the first charge class. */
+const measureClasses = (classes: NonNullable<SaleView['terms']['charges']['classes']>): Figures =>
+  Object.fromEntries(
+    classes.flatMap((one, at) => [
+      [`classTaxRate${at + 1}`, one.hammerTaxBasisPoints],
+      [`classPremiumTaxRate${at + 1}`, one.premiumTaxBasisPoints],
+      [`classCommissionTaxRate${at + 1}`, one.commissionTaxBasisPoints],
+    ]),
+  )
+
 export const engineMeters = {
   charges: compare(async (call) => {
     const charges = (await call.cluster.read(reads.sale, { saleId: idOf(call) as SaleId }))?.terms.charges
@@ -70,6 +86,8 @@ export const engineMeters = {
           ...measureBands('premium', charges.premium),
           taxRate: charges.taxBasisPoints,
           fee: charges.feePerLot,
+          commissionTaxRate: charges.commissionTaxBasisPoints ?? 0,
+          ...measureClasses(charges.classes ?? []),
         }
       : {}
   }),

@@ -4,6 +4,7 @@
  * A guard asks whether the caller holds the operation's permission. A rule is a further condition of one operation, which depends
  * on the request or on the record. A feature supplies its own in a `Policy`. Source: docs/reference/spec.md PERMIT1.
  */
+
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Effects } from '../../../protocol/operations/effects.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
@@ -17,6 +18,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import type { Fields } from './fields.ts'
 import { engineGuards, type Guards, idOf } from './guards.ts'
 import { findReserveEditFault, PriceTrials } from './hidden-reserve.ts'
+import type { OwedMeter } from './meters.ts'
 import { engineMeters, type Meters } from './meters.ts'
 import { may, mayReadStream } from './policy.ts'
 
@@ -37,6 +39,7 @@ export interface Policy {
   /** The rule for every operation that declares these effects, if any. */
   readonly ruleOfEffects?: (effects: Effects) => AnyRule | undefined
   readonly meters?: Partial<Meters>
+  readonly owedMeter?: OwedMeter
 }
 
 /** Refuses a caller whose position in a sale does not allow the request. */

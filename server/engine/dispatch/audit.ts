@@ -19,7 +19,7 @@ import { bookIdOfRecord, ClusterError, type Command } from '../../../state-clust
 import { isFeatureOn } from '../access/features.ts'
 import { type Fields, readField } from '../access/fields.ts'
 import type { Admitted } from '../access/guards.ts'
-import type { ActPart, Meter } from '../access/meters.ts'
+import type { ActPart, Meter, OwedMeter } from '../access/meters.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { hasRole } from '../auth/auth.ts'
 import { findHomeId } from '../auth/link-scope.ts'
@@ -34,12 +34,16 @@ interface Act {
   readonly operation: Operation
   readonly audit: Audit
   readonly meter: Meter | undefined
+  readonly owedMeter: OwedMeter | undefined
   readonly call: Call
   readonly body: Fields
   readonly admitted: Admitted
 }
 
 type Note = Extract<Command, { readonly type: 'note_act' }>
+
+/** The most amounts that one audit event holds. */
+const amountsMax = 128
 
 const roles = ['operator', 'seller', 'bookkeeper', 'auditor'] as const
 
@@ -71,19 +75,22 @@ export class AuditLog {
     const role = roles.find((one) => hasRole(call.identity, one))
     // Only staff use an operation that is closed to bidders, even on a record of their own.
     const isStaffAct = admitted.isGranted || operation.allow?.includes('bidder') === false
-    if (!isStaffAct || isDryRun(body) || role === undefined || !(isWhole || meter)) return handle()
+    if (!isStaffAct || isDryRun(body) || role === undefined) return handle()
+    const owedIn = act.owedMeter && operation.method !== 'GET' ? findHome(act) : undefined
+    if (!isWhole && meter === undefined && owedIn === undefined) return handle()
     const hasDetails = await isFeatureOn(call.cluster, 'staff_jobs')
     if (!hasDetails && !(isWhole && (role === 'operator' || role === 'seller'))) return handle()
 
     const readParts = hasDetails ? await meter?.(call, body) : undefined
+    const readOwed = hasDetails && owedIn !== undefined ? await act.owedMeter?.(call, owedIn) : undefined
     const answer = await handle()
     if (answer.status >= 300) return answer
     const { isNew, key } = identify(act, answer)
     if (!isNew && this.#written.has(key)) return answer
     const response = operation.method === 'GET' ? {} : readResponse(answer)
     try {
-      const parts = (await readParts?.(response)) ?? []
-      for (const part of parts.length > 0 ? parts : [{ amounts: [] }]) {
+      const [first = { amounts: [] }, ...others] = (await readParts?.(response)) ?? []
+      for (const part of [addOwed(first, (await readOwed?.()) ?? []), ...others]) {
         if (!isWhole && part.amounts.length === 0) continue
         const { details, facts } = describe(act, response, part)
         const note: Note = { type: 'note_act', role, ...facts, ...(hasDetails && details) }
@@ -99,6 +106,20 @@ export class AuditLog {
       throw error
     }
   }
+}
+
+/** The sale or standalone auction that a request names, as far as that is known before its response. */
+function findHome({ admitted, audit, body, call }: Act): string | undefined {
+  const named = audit.home && readField({ path: call.params, body, response: {} }, audit.home)
+  const homeId = [named, admitted.homeId].find(isRecordId)
+  return homeId && findHomeId(homeId)
+}
+
+/** An act whose own amounts already show the same change of a balance does not show it twice. */
+function addOwed(part: ActPart, owed: ActPart['amounts']): ActPart {
+  const balance = part.amounts.find(({ name }) => name === 'balance')
+  const isShown = owed.every(({ after, before }) => before === balance?.before && after === balance?.after)
+  return isShown ? part : { ...part, amounts: [...part.amounts, ...owed].slice(0, amountsMax) }
 }
 
 interface Description {

@@ -44,10 +44,11 @@ function buildRoute(
     .filter(Boolean) as AnyRule[]
   const amounts = audit === 'none' ? 'none' : audit.amounts
   const meter = amounts === 'none' ? undefined : policies.map(({ meters }) => meters?.[amounts]).find(Boolean)
+  const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
     if (audit === 'none') return handler(call, body, admitted.resource)
-    const act = { id, operation, audit, meter, call, body: Object(body), admitted }
+    const act = { id, operation, audit, meter, owedMeter, call, body: Object(body), admitted }
     return auditLog.record(act, () => handler(call, body, admitted.resource))
   }
   async function applyRules(call: Call, body: unknown, admitted: Admitted): Promise<HttpAnswer> {

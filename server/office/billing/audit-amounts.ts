@@ -1,10 +1,12 @@
 /** The meters of records of money. protocol/operations/effects.ts says what each measures. */
+
 import { groupBy, pick, sumBy } from 'es-toolkit'
 import type { CustomerTransferBody } from '../../../protocol/billing/customers.ts'
 import type { InvoiceBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
 import type { PeopleMergedBody } from '../../../protocol/identity.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { idOf } from '../../engine/access/guards.ts'
 import {
   compare,
@@ -14,8 +16,10 @@ import {
   type Meter,
   type Meters,
   measureBands,
+  type OwedMeter,
 } from '../../engine/access/meters.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { readFamily } from '../directory/aliases.ts'
 import { readConsignors } from './consignor-register.ts'
@@ -67,6 +71,36 @@ const meterTransfer =
       return { home, amounts: isUndone ? listChanges(figures, {}) : listChanges({}, figures) }
     })
   }
+
+/** An act on more buyers than this lists the first, and the total of all. */
+const buyersListed = 20
+
+/** `owed12` is what paddle 12 owes, `owed` what a buyer without a paddle owes, and `owedTotal` the sum over several buyers. */
+export const owedMeter: OwedMeter = async (call, bookId) => {
+  const { cluster } = call
+  if (!(await isFeatureOn(cluster, 'one_answer'))) return undefined
+  const wanted = { bookId, actor: identityOf(call).subject }
+  const { position: since } = await cluster.read(reads.owedChanges, wanted)
+  return async () => {
+    const object = idOf(call)
+    const { changes } = await cluster.read(reads.owedChanges, {
+      ...wanted,
+      since,
+      ...(isId(object) && { object }),
+    })
+    const amounts = changes.map(({ after, before, paddle = '' }) => ({
+      name: `owed${paddle}`,
+      before,
+      after,
+    }))
+    const total = listChanges(
+      { owedTotal: sumBy(changes, ({ before }) => before) },
+      { owedTotal: sumBy(changes, ({ after }) => after) },
+    )
+    if (amounts.length <= 1) return amounts
+    return [...amounts.slice(0, buyersListed), ...total]
+  }
+}
 
 export const billingMeters: Omit<Meters, keyof typeof engineMeters> = {
   'lot-commission': async (call, body) => (body['private'] === undefined ? undefined : meterLot(call, body)),

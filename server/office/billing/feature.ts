@@ -3,7 +3,7 @@
 import { noDrill } from '../../../lib/runtime/drill.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
 import { accountsHandlers } from './accounts/routes.ts'
-import { billingMeters } from './audit-amounts.ts'
+import { billingMeters, owedMeter } from './audit-amounts.ts'
 import type { Cards } from './cards/cards.ts'
 import { cardHandlers } from './cards/routes.ts'
 import { checkoutHandlers } from './checkout-routes.ts'
@@ -43,7 +43,7 @@ export const billing = {
     (context: Parameters<typeof consignorHandlers>[0] & { readonly changePerson: ChangePerson }) =>
       consignorHandlers(context, context.changePerson),
   ],
-  policy: () => ({ guards: billingGuards, meters: billingMeters, rules: billingRules }),
+  policy: () => ({ guards: billingGuards, meters: billingMeters, owedMeter, rules: billingRules }),
   jobs: (context: Engine & { readonly cards: Cards | undefined }): Job[] => [
     {
       start: () => (context.drill ?? noDrill).whenOff(() => void context.cards?.reconciliation.run()),

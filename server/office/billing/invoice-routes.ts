@@ -21,6 +21,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/an
 import { identityOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { addOtherDebts } from './customers/debtors.ts'
 import { missingBookAnswer, proposeToBook, readBookIdsOf } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, refusalAnswer } from './invoice-commands.ts'
 import { findInvoice, readInvoices, readRecipients } from './invoice-reader.ts'
@@ -47,7 +48,10 @@ export function invoiceHandlers(context: InvoiceContext) {
     listInvoices: list,
     listAuctionInvoices: list,
     listBuyerInvoices: (call) => listOfBuyer(context, call),
-    getInvoice: (_call, _body, { invoice }) => jsonAnswer(200, invoice),
+    async getInvoice(call, _, { book, invoice }) {
+      const [found = invoice] = await addOtherDebts(call, book, [invoice], { withOwnWriteOffs: true })
+      return jsonAnswer(200, found)
+    },
     ...paymentHandlers(context),
     reissueInvoice: (call, body, found) => reissueInvoice(context, call, body, found),
     issueCreditNote,

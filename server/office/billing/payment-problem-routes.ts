@@ -18,6 +18,7 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readUnsentRefunds } from './cards/unsent-refunds.ts'
+import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { disclose, readRecipients } from './invoice-reader.ts'
 import { areCardsOn } from './provider-payments.ts'
@@ -59,7 +60,28 @@ async function listProblems(call: Call, bookId?: string): Promise<HttpAnswer> {
       ...compact({ bidderId, name, title, simulated, payBy, at }),
     } satisfies PaymentProblemBody
   })
-  return jsonAnswer(200, { problems, hasMore: found.length > shown.length } satisfies PaymentProblemsBody)
+  return jsonAnswer(200, {
+    problems: await warnOfDebts(call, books, problems),
+    hasMore: found.length > shown.length,
+  } satisfies PaymentProblemsBody)
+}
+
+const givesMoney = ({ actions }: PaymentProblemBody): boolean => actions.some((one) => one !== 'dismiss')
+
+/** Adds `otherDebts` to the problems that staff can resolve by giving the payer money or credit. */
+async function warnOfDebts(
+  call: Call,
+  books: ReadonlyMap<string, BillingBookView | undefined>,
+  problems: readonly PaymentProblemBody[],
+): Promise<PaymentProblemBody[]> {
+  const warned = new Map<string, PaymentProblemBody>()
+  for (const [bookId, book] of books) {
+    const own = problems.filter((one) => one.bookId === bookId && givesMoney(one))
+    if (book === undefined) continue
+    for (const one of await addOtherDebts(call, book, own, { withOwnWriteOffs: true }))
+      warned.set(one.id, one)
+  }
+  return problems.map((one) => warned.get(one.id) ?? one)
 }
 
 async function resolveProblem(call: Call, body: HttpBodyOf<'resolvePaymentProblem'>): Promise<HttpAnswer> {

@@ -11,7 +11,7 @@ import { consignors } from './billing/consignors/index.ts'
 import { followConsignorEdit } from './billing/consignors/link.ts'
 import { isBarredConsignor } from './billing/consignors/own-lots.ts'
 import { consignorReads } from './billing/consignors/reads.ts'
-import { indexing } from './billing/customers/follow.ts'
+import { indexing, needsIndexing } from './billing/customers/follow.ts'
 import { customers } from './billing/customers/index.ts'
 import { customerReads } from './billing/customers/reads.ts'
 import { deposits } from './billing/deposits/index.ts'
@@ -132,10 +132,10 @@ export const office: Office = {
 
   // With few earlier sales, the books are ready as soon as they are switched on.
   followNewFeatures: deriveSome,
-  isCatchingUp: ({ books, group, incidents, openAccounts }) =>
-    books.isReady
-      ? !openAccounts.progress.isComplete &&
-        group.has('customer_accounts') &&
-        !incidents.isParked(group, indexing)
-      : group.has('invoices') && !incidents.isParked(group, deriving),
+  isCatchingUp(state) {
+    const { books, group, incidents } = state
+    return books.isReady
+      ? needsIndexing(state) && group.has('customer_accounts') && !incidents.isParked(group, indexing)
+      : group.has('invoices') && !incidents.isParked(group, deriving)
+  },
 }

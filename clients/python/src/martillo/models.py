@@ -867,6 +867,7 @@ _PaddleBody_otherDebts_amounts = TypedDict("_PaddleBody_otherDebts_amounts", {
 _PaddleBody_otherDebts = TypedDict("_PaddleBody_otherDebts", {
     "status": "Literal['owing', 'unknown']",
     "amounts": "list[_PaddleBody_otherDebts_amounts]",
+    "writtenOff": "NotRequired[list[_PaddleBody_otherDebts_amounts]]",
 })
 
 SavedCardBody = TypedDict("SavedCardBody", {
@@ -1840,6 +1841,14 @@ _InvoiceBody_writeOff = TypedDict("_InvoiceBody_writeOff", {
     "at": "int",
 })
 
+_InvoiceBody_position = TypedDict("_InvoiceBody_position", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+    "carried": "int",
+})
+
 _InvoiceBody_payments_undone = TypedDict("_InvoiceBody_payments_undone", {
     "cause": "Literal['mistake', 'bounced', 'moved']",
     "reason": "str",
@@ -1945,6 +1954,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -1957,6 +1967,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -2012,6 +2023,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2024,6 +2036,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "payment": "_InvoiceBody_payments",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -2122,6 +2135,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2134,6 +2148,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "creditNote": "_InvoiceBody_creditNotes",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -2156,6 +2171,13 @@ _CheckoutBody_buyers_uninvoiced = TypedDict("_CheckoutBody_buyers_uninvoiced", {
     "total": "int",
 })
 
+_CheckoutBody_buyers_position = TypedDict("_CheckoutBody_buyers_position", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+})
+
 _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "bidderId": "str",
     "paddle": "NotRequired[int]",
@@ -2167,6 +2189,7 @@ _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "deposit": "int",
     "prepaid": "NotRequired[int]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "capped": "NotRequired[Literal[True]]",
     "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "stillBidding": "bool",
@@ -2255,6 +2278,7 @@ _ListDebtorsResponse_debtors = TypedDict("_ListDebtorsResponse_debtors", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
     "personId": "str",
@@ -2269,6 +2293,7 @@ _ListDebtorsResponse_totals = TypedDict("_ListDebtorsResponse_totals", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
 })
@@ -2278,6 +2303,7 @@ _ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "personId": "str",
     "name": "NotRequired[str]",
@@ -2296,7 +2322,16 @@ _ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
+})
+
+_ShowCustomerAccountResponse_positions = TypedDict("_ShowCustomerAccountResponse_positions", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+    "currency": "str",
 })
 
 _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_items", {
@@ -2309,6 +2344,7 @@ _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_ite
     "kind": "Literal['invoice', 'uninvoiced', 'statement']",
     "dueAt": "NotRequired[int]",
     "daysOverdue": "int",
+    "waiting": "NotRequired[int]",
 })
 
 ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
@@ -2318,6 +2354,7 @@ ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
     "phone": "NotRequired[str]",
     "timeZone": "str",
     "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
     "pending": "NotRequired[Literal[True]]",
 })
@@ -2360,6 +2397,7 @@ PayCustomerAccountResponse = TypedDict("PayCustomerAccountResponse", {
     "phone": "NotRequired[str]",
     "timeZone": "str",
     "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
     "pending": "NotRequired[Literal[True]]",
     "transferId": "str",
@@ -2448,6 +2486,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2460,6 +2499,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "outcome": "Literal['charged', 'pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'balance_changed', 'nothing_owed', 'parked', 'taken_back']",
 })
 
@@ -2496,7 +2536,7 @@ WebhookReceivedBody = TypedDict("WebhookReceivedBody", {
 
 _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "id": "str",
-    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed']",
+    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed', 'outside_refund']",
     "bookId": "str",
     "title": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
@@ -2514,8 +2554,9 @@ _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "reference": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "payBy": "NotRequired[int]",
-    "actions": "list[Literal['apply', 'refund', 'refunded', 'dismiss']]",
+    "actions": "list[Literal['apply', 'refund', 'refunded', 'dismiss', 'credit']]",
     "at": "int",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
 })
 
 PaymentProblemsBody = TypedDict("PaymentProblemsBody", {
@@ -2538,7 +2579,7 @@ UnsentRefundsBody = TypedDict("UnsentRefundsBody", {
 })
 
 ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
-    "action": "Literal['apply', 'refund', 'refunded', 'dismiss']",
+    "action": "Literal['apply', 'refund', 'refunded', 'dismiss', 'credit']",
     "invoiceId": "NotRequired[str]",
     "note": "NotRequired[str]",
 })
@@ -2738,6 +2779,7 @@ _ListBillsResponse_bills = TypedDict("_ListBillsResponse_bills", {
     "currency": "str",
     "lines": "list[InvoiceLineBody]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "settled": "int",
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",
@@ -2770,6 +2812,7 @@ CheckOutResponse = TypedDict("CheckOutResponse", {
     "currency": "str",
     "lines": "list[InvoiceLineBody]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "settled": "int",
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",

@@ -3,7 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import type { InvoiceBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
 import { recordRefund } from '../../../core/billing/invoices.ts'
 import { money, plainAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -11,10 +11,11 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { momentInWords } from '../../base/words.ts'
+import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { readPositiveAmount } from '../checkout/money-form.tsx'
-import { ReservedCredit, type StaffInvoice, suggestRefund } from '../checkout/reserved-credit.tsx'
+import { ReservedCredit } from '../checkout/reserved-credit.tsx'
 import { problemsVersion } from './state.ts'
 
 export const isStripePayment = ({ kind, provider }: PaymentBody): boolean =>
@@ -28,7 +29,7 @@ export interface Card {
 }
 
 interface CardRefundProps {
-  readonly invoice: StaffInvoice
+  readonly invoice: InvoiceBody
   readonly card: Card
   readonly reload: () => Promise<void>
   readonly onClose: () => void
@@ -39,7 +40,7 @@ export function CardRefundDialog({ invoice, card, reload, onClose }: CardRefundP
   const sendOnce = useSendOnce()
   const { balance, currency, id } = invoice
   const { at, paymentId, refundable: limit } = card
-  const due = suggestRefund(invoice)
+  const due = invoice.position.toRefund
   const amount = useSignal(due > 0 ? plainAmount(Math.min(due, limit), currency) : '')
   const reason = useSignal('')
   async function refund(): Promise<void> {
@@ -69,6 +70,7 @@ export function CardRefundDialog({ invoice, card, reload, onClose }: CardRefundP
         <p class="office-warning">{t`No refund is due, so the buyer will owe this amount again. For a returned lot, credit its line first.`}</p>
       )}
       <ReservedCredit invoice={invoice} />
+      <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />
       <Form submit={t`Refund through Stripe`} onSubmit={refund}>
         <TextField label={t`Amount`} name="amount" value={amount} inputMode="decimal" />
         <TextField label={t`Reason`} name="reason" value={reason} maxLength={invoiceTextLengthMax} optional />

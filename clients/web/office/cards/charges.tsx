@@ -1,10 +1,12 @@
 /** Charging saved cards, and what staff see when a card has not paid an invoice or a payment is disputed. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { ChargesBody } from '../../../../protocol/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { chargeAllInvoices, chargeInvoice } from '../../../core/billing/cards.ts'
 import { money } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
@@ -62,11 +64,11 @@ export function ChargeButton({
   readonly reload: Reload
 }): JSX.Element {
   const app = useApp()
-  const { balance, currency, id, number } = invoice
+  const { currency, id, number, position } = invoice
   async function charge(): Promise<void> {
     if (
       !(await app.ask(
-        warnOfCharge(t`Charge ${money(balance, currency)} to this buyer’s saved card?`),
+        warnOfCharge(t`Charge ${money(position.toAsk, currency)} to this buyer’s saved card?`),
         t`Charge`,
       ))
     )
@@ -99,6 +101,11 @@ export function CardWarnings({ invoice }: { readonly invoice: InvoiceBody }): JS
             ? t`A card payment may still succeed. If you take other money now, the buyer may pay twice.`
             : describeDeadline(card.payBy),
         )}
+      {invoice.position.waiting > 0 && (
+        <p class="office-warning">
+          <a href={hashOf({ page: 'office', section: 'payments' })}>{t`Decide in Payment problems`}</a>
+        </p>
+      )}
       {overpaid > 0 && warn(`${problemWords.overpaid}: ${money(overpaid, currency)}`)}
       {disputes.map(({ amount, dueBy, reason, status }) =>
         warn(

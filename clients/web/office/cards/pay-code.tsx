@@ -36,7 +36,7 @@ function PayCode({ first }: { readonly first: InvoiceBody }): JSX.Element {
     () => checkCardPayment(http, id).catch(() => getInvoice(http, id)),
     refreshMs,
   )
-  const { balance, card, payUrl } = invoice
+  const { card, payUrl, position } = invoice
   return (
     <section class="stack" aria-label={t`Invoice ${number}`}>
       <div class="checkout-heading" role="status">
@@ -45,7 +45,7 @@ function PayCode({ first }: { readonly first: InvoiceBody }): JSX.Element {
       </div>
       <Balance {...invoice} />
       <CardWarnings invoice={invoice} />
-      {payUrl !== undefined && balance > 0 && card?.status !== 'pending' && (
+      {payUrl !== undefined && position.toAsk > 0 && card?.status !== 'pending' && (
         <>
           <QrCode text={payUrl} label={t`Code to pay ${number}`} />
           <p>

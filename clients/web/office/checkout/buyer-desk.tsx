@@ -66,12 +66,12 @@ export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
         )}
         <CappedWarning {...buyer} />
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
-        <Balance balance={buyer.balance} currency={currency} />
+        <Balance position={buyer.position} currency={currency} />
         {buyer.invoices.map((invoice) => (
           <CardWarnings key={invoice.id} invoice={invoice} />
         ))}
-        {sumWrittenOff(buyer) > 0 && (
-          <p class="office-warning">{t`${money(sumWrittenOff(buyer), currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
+        {buyer.position.writtenOff > 0 && (
+          <p class="office-warning">{t`${money(buyer.position.writtenOff, currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
         )}
         <Payment {...props} />
       </div>
@@ -93,11 +93,8 @@ interface Unconfirmed {
   readonly key: RequestId
 }
 
-const sumWrittenOff = ({ invoices }: CheckoutBuyerBody): number =>
-  invoices.reduce((sum, { writtenOff = 0 }) => sum + writtenOff, 0)
-
 async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: string): Promise<boolean> {
-  const unpaid = buyer.balance + sumWrittenOff(buyer)
+  const unpaid = buyer.balance + buyer.position.writtenOff + buyer.position.waiting
   const question = t`This buyer still owes ${money(Math.max(0, unpaid), currency)}. Hand over the lots anyway?`
   if (unpaid > 0 && !(await app.ask(question, t`Mark collected`))) return false
   return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
@@ -163,7 +160,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
     await reload()
   }
   async function showCodes(): Promise<void> {
-    toScan.value = (await issue()).filter(({ balance }) => balance > 0)
+    toScan.value = (await issue()).filter(({ position }) => position.toAsk > 0)
   }
   function closeCodes(): void {
     toScan.value = []
@@ -191,7 +188,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
           {hasLots && <Checkbox label={t`Mark the lots collected once paid in full`} checked={collects} />}
         </MoneyForm>
       )}
-      {buyer.invoices.some(({ balance }) => balance < 0) && (
+      {buyer.invoices.some(({ position }) => position.toRefund > 0) && (
         <p>
           {t`Open the invoice to record the refund.`}{' '}
           {t`Until then, it is credit towards this buyer’s next invoice in the sale.`}

@@ -1,8 +1,10 @@
 /** A sale's invoices: issue them all, filter them, and open one. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceStatuses } from '../../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import { netPosition } from '../../../../protocol/billing/position-terms.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import type { PurchasesBody } from '../../../../protocol/sale-answers.ts'
@@ -80,7 +82,7 @@ function InvoiceList({ invoices }: { readonly invoices: readonly InvoiceBody[] }
   const isFound = ({ email, name, number, paddle }: InvoiceBody): boolean =>
     String(paddle) === text || [number, name, email].some((field) => field?.toLowerCase().includes(text))
   const rows = invoices.filter((one) => (status.value === '' || one.status === status.value) && isFound(one))
-  const owed = rows.reduce((sum, { balance }) => addCapped(sum, Math.max(0, balance)), 0)
+  const owed = rows.reduce((sum, { position }) => addCapped(sum, position.toAsk), 0)
   return (
     <>
       <div class="field-pair">
@@ -115,7 +117,7 @@ function InvoiceList({ invoices }: { readonly invoices: readonly InvoiceBody[] }
             ),
           ],
           [t`Total`, ({ total }) => money(total, currency), 'end'],
-          [t`Still to pay`, ({ balance }) => formatSigned(balance, currency), 'end'],
+          [t`Still to pay`, ({ position }) => formatSigned(netPosition(position), currency), 'end'],
         ]}
       />
       <p>{t`Invoices: ${rows.length}. Still to pay: ${money(owed, currency)}.`}</p>

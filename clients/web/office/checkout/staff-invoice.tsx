@@ -4,9 +4,9 @@ import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useContext, useRef } from 'preact/hooks'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceLineBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { recordCollection, recordPayment, recordRefund } from '../../../core/billing/invoices.ts'
+import { getInvoice, recordCollection, recordPayment, recordRefund } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -23,6 +23,7 @@ import {
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine } from '../../invoices/words.ts'
+import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { Permitted, SalePermissions } from '../../staff/permissions.tsx'
@@ -35,7 +36,7 @@ import { confirmLocalLinks } from '../mail-sending.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { CreditDialog, LostLotDialog, ReissueDialog } from './invoice-corrections.tsx'
 import { MoneyForm } from './money-form.tsx'
-import { loadStaffInvoice, ReservedCredit, type StaffInvoice, suggestRefund } from './reserved-credit.tsx'
+import { ReservedCredit } from './reserved-credit.tsx'
 import type { Tender } from './take-payment.ts'
 import { WriteOffButtons } from './write-off.tsx'
 
@@ -43,7 +44,7 @@ export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   const { http } = useApp()
   const inSale = useContext(SalePermissions)
   const opened = useSignal<Opened | undefined>(undefined)
-  const load = useReloaded('invoice', id, () => loadStaffInvoice(http, id))
+  const load = useReloaded('invoice', id, () => getInvoice(http, id))
   // An open form keeps the balance that the cashier saw, until the form itself asks for the new one.
   const seen = useRef(load.data)
   const isAsked = useRef(false)
@@ -67,7 +68,7 @@ export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
 }
 
 interface InvoiceProps {
-  readonly invoice: StaffInvoice
+  readonly invoice: InvoiceBody
   readonly reload: () => Promise<void>
 }
 
@@ -80,7 +81,7 @@ type Opened =
   | { readonly form: 'lost'; readonly line: InvoiceLineBody }
 
 /** The cards to which a row's money can go back. The first row of moved credit stands for all of it. */
-function listCards(invoice: StaffInvoice, payment: PaymentBody): Card[] {
+function listCards(invoice: InvoiceBody, payment: PaymentBody): Card[] {
   const { funds = [], payments } = invoice
   const isFirstCredit =
     payment === payments.find(({ kind, method }) => kind === 'payment' && method === 'credit')
@@ -193,13 +194,13 @@ function MoneyActions({
   open,
 }: InvoiceProps & { readonly open: (form: Opened) => () => Promise<void> }): JSX.Element {
   const { http } = useApp()
-  const { balance, currency, id, saleId, writtenOff = 0 } = invoice
+  const { balance, currency, id, position, saleId, writtenOff = 0 } = invoice
   return (
     <Permitted to="payments.record">
       <div class="actions">
         {balance + writtenOff > 0 && (
           <ActionButton
-            class={balance > 0 ? 'button button-primary' : 'button'}
+            class={position.toAsk > 0 ? 'button button-primary' : 'button'}
             label={t`Record a payment`}
             onPress={open({ form: 'payment' })}
           />
@@ -212,7 +213,7 @@ function MoneyActions({
         )}
         {invoice.paid > invoice.refunded && (
           <ActionButton
-            class={balance < 0 ? 'button button-primary' : 'button'}
+            class={position.toRefund > 0 ? 'button button-primary' : 'button'}
             label={t`Record a refund`}
             onPress={open({ form: 'refund' })}
           />
@@ -277,6 +278,7 @@ function Invoice({
           </div>
           <Balance {...invoice} />
           <ReservedCredit invoice={invoice} />
+          <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />
           <CardWarnings invoice={invoice} />
           {hasMail && invoice.paid > 0 && invoice.email === undefined && (
             <p class="hint">{t`This invoice has no e-mail address, so its receipt may not have been sent. You can print it.`}</p>
@@ -354,6 +356,7 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
         <p class="hint">{t`This records money in this sale only. If the payment also covered other sales, enter all of it on the customer’s account instead.`}</p>
       )}
       {isRefund && <ReservedCredit invoice={invoice} />}
+      {isRefund && <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />}
       {isRefund && balance >= 0 && (
         <p class="office-warning">{t`No refund is due, so the buyer will owe this amount again. For a returned lot, credit its line first.`}</p>
       )}
@@ -372,7 +375,11 @@ function MoneyDialog({ kind, like, invoice, reload, onClose }: MoneyDialogProps)
         <MoneyForm
           kind={kind}
           currency={currency}
-          suggested={like?.tenderAmount ?? like?.amount ?? (isRefund ? suggestRefund(invoice) : unpaid)}
+          suggested={
+            like?.tenderAmount ??
+            like?.amount ??
+            (isRefund ? invoice.position.toRefund : unpaid - invoice.position.waiting)
+          }
           like={like}
           earlier={invoice.payments}
           limit={isRefund ? paid - refunded : unpaid}

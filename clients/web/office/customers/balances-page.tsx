@@ -34,6 +34,13 @@ const showCustomer = ({ email, name, personId, phone }: Customer): JSX.Element =
   </div>
 )
 
+const showOwed = ({ currency, owed, waiting = 0 }: Debtor): JSX.Element => (
+  <div>
+    <strong>{money(owed - waiting, currency)}</strong>
+    {waiting > 0 && <p class="hint">{`${t`Under review`}: ${money(waiting, currency)}`}</p>}
+  </div>
+)
+
 export function BalancesPage(): JSX.Element {
   const { http } = useApp()
   const load = useLoad(() => apiOf(http).listDebtors())
@@ -76,7 +83,7 @@ export function BalancesPage(): JSX.Element {
                         'end',
                       ] as const,
                   ),
-                  [t`Owes you`, ({ currency, owed }) => <strong>{money(owed, currency)}</strong>, 'end'],
+                  [t`Owes you`, showOwed, 'end'],
                   [t`You owe`, ({ credit, currency }) => showUnlessZero(credit, currency), 'end'],
                 ]}
               />

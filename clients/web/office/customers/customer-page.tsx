@@ -61,6 +61,15 @@ export function CustomerPage({ personId }: { readonly personId: string }): JSX.E
           {account.pending && (
             <p class="office-warning">{t`A payment or set-off is still being entered, so these figures will change.`}</p>
           )}
+          {account.positions.map(
+            ({ currency, writtenOff }) =>
+              writtenOff > 0 && (
+                <p
+                  key={currency}
+                  class="office-warning"
+                >{t`A debt of ${money(writtenOff, currency)} was written off.`}</p>
+              ),
+          )}
           {account.balances.length === 0 && <p>{t`Nothing is owed either way.`}</p>}
           {account.balances.map((balance) => (
             <BalancePanel
@@ -126,16 +135,17 @@ interface BalanceProps {
 
 function BalancePanel({
   account,
-  balance: { balance, credit, currency, owed },
+  balance: { balance, credit, currency, owed, waiting = 0 },
   onChanged,
   onPay,
 }: BalanceProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const amount = Math.min(owed, credit)
+  const asked = owed - waiting
+  const amount = Math.min(asked, credit)
   const label = t`Set off ${money(amount, currency)}`
   async function confirmSetOff(): Promise<void> {
-    const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(owed - amount, currency)}, and you will owe ${money(credit - amount, currency)}.`
+    const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(asked - amount, currency)}, and you will owe ${money(credit - amount, currency)}.`
     const request = { currency, owed }
     const warning = await warnOfUnpaidLots(app.http, account, currency)
     if (await app.ask(`${question} ${warning}`.trim(), label))
@@ -147,9 +157,10 @@ function BalancePanel({
     <Panel title={t`Balance in ${currency}`}>
       <Figures
         figures={[
-          [t`Owes you`, money(owed, currency)],
+          [t`Owes you`, money(asked, currency)],
+          ...(waiting > 0 ? [[t`Under review`, money(waiting, currency)] as const] : []),
           [t`You owe`, money(credit, currency)],
-          [t`Balance`, formatSigned(balance, currency)],
+          [t`Balance`, formatSigned(balance - waiting, currency)],
         ]}
       />
       <Table<OpenItem>
@@ -164,7 +175,7 @@ function BalancePanel({
           [t`Amount`, (item) => formatSigned(item.amount, currency), 'end'],
         ]}
       />
-      {maySell(app.identity) && owed > 0 && (
+      {maySell(app.identity) && asked > 0 && (
         <div class="actions">
           {amount > 0 && <ActionButton label={label} onPress={confirmSetOff} />}
           <ActionButton label={t`Enter a payment`} onPress={onPay} />
@@ -185,7 +196,7 @@ interface PaymentProps {
 
 function PaymentDialog({
   personId,
-  balance: { currency, owed },
+  balance: { currency, owed, waiting = 0 },
   items,
   entries,
   onClose,
@@ -197,7 +208,10 @@ function PaymentDialog({
   const debts = useSignal(items.filter((item) => item.currency === currency && item.amount > 0)).value
   const sales = new Map(debts.map(({ bookId, title }) => [bookId, title]))
   const chosen = debts.filter(({ bookId }) => bookId === saleId.value)
-  const due = saleId.value === '' ? owed : chosen.reduce((sum, { amount }) => sum + amount, 0)
+  const due =
+    saleId.value === ''
+      ? owed - waiting
+      : chosen.reduce((sum, item) => sum + item.amount - (item.waiting ?? 0), 0)
   async function pay(tender: Tender, change: number): Promise<void> {
     const request = {
       ...tender,

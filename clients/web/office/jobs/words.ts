@@ -46,9 +46,15 @@ const amountWords: Readonly<Record<string, string>> = {
   fee: t`Fees`,
   expenseTotal: t`Expenses`,
   paidOut: t`Paid out`,
+  owed: t`Owed`,
+  owedTotal: t`Owed by these buyers in all`,
+  commissionTaxRate: t`Tax on commission`,
+  classTaxRate: t`Class tax on the hammer price`,
+  classPremiumTaxRate: t`Class tax on the premium`,
+  classCommissionTaxRate: t`Class tax on commission`,
 }
 
-/** A name may end with the number of its tier. */
+/** A name may end with the number of its tier, charge class or paddle. */
 export function describeAmount(
   { after, before, name }: NonNullable<HistoryEntry['amounts']>[number],
   currency: string,
@@ -56,6 +62,9 @@ export function describeAmount(
   const [kind = '', tier] = name.split(/(\d+)/)
   const format = (value: number): string =>
     kind.endsWith('Rate') ? formatPercent(value) : formatSigned(value, currency)
-  const label = `${amountWords[kind] ?? kind}${tier ? ` (${tier})` : ''}`
+  const label =
+    kind === 'owed' && tier
+      ? t`Owed by paddle ${tier}`
+      : `${amountWords[kind] ?? kind}${tier ? ` (${tier})` : ''}`
   return `${label}: ${before === undefined ? '' : `${format(before)} → `}${format(after)}`
 }

@@ -16,13 +16,13 @@ export interface Result {
 const join = (...parts: readonly (string | false | undefined)[]): string => parts.filter(Boolean).join(' · ')
 
 function describeInvoice(invoice: InvoiceBody): Result {
-  const { balance, currency, id, name, number, replacedBy, title } = invoice
+  const { currency, id, name, number, position, replacedBy, title } = invoice
   const state = replacedBy ? t`Replaced by ${replacedBy.number}` : describeStatus(invoice)
   return {
     key: id,
     href: hashOf({ page: 'manage', id, section: 'invoice' }),
     name: join(number, name),
-    detail: join(state, balance > 0 && t`${money(balance, currency)} to pay`, title),
+    detail: join(state, position.toAsk > 0 && t`${money(position.toAsk, currency)} to pay`, title),
   }
 }
 

@@ -15,7 +15,7 @@ import { maySeePerson } from '../../directory/person-access.ts'
 import { capSum } from '../capped-sums.ts'
 import { readBookIdsOf } from '../find-book.ts'
 import { disclose, readRecipients } from '../invoice-reader.ts'
-import { type Item, mayRead, readItems } from './positions.ts'
+import { type Item, mayRead, readAccounts, type WriteOff } from './positions.ts'
 
 type Placed = Pick<Item, 'book' | 'side' | 'personId' | 'disclosure'>
 export type Entry = AccountEntryView & Placed
@@ -26,6 +26,7 @@ export interface Customer {
   readonly personIds: readonly SubjectId[]
   readonly details: RecipientBody
   readonly items: readonly Item[]
+  readonly writeOffs: readonly WriteOff[]
   readonly isShown: (record: Placed) => boolean
 }
 
@@ -69,9 +70,10 @@ async function findCustomer(call: Call): Promise<Customer | undefined> {
   const personId = personIds[0] as SubjectId
   const isOwn = personId === identity.subject
   const isShown = (record: Placed): boolean => mayRead(identity, record) || (isOwn && !record.book.isDraft)
-  const items = (await readItems(cluster, { personIds })).filter(isShown)
+  const open = await readAccounts(cluster, { personIds })
+  const items = open.items.filter(isShown)
   const details = (await readRecipients(cluster, [personId], items.length > 0)).get(personId)
-  const customer = { personId, personIds, items, isShown }
+  const customer = { personId, personIds, items, writeOffs: open.writeOffs.filter(isShown), isShown }
   if (isOwn || (details && (seesAllPayers(identity) || (await maySeePerson(cluster, identity, personId)))))
     return { ...customer, details: details ?? {} }
   const records = items.length > 0 ? items : (await readEntries(cluster, personIds)).filter(isShown)

@@ -22,10 +22,13 @@ import {
   type Item,
   isDebt,
   mayRead,
+  omitWaiting,
+  readAccounts,
   readItems,
   splitByCurrency,
   sumAmounts,
   sumBalance,
+  type WriteOff,
 } from './positions.ts'
 
 /** The desk of one sale must not wait for the group of another. */
@@ -43,11 +46,11 @@ async function readSurvivors(
   return survivors
 }
 
-function splitByCustomer(
-  items: readonly Item[],
+function splitByCustomer<One extends Pick<Item, 'personId'>>(
+  items: readonly One[],
   survivors: ReadonlyMap<SubjectId, SubjectId>,
-): Map<SubjectId, Item[]> {
-  const split = new Map<SubjectId, Item[]>()
+): Map<SubjectId, One[]> {
+  const split = new Map<SubjectId, One[]>()
   for (const item of items) {
     const id = survivors.get(item.personId) as SubjectId
     if (split.get(id)?.push(item) === undefined) split.set(id, [item])
@@ -98,6 +101,11 @@ export async function readDebtors(call: Call, nowMs: number): Promise<DebtorsBod
 type Sale = SaleView | BillingBookView
 type Row = { readonly bidderId: SubjectId } | { readonly consignorId: SubjectId }
 
+interface Scope {
+  /** A record that is less than the buyer's whole bill does not show what was written off in its own sale. */
+  readonly withOwnWriteOffs?: boolean
+}
+
 const findPerson = (row: Row): SubjectId => ('bidderId' in row ? row.bidderId : row.consignorId)
 
 /** All operators count as one seller. */
@@ -126,7 +134,9 @@ export async function findCovered(
   return new Set(
     payerIds.filter((id) => {
       const own = accounts.get(survivors.get(id) as SubjectId) ?? []
-      return own.some((item) => isDebt(item) && item.book.id === book.id) && sumAmounts(own) <= 0
+      return (
+        own.some((item) => isDebt(item) && item.book.id === book.id) && sumAmounts(own.map(omitWaiting)) <= 0
+      )
     }),
   )
 }
@@ -135,41 +145,51 @@ async function findOtherDebts(
   { cluster, identity }: Call,
   sale: Sale,
   rows: readonly Row[],
+  { withOwnWriteOffs = false }: Scope,
 ): Promise<(OtherDebts | undefined)[]> {
   if (!(await isFeatureOn(cluster, 'customer_accounts'))) return []
   const survivors = await readSurvivors(cluster, rows.map(findPerson))
   // A consignor's purchases in this very sale are not on their statement.
-  const except = rows.every((row) => 'bidderId' in row) && { except: sale.id }
-  const all = (await readItems(cluster, { personIds: [...survivors.keys()], ...except })).filter(
-    (item) => isDebt(item) && !(item.book.id === sale.id && item.side === 'statement'),
-  )
-  if (all.length === 0) return []
+  const isBuyers = rows.every((row) => 'bidderId' in row)
+  const except = isBuyers && !withOwnWriteOffs && { except: sale.id }
+  const { items, writeOffs } = await readAccounts(cluster, { personIds: [...survivors.keys()], ...except })
+  const open = items
+    .map(omitWaiting)
+    .filter((item) => isDebt(item) && !(item.book.id === sale.id && (isBuyers || item.side === 'statement')))
+  if (open.length + writeOffs.length === 0) return []
+
   // This week's cashier had no job last week, but works for the same seller.
   const sellers = await readSameSellers(cluster, sale)
-  const debts = splitByCustomer(
-    all.filter((item) => sellers.includes(item.book.sellerId) || mayRead(identity, item)),
-    survivors,
-  )
-  return rows.map((row) => {
-    const own = debts.get(survivors.get(findPerson(row)) as SubjectId)
-    const shown = own && may(identity, 'money.read', sale) ? splitByCurrency(own) : []
-    return (
-      own && {
-        status: 'owing',
-        amounts: shown.map(([currency, items]) => ({ currency, amount: sumAmounts(items) })),
-      }
-    )
+  const isKnown = (debt: WriteOff): boolean => sellers.includes(debt.book.sellerId) || mayRead(identity, debt)
+  const owing = splitByCustomer(open.filter(isKnown), survivors)
+  const forgone = splitByCustomer(writeOffs.filter(isKnown), survivors)
+  const listAmounts = (debts: readonly WriteOff[] = []) =>
+    splitByCurrency(may(identity, 'money.read', sale) ? debts : []).map(([currency, part]) => ({
+      currency,
+      amount: sumAmounts(part),
+    }))
+  return rows.map((row): OtherDebts | undefined => {
+    const personId = survivors.get(findPerson(row)) as SubjectId
+    const debts = owing.get(personId)
+    const writtenOff = forgone.get(personId)
+    if (debts === undefined && writtenOff === undefined) return undefined
+    return {
+      status: 'owing',
+      amounts: listAmounts(debts),
+      ...(writtenOff && { writtenOff: listAmounts(writtenOff) }),
+    }
   })
 }
 
-/** Adds `otherDebts` to a sale's paddles, buyers or statements, if the caller is one of its staff. */
+/** Adds `otherDebts` to a sale's paddles, buyers, invoices, payment problems or statements, if the caller is one of its staff. */
 export async function addOtherDebts<One extends Row>(
   call: Call,
   sale: Sale,
   rows: readonly One[],
+  scope: Scope = {},
 ): Promise<(One & { otherDebts?: OtherDebts })[]> {
   if (rows.length === 0 || isPractice(sale.id) || !isStaff(call.identity, sale)) return [...rows]
-  const found = await withTimeout(() => findOtherDebts(call, sale, rows), warningTimeoutMs).catch(
+  const found = await withTimeout(() => findOtherDebts(call, sale, rows, scope), warningTimeoutMs).catch(
     (error: unknown) => {
       if (!(error instanceof ClusterError || error instanceof TimeoutError)) throw error
       return rows.map((): OtherDebts => ({ status: 'unknown', amounts: [] }))

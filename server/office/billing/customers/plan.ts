@@ -6,7 +6,7 @@ import type { Principal } from '../../../engine/access/policy.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { mayChange, refuseTransfer } from '../policy.ts'
-import { type Item, isDebt, sumAmounts } from './positions.ts'
+import { type Item, isDebt, omitWaiting, sumAmounts } from './positions.ts'
 import type { Leg, Tender } from './transfer.ts'
 
 /** Keeps the state of a transfer within the size of an intent. */
@@ -79,9 +79,13 @@ export function planTransfer(who: Principal, visible: readonly Item[], wanted: W
     )
 
   const allowed = items.filter((item) => mayChange(who, item))
+  const isWaiting = allowed.some((item) => isChosen(item) && item.waiting !== undefined)
   const debts = allowed
+    .map(omitWaiting)
     .filter(isChosen)
     .sort((one, other) => Number(one.kind === 'uninvoiced') - Number(other.kind === 'uninvoiced'))
+  if (debts.length === 0 && isWaiting)
+    return refuse('what this customer owes waits for a decision: resolve their payment problem first')
   if (debts.length === 0) return refuseTransfer()
   const isSetOff = wanted.method === 'set_off'
   const credits = isSetOff ? allowed.filter((item) => !isDebt(item)) : []

@@ -4,10 +4,13 @@
  * A group that cannot be read fails the whole read, so a missing part never looks like a balance of zero.
  * Source: docs/reference/spec.md CUSTOMER1, CUSTOMER3.
  */
+
 import { groupBy } from 'es-toolkit'
 import type { CustomerBalance, OpenItem } from '../../../../protocol/billing/customers.ts'
+import { type Position, toPlainPosition } from '../../../../protocol/billing/position-terms.ts'
 import { formatLocalDate } from '../../../../protocol/calendar.ts'
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import { addCapped } from '../../../../protocol/money.ts'
 import {
   type BillingBookView,
   type Cluster,
@@ -23,13 +26,16 @@ export type Side = 'invoices' | 'statement'
 
 /** An invoice, the uninvoiced purchases or the statement of one person in one book. */
 export interface Item
-  extends Pick<OpenItem, 'kind' | 'amount' | 'invoiceId' | 'number'>,
+  extends Pick<OpenItem, 'kind' | 'amount' | 'invoiceId' | 'number' | 'waiting'>,
     Pick<PositionView, 'personId' | 'disclosure'> {
   readonly book: BillingBookView
   readonly side: Side
   /** When it is due or, if it has no due date, when it arose. */
   readonly atMs: number
 }
+
+/** What was written off of one person's debts in one book. */
+export type WriteOff = Pick<Item, 'book' | 'side' | 'personId' | 'disclosure' | 'amount'>
 
 export const mayRead = (who: Principal, { book, side }: Pick<Item, 'book' | 'side'>): boolean =>
   may(who, side === 'invoices' ? 'money.read' : 'statements.read', book)
@@ -39,26 +45,41 @@ function listItems(book: BillingBookView, position: PositionView): Item[] {
   const about = { book, personId, disclosure, side: 'invoices' } as const
   const items: Item[] = [
     ...invoices.map(
-      ({ balance: amount, dueAtMs: atMs, id: invoiceId, number }): Item => ({
+      ({ balance: amount, dueAtMs: atMs, id: invoiceId, number, waiting }): Item => ({
         ...about,
         kind: 'invoice',
         amount,
         atMs,
         invoiceId,
         number,
+        ...(waiting && { waiting }),
       }),
     ),
-    { ...about, kind: 'uninvoiced', amount: capSum(BigInt(uninvoiced)), atMs: uninvoicedAtMs },
+    {
+      ...about,
+      kind: 'uninvoiced',
+      amount: capSum(BigInt(uninvoiced)),
+      atMs: uninvoicedAtMs,
+      ...(position.uninvoicedWaiting && { waiting: position.uninvoicedWaiting }),
+    },
     { ...about, kind: 'statement', side: 'statement', amount: statement, atMs: statementAtMs },
   ]
   return items.filter(({ amount }) => amount !== 0)
 }
 
-/** The open items of `personIds`, or everybody's, oldest first. Rejects with `ClusterError`. */
-export async function readItems(
+interface Wanted {
+  readonly personIds?: readonly SubjectId[]
+  readonly except?: string
+}
+
+export const readItems = async (cluster: Cluster, wanted: Wanted = {}): Promise<Item[]> =>
+  (await readAccounts(cluster, wanted)).items
+
+/** The open items of `personIds`, or everybody's, oldest first, and their write-offs. Rejects with `ClusterError`. */
+export async function readAccounts(
   cluster: Cluster,
-  wanted: { readonly personIds?: readonly SubjectId[]; readonly except?: string } = {},
-): Promise<Item[]> {
+  wanted: Wanted,
+): Promise<{ readonly items: Item[]; readonly writeOffs: WriteOff[] }> {
   const readGroup = (groupId: GroupId) =>
     readPages((after?: string) =>
       cluster.read(reads.openPositions, { groupId, ...wanted, after: after ?? '' }),
@@ -66,10 +87,15 @@ export async function readItems(
   const pages = (await Promise.all(cluster.groups.map(readGroup))).flat()
   if (pages.some(({ isReady }) => !isReady))
     throw new ClusterError('unavailable', 'earlier sales are still being entered in the accounts')
-  return pages
-    .flatMap(({ books }) => books)
+  const books = pages.flatMap((page) => page.books)
+  const items = books
     .flatMap(({ book, positions }) => positions.flatMap((position) => listItems(book, position)))
     .sort((one, other) => one.atMs - other.atMs)
+  const writeOffs: WriteOff[] = []
+  for (const { book, positions } of books)
+    for (const { disclosure, personId, writtenOff: amount } of positions)
+      if (amount !== undefined) writeOffs.push({ book, side: 'invoices', personId, disclosure, amount })
+  return { items, writeOffs }
 }
 
 export const sumAmounts = (items: readonly { readonly amount: number }[]): number =>
@@ -77,13 +103,31 @@ export const sumAmounts = (items: readonly { readonly amount: number }[]): numbe
 
 export const isDebt = ({ amount }: Pick<Item, 'amount'>): boolean => amount > 0
 
-export const splitByCurrency = (items: readonly Item[]): [string, Item[]][] =>
+/** An item without the part that waits for staff. */
+export const omitWaiting = (item: Item): Item =>
+  item.waiting === undefined ? item : { ...item, amount: Math.max(0, item.amount - item.waiting) }
+
+/** A customer's position in one currency. What one sale owes them counts against what they owe in another. */
+export function sumPosition(items: readonly Item[], writeOffs: readonly WriteOff[]): Position {
+  const net = sumAmounts(items.map(omitWaiting))
+  return { ...toPlainPosition(net, sumAmounts(writeOffs)), waiting: sumAmounts(items) - net }
+}
+
+export const splitByCurrency = <One extends Pick<Item, 'book'>>(items: readonly One[]): [string, One[]][] =>
   Object.entries(groupBy(items, ({ book }) => book.currency)).sort(([one], [other]) => (one < other ? -1 : 1))
 
 export function sumBalance([currency, items]: readonly [string, readonly Item[]]): CustomerBalance {
   const owed = sumAmounts(items.filter(isDebt))
   const credit = 0 - sumAmounts(items.filter((one) => !isDebt(one)))
-  return { currency, owed, credit, balance: owed - credit, ...markCapped({ owed, credit }) }
+  const waiting = items.reduce((sum, item) => addCapped(sum, item.waiting ?? 0), 0)
+  return {
+    currency,
+    owed,
+    credit,
+    balance: owed - credit,
+    ...(waiting > 0 && { waiting }),
+    ...markCapped({ owed, credit }),
+  }
 }
 
 export const hasDueDate = (item: Item): boolean => isDebt(item) && item.kind !== 'uninvoiced'

@@ -33,6 +33,7 @@ import {
   splitByCurrency,
   sumAmounts,
   sumBalance,
+  sumPosition,
 } from './positions.ts'
 import { abandonTransfer, defineTransfers, type Tender, type Transfer } from './transfer.ts'
 
@@ -85,7 +86,7 @@ async function describeAccount(visit: Visit, items: readonly Item[]): Promise<Cu
   const { timeZone } = await readIssuer(call.cluster)
   const countDays = createAgeCounter(context.clock.nowMs(), timeZone)
   const describe = (item: Item): OpenItem => ({
-    ...pick(item, ['kind', 'amount', 'invoiceId', 'number']),
+    ...pick(item, ['kind', 'amount', 'invoiceId', 'number', 'waiting']),
     ...pick(item.book, ['title', 'currency']),
     bookId: item.book.id,
     ...(hasDueDate(item) && { dueAt: item.atMs }),
@@ -96,6 +97,10 @@ async function describeAccount(visit: Visit, items: readonly Item[]): Promise<Cu
     ...pickContact(customer.details),
     timeZone,
     balances: splitByCurrency(items).map(sumBalance),
+    positions: splitByCurrency([...items, ...customer.writeOffs]).map(([currency]) => {
+      const isIn = ({ book }: Pick<Item, 'book'>): boolean => book.currency === currency
+      return { currency, ...sumPosition(items.filter(isIn), customer.writeOffs.filter(isIn)) }
+    }),
     items: items.map(describe),
     ...((await listPending(visit)).length > 0 && { pending: true as const }),
   }

@@ -4,7 +4,7 @@ import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
 import type { CustomerEntry } from '../../../../protocol/billing/customers.ts'
 import { createAmountFormat } from '../../../../protocol/local-formats.ts'
 import type { Customer } from '../customers/account.ts'
-import { hasDueDate } from '../customers/positions.ts'
+import { hasDueDate, omitWaiting, sumPosition } from '../customers/positions.ts'
 import type { Stationery } from './stationery.ts'
 
 const wordsByLanguage = {
@@ -61,7 +61,12 @@ export function composeAccount(
 ): Sheet {
   const { formatDate, issuer, language, words } = paper
   const own = wordsByLanguage[language]
-  const open = new Map(customer.items.filter(hasDueDate).map((item) => [item.invoiceId, item]))
+  const open = new Map(
+    customer.items
+      .map(omitWaiting)
+      .filter(hasDueDate)
+      .map((item) => [item.invoiceId, item]),
+  )
   const blocks = Object.entries(groupBy(entries, ({ currency }) => currency)).flatMap(
     ([currency, listed]): Sheet['blocks'] => {
       const format = createAmountFormat(currency, language, 'decimal')
@@ -79,7 +84,11 @@ export function composeAccount(
           return { cells: [formatDate(at), label, format(amount), format(balance)], detail }
         },
       )
-      const balance = listed.at(-1)?.balance ?? 0
+      const { waiting } = sumPosition(
+        customer.items.filter(({ book }) => book.currency === currency),
+        [],
+      )
+      const balance = (listed.at(-1)?.balance ?? 0) - waiting
       const label = balance === 0 ? own.balance : balance < 0 ? words.dueToYou : words.dueFromYou
       return [
         {
@@ -91,7 +100,12 @@ export function composeAccount(
           ],
           rows,
         },
-        { totals: [{ label, amount: `${format(Math.abs(balance))}\u00a0${currency}`, isStrong: true }] },
+        {
+          totals: [
+            ...(waiting === 0 ? [] : [{ label: words.underReview, amount: format(-waiting) }]),
+            { label, amount: `${format(Math.abs(balance))}\u00a0${currency}`, isStrong: true },
+          ],
+        },
       ]
     },
   )

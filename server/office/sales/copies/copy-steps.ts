@@ -7,7 +7,7 @@ import { type Cluster, type Command, type Rejected, reads } from '../../../../st
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
-import { isDebt, readItems } from '../../billing/customers/positions.ts'
+import { isDebt, omitWaiting, readItems } from '../../billing/customers/positions.ts'
 import { readPeople } from '../../directory/contacts.ts'
 import { findZone } from '../new-date.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
@@ -77,7 +77,7 @@ async function findDebtors(
   const overdue = (await readItems(cluster, { personIds })).filter(
     (item) =>
       item.kind === 'invoice' &&
-      isDebt(item) &&
+      isDebt(omitWaiting(item)) &&
       item.atMs <= askedAtMs &&
       item.book.sellerId === sale.sellerId,
   )

@@ -11,6 +11,7 @@ import { findConsignor } from '../billing/consignors/commission.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
 import { linkCutoffs, signInLink, staffMember, staffNames } from './access.ts'
 import { bookFigures } from './figures.ts'
+import { owedChanges } from './owed.ts'
 
 const invitedStaff = readOfGroup({
   code: 208,
@@ -94,4 +95,5 @@ export const accessReads = {
   endedLinks,
   namedConsignors,
   bookFigures,
+  owedChanges,
 }

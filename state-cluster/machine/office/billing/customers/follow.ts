@@ -15,14 +15,16 @@ export const indexing: Job = { name: 'index_accounts' }
 /** Earlier events that one log entry indexes. */
 const eventsPerStep = 512
 
+/** Earlier releases left write-offs out, so their events are read once more. The index stays usable meanwhile. */
+export const needsIndexing = ({ group, openAccounts: { progress } }: DomainState): boolean =>
+  !progress.isComplete || (group.has('one_answer') && !progress.hasWriteOffs)
+
 /** Call at the end of each entry, before the books publish what it wrote. */
 export function indexOpenAccounts(context: ApplyContext): void {
   const { state } = context
   const { books, group, openAccounts } = state
-  if (!openAccounts.progress.isComplete) {
-    if (!books.isReady || !group.has('customer_accounts')) return
-    context.runJob(indexing, () => indexEarlierEvents(state))
-  }
+  if (!openAccounts.progress.isComplete && (!books.isReady || !group.has('customer_accounts'))) return
+  if (needsIndexing(state)) context.runJob(indexing, () => indexEarlierEvents(state))
   if (books.written.length > 0) indexEvents(state, books.written)
 }
 
@@ -33,8 +35,11 @@ function indexEarlierEvents(state: DomainState): void {
     state,
     events.map(({ event }) => event),
   )
+  // A first pass of several steps may have begun before the feature was on.
+  const isWhole = progress.isComplete || progress.readTo === 0
+  if (isEnd && isWhole && state.group.has('one_answer')) progress.hasWriteOffs = true
   progress.readTo = isEnd ? 0 : next
-  progress.isComplete = isEnd
+  progress.isComplete ||= isEnd
   state.changes.touch(progress)
 }
 

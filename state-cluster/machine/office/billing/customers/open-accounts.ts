@@ -4,7 +4,16 @@
  * It holds no amounts, because the books own those. A settled sale has no rows here, so reading a balance never loads its book.
  * Source: docs/reference/spec.md CUSTOMER1, CUSTOMER2.
  */
-import { count, flag, id, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  mark,
+  type Plain,
+  record,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
@@ -14,7 +23,12 @@ export const progressKind = 241
 export const markKind = 242
 
 /** key: index */
-const progressRecord = record('index of open accounts', { marksMade: count, readTo: count, isComplete: flag })
+const progressRecord = record('index of open accounts', {
+  marksMade: count,
+  readTo: count,
+  isComplete: flag,
+  hasWriteOffs: added(mark),
+})
 /** key: `serial`, so that an account that opens again does not reuse a deleted key. */
 const markRecord = record('open account', { serial: count, bookId, personId: id<SubjectId>() })
 type Mark = ValueOf<typeof markRecord>
@@ -24,6 +38,8 @@ class Progress extends Stored {
   /** The position in the billing feed up to which earlier events are indexed. */
   readTo = 0
   isComplete = false
+  /** A pass over earlier events has indexed their write-offs, which needs the feature `one_answer`. */
+  hasWriteOffs?: true
 
   rowKind(): number {
     return progressKind

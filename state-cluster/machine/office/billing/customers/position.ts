@@ -3,8 +3,11 @@
  *
  * Source: docs/reference/spec.md CUSTOMER1.
  */
-import { count, id, list, message, number, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+
+import { added, count, id, list, message, number, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import { noPosition } from '../../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { addCapped } from '../../../../../protocol/money.ts'
 import { isPractice } from '../../../../../protocol/practice.ts'
 import type { Book, BookPart } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
@@ -13,6 +16,7 @@ import { disclosure } from '../events.ts'
 import { recordId } from '../ids.ts'
 import { findDueDate } from '../invoices/inherit.ts'
 import { freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { findInvoicePosition, findNextPosition, findPosition } from '../invoices/position.ts'
 import { formatNumber } from '../invoices/series.ts'
 import { sumOf } from '../invoices/shares.ts'
 import { listPayable } from '../invoices/tenders.ts'
@@ -23,11 +27,23 @@ export const positionView = message('position', {
   personId: id<SubjectId>(),
   disclosure,
   /** Those with a balance, oldest first. */
-  invoices: list(message('open invoice', { id: recordId, number: text(), balance: number, dueAtMs: count })),
+  invoices: list(
+    message('open invoice', {
+      id: recordId,
+      number: text(),
+      balance: number,
+      dueAtMs: count,
+      waiting: added(count),
+    }),
+  ),
   uninvoiced: number,
   uninvoicedAtMs: count,
   statement: number,
   statementAtMs: count,
+  /** The part of `uninvoiced` that waits for staff. */
+  uninvoicedWaiting: added(count),
+  /** On invoices and on the statement. */
+  writtenOff: added(count),
 })
 export type PositionView = ValueOf<typeof positionView>
 
@@ -45,11 +61,22 @@ function* listWaiting(book: Book, personId: SubjectId): Generator<Line> {
   yield* account?.lines.values() ?? []
 }
 
+function sumWrittenOffStatement(book: Book, personId: SubjectId): number {
+  const { balance, due, paidOut } = findAccount(book, personId)
+  return balance - (due - paidOut)
+}
+
+/** Staff must still see a debt that was written off, so it keeps the account in the index. */
+const hasWriteOff = (book: Book, personId: SubjectId): boolean =>
+  sumWrittenOffStatement(book, personId) > 0 ||
+  listPayable(book, personId).some(({ writtenOff }) => writtenOff > 0)
+
 export function isOpen(book: Book, personId: SubjectId): boolean {
   return (
     !listWaiting(book, personId).next().done ||
     findAccount(book, personId).balance !== 0 ||
-    listPayable(book, personId).some(({ balance }) => balance !== 0)
+    listPayable(book, personId).some(({ balance }) => balance !== 0) ||
+    (book.hasPositions && hasWriteOff(book, personId))
   )
 }
 
@@ -69,18 +96,24 @@ const proceedsChanges: BookPart<{ times: Map<unknown, number>; owners: Map<strin
 export function viewPosition(book: Book, personId: SubjectId): PositionView {
   const waiting = [...listWaiting(book, personId)]
   const covered = prepaidBy(book, personId) + freeDepositOf(book, personId)
+  const next = waiting.length === 0 ? noPosition : findNextPosition(findPosition(book, personId))
+  const invoices: PositionView['invoices'][number][] = []
+  let writtenOff = sumWrittenOffStatement(book, personId)
+  for (const invoice of listPayable(book, personId)) {
+    const { balance, id, issued } = invoice
+    const share = findInvoicePosition(book, invoice)
+    writtenOff = addCapped(writtenOff, share.writtenOff)
+    if (balance === 0) continue
+    const open = { id, number: formatNumber(issued), balance, dueAtMs: findDueDate(book, issued) }
+    invoices.push(share.waiting === 0 ? open : { ...open, waiting: share.waiting })
+  }
   return {
     personId,
     disclosure: holderIn(book, personId).disclosure,
-    invoices: listPayable(book, personId)
-      .filter(({ balance }) => balance !== 0)
-      .map(({ balance, id, issued }) => ({
-        id,
-        number: formatNumber(issued),
-        balance,
-        dueAtMs: findDueDate(book, issued),
-      })),
+    invoices,
     uninvoiced: Math.max(0, sumOf(waiting, 'total') - covered),
+    ...(next.waiting > 0 && { uninvoicedWaiting: next.waiting }),
+    ...(writtenOff > 0 && { writtenOff }),
     uninvoicedAtMs: waiting[0]?.atMs ?? 0,
     statement: 0 - findAccount(book, personId).balance,
     statementAtMs: book.part(proceedsChanges).times.get(personId) ?? 0,

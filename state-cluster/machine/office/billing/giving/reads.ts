@@ -26,6 +26,7 @@ import { disclosure } from '../events.ts'
 import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { findNetPrice } from '../invoices/follow.ts'
+import { listForgone } from '../invoices/forgone.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { listSharers } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
@@ -54,6 +55,34 @@ function pickTerms<Event extends { type: string; bookId: string; atMs: number; b
   return terms
 }
 
+/** The tallies without what was written off. The book's own tallies keep it, because stock and limits rely on them. */
+function countRaised(book: Book) {
+  const all = givingOf(book)
+  const forgone = [...listForgone(book)].flatMap(([id, price]) => {
+    const pledge = all.byId.get(id)
+    return pledge?.status === 'live' ? [{ line: pledge.line, price }] : []
+  })
+  const deduct = (tally: { amount: number; count: number }, isIn: (line: Pledge['line']) => boolean) => {
+    const own = forgone.filter(({ line }) => isIn(line))
+    return {
+      amount: own.reduce((left, { price }) => Math.max(0, left - price), tally.amount),
+      count: tally.count - own.filter(({ line, price }) => price === line.price).length,
+    }
+  }
+
+  const lostGifts = new Map<SubjectId, number>()
+  for (const { line, price } of forgone)
+    if (line.kind === 'donation' && price === line.price)
+      lostGifts.set(line.payerId, (lostGifts.get(line.payerId) ?? 0) + 1)
+  const lostDonors = [...lostGifts].filter(([payerId, gifts]) => all.donors.get(payerId) === gifts)
+  return {
+    donated: deduct(all.totals.donation, ({ kind }) => kind === 'donation').amount,
+    ordered: deduct(all.totals.item, ({ kind }) => kind === 'item').amount,
+    donors: all.donors.size - lostDonors.length,
+    tallyOf: (appealId: string) => deduct(all.tallyOf(appealId), ({ offeringId }) => offeringId === appealId),
+  }
+}
+
 const giving = readOfGroup({
   code: 336,
   args: record('giving', { bookId }),
@@ -63,13 +92,17 @@ const giving = readOfGroup({
     const book = state.books.get(bookId)
     if (book === undefined) return undefined
     const all = givingOf(book)
-    const { donations, donors, goal, totals } = all
+    const { donations, goal } = all
+    const raised = countRaised(book)
     return {
       ...(donations !== undefined && { donations }),
-      ...{ goal, donated: totals.donation.amount, donors: donors.size, ordered: totals.item.amount },
+      goal,
+      donated: raised.donated,
+      donors: raised.donors,
+      ordered: raised.ordered,
       appeals: [...all.appeals.values()].map((appeal) => {
-        const { amount: raised, count: pledges } = all.tallyOf(appeal.id)
-        return { ...pickTerms(appeal), raised, pledges }
+        const { amount, count } = raised.tallyOf(appeal.id)
+        return { ...pickTerms(appeal), raised: amount, pledges: count }
       }),
       items: [...all.items.values()].map((item) => ({
         ...pickTerms(item),
@@ -200,11 +233,12 @@ const lotProgress = readOfGroup({
     const ids = book?.sale?.lotsAfter(after, itemsPerPage) ?? []
     const numberOf = (auctionId: AuctionId): string => lotOfId(auctionId)?.number ?? ''
     const withoutBids: LotWithoutBids[] = []
+    const forgone = book && listForgone(book)
     let bids = 0
     for (const id of ids) {
       for (const purchase of book?.purchasesOfLot(id) ?? [])
         if (isLive(purchase) && purchase.payerId === purchase.bidderId)
-          bids = addCapped(bids, findNetPrice(book as Book, purchase))
+          bids = addCapped(bids, findNetPrice(book as Book, purchase) - (forgone?.get(purchase.id) ?? 0))
       const lot = state.auctions.inMemory(id)
       if (lot === undefined || lot.hasEnded || lot.status === 'scheduled') continue
       if (lot.format.isSealed || lot.format.direction === 'falling') continue

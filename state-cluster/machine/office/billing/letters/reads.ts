@@ -22,6 +22,7 @@ import { cardsOf } from '../cards/records.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import { disclosure } from '../events.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { divideWriteOff } from '../invoices/forgone.ts'
 import { fundsOf } from '../invoices/funds.ts'
 import { type Account, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { findNextPosition, findPosition } from '../invoices/position.ts'
@@ -50,7 +51,7 @@ const supporter = message('supporter', {
   bidderId: id<SubjectId>(),
   paddle: optional(count),
   disclosure,
-  /** Lots, items and donations, at their prices after credits. */
+  /** Lots, items and donations, at their prices after credits and write-offs. */
   gifts: list(message('gift', { title: text(), isDonation: flag, price: count })),
   /** The amount that the next invoice will ask for. */
   uninvoiced: count,
@@ -61,11 +62,13 @@ function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> 
   // The owner of a reverse auction pays a supplier, and not the organiser.
   const isOwn = (line: Line): boolean => line.type !== 'purchase_recorded' || line.bidderId === line.payerId
   const waiting = account.waiting().filter(isOwn)
-  const invoiced = invoices.flatMap((invoice) =>
-    invoice.lines.flatMap((line, at) =>
-      invoice.cancelled.has(at) || !isOwn(line) ? [] : [{ line, price: invoice.leftOf(at).price }],
-    ),
-  )
+  const invoiced = invoices.flatMap((invoice) => {
+    const forgone = divideWriteOff(invoice)
+    return invoice.lines.flatMap((line, at) => {
+      const price = invoice.leftOf(at).price - (forgone.get(line.id) ?? 0)
+      return invoice.cancelled.has(at) || !isOwn(line) ? [] : [{ line, price }]
+    })
+  })
   const gifts = [...invoiced, ...waiting.map((line) => ({ line, price: line.price }))].flatMap(
     ({ line, price }) => {
       if (price <= 0) return []
