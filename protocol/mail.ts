@@ -95,6 +95,25 @@ export const donorSigner = '~donor'
 /** Watchers are reminded this long before a lot closes. */
 export const closingNoticeMs = 10 * 60_000
 
+/** A closing time that moves by less than this is no news. */
+export const closingToleranceMs = 60_000
+
+/** A lot's closing time as a reminder stated it, and how often the lot had been extended by then. */
+export interface ToldClose {
+  readonly closesAt: number
+  readonly extensions: number
+}
+
+/** Whether a watcher must be told the lot's closing time again. The time that a soft close adds is no news. */
+export function hasCloseMoved(
+  told: ToldClose,
+  lot: ToldClose & { readonly softClose?: { readonly extensionMs: number } },
+): boolean {
+  const movedMs = lot.closesAt - told.closesAt
+  const softCloseMs = (lot.extensions - told.extensions) * (lot.softClose?.extensionMs ?? 0)
+  return movedMs <= -closingToleranceMs || movedMs - softCloseMs >= closingToleranceMs
+}
+
 /** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */
 export const lotsRememberedByMail = 500
 

@@ -67,9 +67,10 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       if (await isOn('one_account'))
         await cluster.propose(first(), { type: 'note_bounce', buyerId, hasBounced })
     },
-    async noteHistory(buyerId, { standings, ...history }) {
+    async noteHistory(buyerId, { closes, standings, ...history }) {
       const told = standings && (await isOn('own_records')) && { standings }
-      await cluster.propose(first(), { type: 'note_mail', buyerId, ...history, ...told })
+      const times = closes && (await isOn('one_answer')) && { closes }
+      await cluster.propose(first(), { type: 'note_mail', buyerId, ...history, ...told, ...times })
     },
   }
 }

@@ -1,16 +1,21 @@
 /**
- * Queues a reminder for people who watch a lot that closes soon. Each server looks after the lots that it owns.
+ * Queues a reminder for people who watch a lot that closes soon, and another if its closing time then moves. Each server
+ * looks after the lots that it owns.
+ *
  * A reminder may be queued again after a restart; the notifier drops it, because the buyer's mail history has the lot.
  */
+import { chunk, uniqBy } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
-import type { AuctionId, GroupId, ServerId } from '../../../protocol/ids.ts'
-import { closingNoticeMs } from '../../../protocol/mail.ts'
+import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import { closingNoticeMs, hasCloseMoved } from '../../../protocol/mail.ts'
 import { findPracticeSale } from '../../../protocol/practice.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
+import { readUnlessUnsupported } from '../../engine/access/features.ts'
 
 const checkEveryMs = 5_000
 const lotsPerRead = 200
 const watchesPerRead = 10_000
+const proposalsAtOnce = 100
 
 interface ReminderContext {
   readonly cluster: Cluster
@@ -21,60 +26,111 @@ interface ReminderContext {
   readonly fault: (error: unknown, where: string) => void
 }
 
+interface Watch {
+  readonly auctionId: AuctionId
+  readonly buyerId: SubjectId
+}
+
+interface ClosingLot {
+  readonly id: AuctionId
+  readonly closesAt: number
+}
+
+/** What one check leaves for the next. */
+interface Round {
+  /** The watches whose message is queued but not sent yet. */
+  readonly queued: ReadonlySet<string>
+  /** The lots that were close enough to their end to be in a reminder. */
+  readonly lotIds: ReadonlySet<AuctionId>
+}
+
+const emptyRound: Round = { queued: new Set(), lotIds: new Set() }
+
 /** Runs until `stop` aborts. Never rejects. */
 export async function remindWatchers(context: ReminderContext, stop: AbortSignal): Promise<void> {
-  let queued: ReadonlySet<string> = new Set()
+  let round = emptyRound
   for (;;) {
     await sleep(context.clock, checkEveryMs, stop)
     if (stop.aborted) return
     try {
-      queued = await queueReminders(context, queued)
+      round = await queueReminders(context, round)
     } catch (error) {
       if (!(error instanceof ClusterError)) context.fault(error, 'publisher')
     }
   }
 }
 
-/** Returns the watches whose reminder is queued but not sent yet. */
-async function queueReminders(context: ReminderContext, before: ReadonlySet<string>): Promise<Set<string>> {
+async function queueReminders(context: ReminderContext, before: Round): Promise<Round> {
   const { cluster, serverId } = context
-  const queued = new Set<string>()
   // Without this check, a deployment in which nobody watches anything would page through its lots.
-  if ((await cluster.read(reads.watchedLots, { limit: 1 })).length === 0) return queued
-  const reminded = new Set<string>()
-  for await (const auctionIds of listClosingLots(context)) {
-    const watches = await cluster.read(reads.watchersToRemind, { auctionIds, limit: watchesPerRead })
-    const proposals = []
-    for (const { auctionId, buyerId } of watches) {
-      const watch = `${buyerId} ${auctionId}`
-      queued.add(watch)
-      // One entry is enough: the message lists all of the buyer's closing lots. A practice sale has its own message.
-      const message = `${buyerId} ${findPracticeSale(auctionId) ?? ''}`
-      if (before.has(watch) || reminded.has(message)) continue
-      reminded.add(message)
-      const command = {
-        type: 'queue_mail',
-        kind: 'CLOSING_SOON',
-        serverId,
-        buyerId,
-        about: auctionId,
-      } as const
-      proposals.push(command)
-    }
-    const first = cluster.groups[0] as GroupId
-    while (proposals.length > 0)
-      await Promise.all(proposals.splice(0, 100).map((command) => cluster.propose(first, command)))
-  }
-  return queued
+  if ((await cluster.read(reads.watchedLots, { limit: 1 })).length === 0) return emptyRound
+
+  const lots = await listClosingLots(context)
+  const lotIds = new Set(lots.map(({ id }) => id))
+  // These have ended, or were postponed.
+  const departed = [...before.lotIds].filter((id) => !lotIds.has(id)).map((id) => ({ id }))
+  const watches = [
+    ...(await listUnreminded(context, lots)),
+    ...(await listMisinformed(context, [...lots, ...departed])),
+  ]
+
+  const nameWatch = ({ auctionId, buyerId }: Watch): string => `${buyerId} ${auctionId}`
+  const fresh = watches.filter((watch) => !before.queued.has(nameWatch(watch)))
+  // One entry is enough: the message lists all of the buyer's closing lots. A practice sale has its own message.
+  const messages = uniqBy(
+    fresh,
+    ({ auctionId, buyerId }) => `${buyerId} ${findPracticeSale(auctionId) ?? ''}`,
+  )
+  const first = cluster.groups[0] as GroupId
+  for (const some of chunk(messages, proposalsAtOnce))
+    await Promise.all(
+      some.map(({ auctionId: about, buyerId }) =>
+        cluster.propose(first, { type: 'queue_mail', kind: 'CLOSING_SOON', serverId, buyerId, about }),
+      ),
+    )
+  return { queued: new Set(watches.map(nameWatch)), lotIds }
 }
 
-async function* listClosingLots({ cluster, nowMs, serverId }: ReminderContext): AsyncGenerator<AuctionId[]> {
-  const untilMs = nowMs() + closingNoticeMs
+async function listUnreminded(
+  { cluster, nowMs }: ReminderContext,
+  lots: readonly ClosingLot[],
+): Promise<Watch[]> {
+  const dueIds = lots.filter(({ closesAt }) => closesAt <= nowMs() + closingNoticeMs).map(({ id }) => id)
+  const watches: Watch[] = []
+  for (const auctionIds of chunk(dueIds, lotsPerRead))
+    watches.push(...(await cluster.read(reads.watchersToRemind, { auctionIds, limit: watchesPerRead })))
+  return watches
+}
+
+/** The watches of open lots whose reminder stated a time that is no longer true. */
+async function listMisinformed(
+  { cluster }: ReminderContext,
+  all: readonly (ClosingLot | Pick<ClosingLot, 'id'>)[],
+): Promise<Watch[]> {
+  const watches: Watch[] = []
+  for (const lots of chunk(all, lotsPerRead)) {
+    const reminded = await readUnlessUnsupported(
+      cluster.read(reads.remindedWatchers, { lots, limit: watchesPerRead }),
+    )
+    for (const auctionId of new Set(reminded.map((told) => told.auctionId))) {
+      const lot = await cluster.read(reads.auction, { auctionId })
+      if (lot?.status !== 'open') continue
+      watches.push(...reminded.filter((told) => told.auctionId === auctionId && hasCloseMoved(told, lot)))
+    }
+  }
+  return watches
+}
+
+/** A reminder also lists the lots that will need one soon, so this looks twice as far ahead. */
+async function listClosingLots({ cluster, nowMs, serverId }: ReminderContext): Promise<ClosingLot[]> {
+  const untilMs = nowMs() + 2 * closingNoticeMs
+  const lots: ClosingLot[] = []
   let after: string | undefined
   do {
     const page = await cluster.read(reads.closing, { limit: lotsPerRead, ...(after && { after }) })
     const soon = page.auctions.filter(({ closesAt }) => closesAt <= untilMs)
-    yield soon.filter(({ owner }) => owner === serverId).map(({ id }) => id)
+    lots.push(...soon.filter(({ owner }) => owner === serverId).map(({ closesAt, id }) => ({ id, closesAt })))
     after = soon.length === page.auctions.length ? page.next : undefined
   } while (after !== undefined)
+  return lots
 }

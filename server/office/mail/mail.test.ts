@@ -7,7 +7,7 @@ import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
 import { loadConfig } from '../../../lib/runtime/config.ts'
 import { createLogger } from '../../../lib/runtime/logger.ts'
 import { createMetrics } from '../../../lib/runtime/metrics.ts'
-import type { MailStatus } from '../../../protocol/mail.ts'
+import { hasCloseMoved, type MailStatus } from '../../../protocol/mail.ts'
 import { notifierConfig, startNotifier, visitDeadLetters } from '../../../services/notifier/index.ts'
 import { type Cluster, type Command, openSingleNode, reads } from '../../../state-cluster/index.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
@@ -241,6 +241,43 @@ it('OUTBOX9: invitations, approvals and closing reminders are each sent once', a
   await command({ type: 'queue_mail', kind: 'CLOSING_SOON', serverId: 'server-1', buyerId: ana.id })
   await untilOutboxEmpty()
   expect(ana.subjects()).toHaveLength(3)
+})
+
+it('OUTBOX10: a watcher is told of a postponement after the reminder, and is reminded again', async () => {
+  const ana = await addPerson()
+  const closesAt = Date.now() + 500_000
+  const { id: saleId } = await operate('/sales', { title: 'Gala', mode: 'silent', closesAt })
+  const { id: auctionId } = await operate(`/sales/${saleId}/lots`, {
+    lot: '1',
+    title: 'Quilt',
+    openingBid: 100,
+  })
+  await command({ type: 'watch_lot', buyerId: ana.id, auctionId, isWatching: true })
+  const readReminded = async () =>
+    (await house.cluster.read(reads.mailHistory, { buyerId: ana.id as never })).history.closing
+  await ana.next(/^Closing soon/)
+  await expect.poll(readReminded, { timeout: 30_000 }).toEqual([auctionId])
+
+  const later = closesAt + 1_800_000
+  await operate(`/sales/${saleId}/move`, { from: closesAt, to: later, reason: 'A power cut' })
+  expect((await ana.next(/^New closing time: Quilt/)).text).toMatch(
+    /has changed since our reminder.*Closes: /s,
+  )
+  await expect.poll(readReminded, { timeout: 30_000 }).toEqual([])
+
+  await operate(`/sales/${saleId}/move`, { from: later, to: closesAt, reason: 'The power is back' })
+  await ana.next(/^Closing soon/)
+  expect(ana.subjects()).toHaveLength(3)
+}, 120_000)
+
+it.each([
+  ['a soft close', 240_000, 2, false],
+  ['a few seconds', 30_000, 0, false],
+  ['an extension by staff', 900_000, 1, true],
+  ['an earlier close', -120_000, 0, true],
+])('OUTBOX10: whether %s is news to a reminded watcher', (_, movedMs, extensions, isNews) => {
+  const lot = { closesAt: 1_000_000 + movedMs, extensions, softClose: { extensionMs: 120_000 } }
+  expect(hasCloseMoved({ closesAt: 1_000_000, extensions: 0 }, lot)).toBe(isNews)
 })
 
 it('delivers each webhook once while the mail server hangs, and gives it no new kinds', async () => {

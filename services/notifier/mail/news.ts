@@ -6,9 +6,10 @@
 import { billOf } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
-import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
+import { lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
 import { isLinkMail } from '../../../protocol/mail-kinds.ts'
-import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
+import { isPractice } from '../../../protocol/practice.ts'
+import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
 import { addTold, findStandingNews, isStandingNotice, type StandingNews, takesBids } from './standing.ts'
 
@@ -19,7 +20,8 @@ const groupSkewMs = 5_000
 export type News =
   | ({ readonly kind: 'INVITATION'; readonly sale: Sale | undefined } & Partial<InvitationDetails>)
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
-  | { readonly kind: 'OUTBID' | 'CLOSING_SOON'; readonly lots: readonly Lot[] }
+  | { readonly kind: 'OUTBID'; readonly lots: readonly Lot[] }
+  | ClosingNews
   | {
       readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'
       readonly lot: Lot
@@ -43,7 +45,7 @@ export type Finding =
 export async function findNews(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
-  if (kind === 'CLOSING_SOON') return await findClosing(source, notice, nowMs)
+  if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
   if (isStandingNotice(notice)) {
     const found = await findStandingNews(source, notice)
     return found === 'outbid' ? await findOutbid(source, notice, nowMs) : found
@@ -77,7 +79,11 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     if (kind === 'PADDLE_SHARED' && partners.length === 0) return undefined
     return { news: { kind: 'PADDLE_SHARED', sale, partners } }
   }
-  if (kind === 'CONDITIONS_CORRECTED' || kind === 'SALE_RESCHEDULED') return sale && { news: { kind, sale } }
+  if (kind === 'CONDITIONS_CORRECTED') return sale && { news: { kind, sale } }
+  if (kind === 'SALE_RESCHEDULED' && sale !== undefined) {
+    const history = await forgetMovedCloses(source, notice, sale.id)
+    return { news: { kind, sale }, ...(history && { remember: () => history }) }
+  }
   if (kind !== 'PADDLE_APPROVED' || sale?.paddle === undefined) return undefined
   return { news: { kind, sale, paddle: sale.paddle } }
 }
@@ -92,10 +98,6 @@ async function addsCharges(
   const charges = saleId && (await source.readSale(saleId, recipient))?.charges
   return Boolean(lot.lotFee) || (charges !== undefined && billOf(charges, price)?.total !== price)
 }
-
-/** A message lists either real lots or those of one practice sale. */
-const belongsIn = ({ about }: MailNotice, lotId: AuctionId): boolean =>
-  findPracticeSale(lotId) === findPracticeSale(about)
 
 async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
   const { history, groupTimeMs } = await source.readHistory(notice.recipient)
@@ -132,20 +134,3 @@ async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number)
     }),
   }
 }
-
-/** Includes lots that will need a reminder soon, so that a sale with staggered closes sends few messages. */
-async function findClosing(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
-  const { recipient } = notice
-  const { closing: told = [] } = (await source.readHistory(recipient)).history
-  const lots = (await source.listWatchedLots(recipient)).filter(
-    (lot) => lot.status === 'open' && takesBids(lot) && !told.includes(lot.id) && belongsIn(notice, lot.id),
-  )
-  const closing = sortByClose(lots.filter((lot) => lot.closesAt <= nowMs + 2 * closingNoticeMs))
-  if (closing.length === 0) return undefined
-  return {
-    news: { kind: 'CLOSING_SOON', lots: closing },
-    remember: () => ({ closing: [...told, ...closing.map(({ id }) => id)].slice(-lotsRememberedByMail) }),
-  }
-}
-
-const sortByClose = (lots: readonly Lot[]): Lot[] => [...lots].sort((a, b) => a.closesAt - b.closesAt)

@@ -6,7 +6,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { Charges } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import type { MailNotice } from '../../../protocol/mail.ts'
+import type { MailNotice, ToldClose } from '../../../protocol/mail.ts'
 import type { SaleCloses, SaleMode } from '../../../protocol/sale-modes.ts'
 
 export interface Reader {
@@ -34,6 +34,8 @@ export interface Lot {
   readonly status: string
   readonly price?: number
   readonly closesAt: number
+  readonly extensions: number
+  readonly softClose?: { readonly extensionMs: number }
   readonly seq: number
   /** Events before this one belong to a withdrawn lot that had the same number. */
   readonly relistedSeq?: number
@@ -95,6 +97,7 @@ export interface MailHistory {
   }
   readonly closing?: readonly AuctionId[]
   readonly standings?: readonly ToldStanding[]
+  readonly closes?: readonly (ToldClose & { readonly auctionId: AuctionId })[]
 }
 
 /** What the latest message about a lot said. It covered the lot's events up to `seq`. */

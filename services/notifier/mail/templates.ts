@@ -55,6 +55,9 @@ const english = {
   closingOne: (lot: string) => `Closing soon: ${lot}`,
   closingMany: (count: number) => `Closing soon: ${count} lots that you are watching`,
   closing: 'There is little time left to bid.',
+  movedOne: (lot: string) => `New closing time: ${lot}`,
+  movedMany: (count: number) => `New closing time: ${count} lots that you are watching`,
+  moved: 'The closing time has changed since our reminder.',
   openLot: 'Open the lot',
   won: (lot: string) => `You won ${lot}`,
   congratulations: 'Congratulations, your bid won.',
@@ -141,6 +144,9 @@ const spanish: typeof english = {
   closingOne: (lot) => `Cierra pronto: ${lot}`,
   closingMany: (count) => `Cierran pronto ${count} lotes que sigues`,
   closing: 'Queda poco tiempo para pujar.',
+  movedOne: (lot) => `Nueva hora de cierre: ${lot}`,
+  movedMany: (count) => `Nueva hora de cierre de ${count} lotes que sigues`,
+  moved: 'La hora de cierre ha cambiado desde nuestro aviso.',
   openLot: 'Abrir el lote',
   won: (lot) => `Has ganado ${lot}`,
   congratulations: 'Enhorabuena, tu puja ha ganado.',
@@ -380,10 +386,16 @@ function writeAboutLots(
   }
   const { lots } = news
   const entries = lots.slice(0, lotsListed).map((lot) => listLot(lot))
-  const [one, many, lead, button] =
-    news.kind === 'OUTBID'
-      ? [words.outbidOne, words.outbidMany, words.outbid, words.bidAgain]
-      : [words.closingOne, words.closingMany, words.closing, words.openLot]
+  const { one, many, lead, button } = {
+    OUTBID: { one: words.outbidOne, many: words.outbidMany, lead: words.outbid, button: words.bidAgain },
+    CLOSING_SOON: {
+      one: words.closingOne,
+      many: words.closingMany,
+      lead: words.closing,
+      button: words.openLot,
+    },
+    CLOSE_MOVED: { one: words.movedOne, many: words.movedMany, lead: words.moved, button: words.openLot },
+  }[news.kind]
   const [first] = lots
   if (first !== undefined && lots.length === 1) return about(first, one, [lead, ...entries], button)
   const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []

@@ -8,6 +8,8 @@ import { added, count, id, list, optional, record, type ValueOf, word } from '..
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/mail.ts'
 
+export const toldCloseShape = { auctionId: id<AuctionId>(), closesAt: count, extensions: count }
+
 export const mailHistoryFields = {
   outbid: optional(
     record('last outbid message', {
@@ -33,6 +35,8 @@ export const mailHistoryFields = {
       lotsRememberedByMail,
     ),
   ),
+  /** The times that the reminders of the lots in `closing` stated. Needs the feature `one_answer`. */
+  closes: added(list(record('told close', toldCloseShape), lotsRememberedByMail)),
 }
 
 export const mailHistoryCodec = record('mail history', mailHistoryFields)

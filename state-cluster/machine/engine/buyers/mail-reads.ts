@@ -1,9 +1,10 @@
 /** The reads that decide which e-mail a buyer still needs. */
-import { count, id, list, message, record } from '../../../../lib/wire/codec.ts'
+import { count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { closingToleranceMs } from '../../../../protocol/mail.ts'
 import { mayReceiveMail } from '../../../../protocol/mail-kinds.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
-import { mailHistoryCodec } from './mail-history.ts'
+import { mailHistoryCodec, toldCloseShape } from './mail-history.ts'
 
 const mailHistory = readOfGroup({
   code: 46,
@@ -38,4 +39,26 @@ const watchersToRemind = readOfGroup({
   },
 })
 
-export const mailReads = { mailHistory, watchersToRemind }
+/** Watchers of these lots whose reminder stated another time than `closesAt`, or any time if that is absent. */
+const remindedWatchers = readOfGroup({
+  code: 44,
+  args: record('reminded watchers', {
+    lots: list(record('lot', { id: id<AuctionId>(), closesAt: optional(count) }), 1_000),
+    limit: readLimit,
+  }),
+  answer: list(message('reminded watcher', { buyerId: id<SubjectId>(), ...toldCloseShape })),
+  scope: () => 'first',
+  run({ state: { buyers } }, { limit, lots }) {
+    const found = []
+    for (const { closesAt = 0, id: lotId } of lots)
+      for (const buyerId of buyers.watches.watchersAfter(lotId, undefined, buyers.watches.size)) {
+        if (found.length >= limit) return found
+        const told = buyers.get(buyerId)?.mailHistory?.closes?.find(({ auctionId }) => auctionId === lotId)
+        if (told !== undefined && Math.abs(told.closesAt - closesAt) >= closingToleranceMs)
+          found.push({ buyerId, ...told })
+      }
+    return found
+  },
+})
+
+export const mailReads = { mailHistory, remindedWatchers, watchersToRemind }

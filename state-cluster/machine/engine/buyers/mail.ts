@@ -61,9 +61,9 @@ const noteMailCommand = declareCommand('note_mail', 47, {
   buyerId: id<SubjectId>(),
   ...mailHistoryFields,
 }).as({
-  feature: ({ standings }) => (standings ? 'own_records' : 'people'),
+  feature: ({ closes, standings }) => (closes ? 'one_answer' : standings ? 'own_records' : 'people'),
   mayRepeat: true,
-  run({ state }, { buyerId, closing, outbid, standings }) {
+  run({ state }, { buyerId, closes, closing, outbid, standings }) {
     const buyer = state.buyers.getPresent(buyerId)
     if (buyer !== undefined) {
       buyer.mailHistory = {
@@ -71,6 +71,7 @@ const noteMailCommand = declareCommand('note_mail', 47, {
         ...(outbid && { outbid }),
         ...(closing && { closing }),
         ...(standings && { standings }),
+        ...(closes && { closes }),
       }
       state.changes.touch(buyer)
     }
