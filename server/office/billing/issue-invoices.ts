@@ -23,7 +23,7 @@ export interface Issuer {
 
 export interface Issued {
   readonly ok: true
-  readonly invoices: readonly { readonly id: string; readonly payerId: SubjectId }[]
+  readonly invoices: readonly { readonly id: string; readonly payerId: SubjectId; readonly isMailed?: true }[]
 }
 
 export const keepRecipientsMs = ({ invoiceRecipientDays }: Issuer['config']): number =>

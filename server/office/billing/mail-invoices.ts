@@ -1,6 +1,7 @@
 /** Sends new invoices by e-mail. Source: docs/reference/spec.md INVOICE17. */
 import type { ServerId, SubjectId } from '../../../protocol/ids.ts'
-import { payersPerIssue, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, payersPerIssue, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { propose } from '../../engine/http/call-parts.ts'
@@ -11,12 +12,13 @@ export interface InvoiceSender extends Issuer {
   readonly config: Issuer['config'] & Pick<ServerConfig, 'serverId'>
 }
 
-/** Queues an e-mail for each invoice. If a payer has no buyer record, only that invoice stays unsent. */
+/** Queues an e-mail for each invoice that has none yet. If a payer has no buyer record, only that invoice stays unsent. */
 export async function mailInvoices(
   { cluster, config }: InvoiceSender,
   bookId: string,
-  { invoices }: Issued,
+  issued: Issued,
 ): Promise<Rejected | undefined> {
+  const invoices = issued.invoices.filter(({ isMailed }) => !isMailed)
   const mail = { type: 'queue_mail', kind: 'INVOICE', serverId: config.serverId as ServerId } as const
   for (let from = 0; from < invoices.length; from += payersPerIssue) {
     const some = invoices.slice(from, from + payersPerIssue)
@@ -29,6 +31,20 @@ export async function mailInvoices(
     )
   }
   return undefined
+}
+
+/** These people, and whoever is billed for them. */
+export async function withBilledPayers(
+  cluster: Cluster,
+  bookId: string,
+  personIds: readonly SubjectId[],
+): Promise<SubjectId[]> {
+  const bills = await Promise.all(
+    personIds.map((id) =>
+      readUnlessUnsupported(cluster.read(reads.billedPayers, { bookId, personIds: [id] })),
+    ),
+  )
+  return [...new Set([...personIds, ...bills.flatMap((payerIds) => payerIds.slice(0, 1))])]
 }
 
 /** Invoices a payer after a correction. The invoice is mailed if one of the former payers was told of a credit note. */

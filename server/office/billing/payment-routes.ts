@@ -207,7 +207,16 @@ async function payAccount(
   if (tender === undefined) return badDay()
   const payerId = await findPayer(call, book, bidderId)
   const before = await readPayable(call, book, payerId)
-  const command = { type: 'pay_account', ...onBook(call, book), payerId, collects, ...tender } as const
+  const partner = payerId !== bidderId &&
+    (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy: bidderId }
+  const command = {
+    type: 'pay_account',
+    ...onBook(call, book),
+    payerId,
+    collects,
+    ...tender,
+    ...partner,
+  } as const
   const reply = await ((await isFeatureOn(call.cluster, 'corrections'))
     ? proposeToBook(call, command)
     : payOneByOne(call, command, before))

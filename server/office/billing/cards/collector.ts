@@ -48,14 +48,18 @@ export class Collector {
   }
 
   /** Returns the address of the one page on which the balance can be paid. `backUrl` is where the buyer goes afterwards. */
-  openCheckout(invoice: InvoiceBody, backUrl: string, isWholeBill?: true): Promise<string> {
+  openCheckout(
+    invoice: InvoiceBody,
+    backUrl: string,
+    { by, isWholeBill }: Pick<NewCharge, 'by' | 'isWholeBill'>,
+  ): Promise<string> {
     const link = this.#link
     const fault =
       invoice.balance > 0 && !isWholeBill ? findChargeFault(invoice.balance, invoice.currency) : undefined
     if (fault !== undefined) throw new CardRefusal('amount', fault)
     return link.exclusively(invoice.id, async () => {
       for (let round = 0; round <= rivalsPerRequest; round++) {
-        const { attempt, outcome } = await this.#begin(invoice, { kind: 'checkout', isWholeBill })
+        const { attempt, outcome } = await this.#begin(invoice, { kind: 'checkout', by, isWholeBill })
         if (outcome === 'begun' || outcome === 'resumed')
           return await this.#openPage(invoice, attempt, backUrl)
         if (outcome === 'paid' || outcome === 'void')

@@ -144,7 +144,10 @@ function openCheckout(
   return link.forRequest(async () => {
     if (wholeBill && !(await isFeatureOn(call.cluster, 'whole_gala')))
       throw new CardRefusal('other', 'wholeBill needs the feature "whole_gala": pay each invoice by itself')
-    return await collector.openCheckout(invoice, findBaseUrl(context, call) + path, wholeBill || undefined)
+    // A partner who pays a shared bill gets the receipt too.
+    const by = invoice.sharedWith?.find((partnerId) => partnerId === call.identity?.subject)
+    const how = { by, isWholeBill: wholeBill || undefined }
+    return await collector.openCheckout(invoice, findBaseUrl(context, call) + path, how)
   })
 }
 

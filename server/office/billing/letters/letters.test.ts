@@ -512,3 +512,30 @@ it('GUEST9 both guests are told their new numbers after a swap', async () => {
   expect((await ana.next(/paddle number in Gala has changed/)).text).toContain('Your paddle number is 2.')
   expect((await bea.next(/paddle number in Gala has changed/)).text).toContain('Your paddle number is 1.')
 })
+
+it('LETTER1: a partner who pays the shared bill at the desk gets the receipt too', async () => {
+  const { addGuest, path } = await openGala()
+  const holder = await addGuest()
+  const partner = await addGuest()
+  await operate(`${path}/links`, { bidderId: partner.bidderId, withId: holder.bidderId })
+  await holder.win()
+  await holder.invoice()
+  await operate(`${path}/payments`, { bidderId: partner.bidderId, amount: 10_000, method: 'cash' })
+  for (const guest of [partner, holder])
+    expect((await guest.next(/^Your receipt/)).text).toContain('payment of $100.00')
+})
+
+it('INVOICE17: when a partner is merged with a duplicate, the holder of the bill gets the one new invoice', async () => {
+  const { addGuest, path } = await openGala()
+  const holder = await addGuest()
+  const partner = await addGuest()
+  const duplicate = await addGuest()
+  await operate(`${path}/links`, { bidderId: partner.bidderId, withId: holder.bidderId })
+  await holder.win()
+  await operate(`${path}/invoices`, {})
+  await holder.next(/^Invoice/)
+  await duplicate.win()
+
+  await operate(`/buyers/${partner.bidderId}/merge`, { duplicateId: duplicate.bidderId })
+  expect((await holder.next(/^Invoice/)).text).toContain('Balance due: $200.00')
+})

@@ -13,7 +13,7 @@ import { type Cluster, ClusterError, type Rejected, reads } from '../../../../st
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import { readConsignors, saveConsignor } from '../../billing/consignor-register.ts'
-import { type InvoiceSender, issueReplacements } from '../../billing/mail-invoices.ts'
+import { type InvoiceSender, issueReplacements, withBilledPayers } from '../../billing/mail-invoices.ts'
 import { linkPaddles } from '../../billing/paddle-links.ts'
 import { readJoinedSales } from '../../directory/account-use.ts'
 import { readFamily } from '../../directory/aliases.ts'
@@ -50,7 +50,8 @@ async function needsInvoice(
   intoId: SubjectId,
 ): Promise<boolean> {
   const { amount } = await cluster.read(reads.linkPreview, { bookId, bidderId, intoId, isMerge: true })
-  const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: [bidderId, intoId] })
+  const payerIds = await withBilledPayers(cluster, bookId, [bidderId, intoId])
+  const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds })
   return amount > 0 && accounts.some(({ invoices }) => invoices.length > 0)
 }
 
@@ -151,7 +152,9 @@ export class Merger {
       ...(merge.prefersFrom && bidderId === merge.fromId && { keepsNumber: true }),
     })
     if (!reply.ok) return { ...merge, left, problems: { ...merge.problems, [bookId]: reply.code } }
-    if (isInvoiced) await issueReplacements(this.#context, bookId, { payerId: intoId, by: merge.actor })
+    // The charges have gone to the partner's bill, if the person shares one.
+    for (const payerId of isInvoiced ? await withBilledPayers(cluster, bookId, [intoId]) : [])
+      await issueReplacements(this.#context, bookId, { payerId, by: merge.actor })
     return { ...merge, left }
   }
 }

@@ -14,7 +14,8 @@ import * as events from './events.ts'
 import { purchaseEvents } from './events.ts'
 import { announceSectionWins } from './letters/section-wins.ts'
 import { mailReceipts } from './letters/send.ts'
-import { resendCorrected } from './sent-documents.ts'
+import { resendCorrected } from './resend-corrected.ts'
+import { tellChanges } from './tell-changes.ts'
 
 export const billing: Domain = {
   name: 'billing',
@@ -51,7 +52,8 @@ export const billing: Domain = {
     if (state.books.written.length > 0) {
       trimWriteOffs(context)
       watchPayers(state, state.books.written)
-      resendCorrected(context)
+      if (state.group.has('one_answer')) tellChanges(context)
+      else resendCorrected(context)
       if (state.group.has('whole_gala')) mailReceipts(context)
     }
     indexOpenAccounts(context)

@@ -1,7 +1,7 @@
 /**
  * note_sent: records which invoices and statements went out by e-mail, so that each goes out again when it stops being true.
  *
- * Replies: done · sale_not_found. Events: document_sent. Outbox entries, at the end of any log entry: INVOICE, STATEMENT.
+ * Replies: done · sale_not_found. Events: document_sent. tell-changes.ts compares these records with the books.
  * Source: docs/reference/spec.md INVOICE17.
  */
 
@@ -16,25 +16,31 @@ import { findAccount } from './consignors/accounts.ts'
 import { bookId, recordId } from './ids.ts'
 import { payersPerIssue } from './invoices/commands.ts'
 import { documentSent } from './invoices/events.ts'
+import { listPredecessors } from './invoices/inherit.ts'
 import { type Invoice, invoicesOf } from './invoices/invoice.ts'
 
 type NoteSent = CommandOf<'note_sent'>
 
 interface Sent {
   readonly invoices: Set<string>
+  /** The balance that the payer was last told, for each invoice on which that has ever differed from the plain balance. */
+  readonly balances: Map<string, number>
   /** The net proceeds that each consignor was last told. */
   readonly statements: Map<SubjectId, number>
 }
 
 const sent: BookPart<Sent> = {
-  create: () => ({ invoices: new Set(), statements: new Map() }),
-  fold({ invoices, statements }, event) {
+  create: () => ({ invoices: new Set(), balances: new Map(), statements: new Map() }),
+  fold({ balances, invoices, statements }, event) {
     if (event.type === 'invoice_issued' && invoices.has(event.replaces ?? '')) invoices.add(event.invoiceId)
     if (event.type !== 'document_sent') return
     for (const id of event.invoiceIds) invoices.add(id)
+    for (const { balance, invoiceId } of event.balances ?? []) balances.set(invoiceId, balance)
     if (event.consignorId !== undefined) statements.set(event.consignorId, event.due ?? 0)
   },
 }
+
+export const sentOf = (book: Book): Sent => book.part(sent)
 
 /** Whether the payer was e-mailed the invoice, or holds a receipt for it. */
 export const isWithPayer = ({ group }: DomainState, book: Book, { acts, id }: Invoice): boolean =>
@@ -64,10 +70,27 @@ export function mailInvoices(
   if (group.has('traced_money')) noteInvoices(context, book, [...invoices.keys()])
 }
 
-/** Returns whether the consignor was last told another amount, or none. */
-function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId): boolean {
-  const { due } = findAccount(book, consignorId)
-  if (book.part(sent).statements.get(consignorId) === due) return false
+/**
+ * E-mails a new invoice if it continues the charges or uses the credit of one that its payer holds, because the last message about
+ * that one has sent them here. Returns whether it did.
+ */
+export function mailSuccessor(context: ApplyContext, book: Book, invoice: Invoice): boolean {
+  const { state } = context
+  if (!state.group.has('one_answer')) return false
+
+  const usesCredit = invoice.acts.some((act) => act.type === 'payment_recorded' && act.method === 'credit')
+  const predecessors = [...listPredecessors(book, invoice.lines).keys()]
+  if (!usesCredit && !predecessors.some((one) => isWithPayer(state, book, one))) return false
+
+  mailInvoices(context, book, new Map([[invoice.id, invoice.issued.payerId]]))
+  return true
+}
+
+/** Returns whether the consignor was last told other amounts, or none. */
+export function noteStatement(context: ApplyContext, book: Book, consignorId: SubjectId): boolean {
+  const { due, paidOut, toldPaidOut } = findAccount(book, consignorId)
+  const knowsPayouts = toldPaidOut === paidOut || !context.state.group.has('one_answer')
+  if (book.part(sent).statements.get(consignorId) === due && knowsPayouts) return false
   book.write(context, documentSent, { invoiceIds: [], consignorId, due })
   return true
 }
@@ -91,66 +114,19 @@ export function noteSent(context: ApplyContext, command: NoteSent): Reply {
   })
 }
 
-const correcting: ReadonlySet<BookEvent['type']> = new Set([
-  'credit_note_issued',
-  'payment_undone',
-  'purchase_voided',
-  'commission_set',
-  'expense_added',
-  'expense_removed',
-  'payout_undone',
-] as const)
-
-/** A further hammer corrects nothing: a statement from before the end of the sale says that it is provisional. */
-const isCorrection = (event: BookEvent): boolean =>
-  event.type === 'purchase_recorded' ? event.by !== undefined : correcting.has(event.type)
-
-/** Credit that moved between invoices in this log entry, for payers to whom no receipt or new invoice will show it. */
-function listUntoldCredit({ books, group }: DomainState): BookEvent[] {
-  const payments = books.written.filter((event) => event.type === 'payment_recorded')
-  const moved = payments.filter(({ method }) => method === 'credit')
-  if (moved.length === 0 || !group.has('traced_money')) return []
-  if (books.written.some(({ type }) => type === 'invoice_issued')) return []
-  const withReceipt = new Set(
-    payments.flatMap(({ method, payerId }) => (method === 'credit' ? [] : [payerId])),
-  )
-  return moved.filter(({ payerId }) => !withReceipt.has(payerId))
-}
-
-/** Call this at the end of a log entry. The messages are written at delivery, so they have the amounts of that time. */
-export function resendCorrected(context: ApplyContext): void {
-  const { books, group } = context.state
-  if (!group.has('corrections')) return
-  const corrections = [...books.written.filter(isCorrection), ...listUntoldCredit(context.state)]
-  for (const id of new Set(corrections.map(({ bookId }) => bookId)))
-    resendOfBook(
-      context,
-      books.getAny(id),
-      corrections.filter(({ bookId }) => bookId === id),
-    )
-}
-
-function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEvent[]): void {
-  const through = context.state.servers.leastLoaded()?.id
-  if (through === undefined) return
-  const { statements } = book.part(sent)
+/** The invoices that these events gave a credit note or an undone payment, and that go out again for it. Maps ids to recipients. */
+export function listCorrectedInvoices(
+  state: DomainState,
+  book: Book,
+  events: readonly BookEvent[],
+): Map<string, SubjectId> {
   const changed = new Map<string, SubjectId>()
   for (const event of events) {
     if (event.type !== 'credit_note_issued' && event.type !== 'payment_undone') continue
     const hasBounced = event.type === 'payment_undone' && event.cause === 'bounced'
     const invoice = invoicesOf(book).byId.get(event.invoiceId)?.findLatest()
-    if (invoice !== undefined && (hasBounced || isWithPayer(context.state, book, invoice)))
+    if (invoice !== undefined && (hasBounced || isWithPayer(state, book, invoice)))
       changed.set(invoice.id, event.payerId)
   }
-  const told = new Set(changed.values())
-  for (const event of events)
-    if (event.type === 'payment_recorded' && !told.has(event.payerId))
-      changed.set(event.invoiceId, event.payerId)
-  mailInvoices(context, book, changed)
-  const unpaid = new Set(
-    events.flatMap((event) => (event.type === 'payout_undone' ? [event.consignorId] : [])),
-  )
-  for (const recipient of [...statements.keys()])
-    if (noteStatement(context, book, recipient) || unpaid.has(recipient))
-      queueMailEntry(context, { kind: 'STATEMENT', recipient, about: book.id, through })
+  return changed
 }

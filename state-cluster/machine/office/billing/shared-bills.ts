@@ -48,6 +48,13 @@ export function listSharers(book: Book, personId: SubjectId): readonly SubjectId
 export const findPayerId = (book: Book, personId: SubjectId): SubjectId =>
   listSharers(book, personId)[0] as SubjectId
 
+/** Whether `personId` is another person on the payer's paddle, and not the payer under a merged id. */
+export function isPartner(book: Book, payerId: SubjectId, personId: SubjectId): boolean {
+  const payer = book.paddleOf(payerId)
+  const other = book.paddleOf(personId)
+  return other !== undefined && other.main === payer?.main && other.person !== payer.person
+}
+
 /** The field `sharedWith` of a view. */
 export function describeSharing(book: Book, personId: SubjectId): { sharedWith?: SubjectId[] } {
   const sharedWith = listSharers(book, personId).filter((one) => one !== personId)

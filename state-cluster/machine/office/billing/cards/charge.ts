@@ -22,7 +22,7 @@ import { bookId, recordId } from '../ids.ts'
 import { provider } from '../invoices/events.ts'
 import { type Invoice, invoicesOf, listPooledInvoices } from '../invoices/invoice.ts'
 import { mailInvoices } from '../sent-documents.ts'
-import { listSharers } from '../shared-bills.ts'
+import { isPartner, listSharers } from '../shared-bills.ts'
 import { type ChargeDecided, person, reason, reference, target } from './commands.ts'
 import { dueFor, findParking, lotOf } from './cover.ts'
 import { type AttemptRecorded, attemptKind, attemptRecorded, reportedCodes } from './events.ts'
@@ -59,6 +59,7 @@ const beginChargeCommand = declareCommand('begin_charge', 304, {
   run(context, command) {
     return withAnyBook(context, command, (book) => {
       const { attempt, outcome } = decide(context, book, command)
+      if (attempt !== undefined) notePartner(context, book, attempt, command)
       return {
         ok: true,
         type: 'charge_decided',
@@ -68,6 +69,14 @@ const beginChargeCommand = declareCommand('begin_charge', 304, {
     })
   },
 })
+
+/** Partners share one payment page, so a partner who is sent to the payer's page may be the one who pays on it. */
+function notePartner(context: ApplyContext, book: Book, attempt: Attempt, { by, kind }: BeginCharge): void {
+  const { last } = attempt
+  const isSharedPage = kind === 'checkout' && last.kind === 'checkout' && last.status !== 'pending'
+  if (!context.state.group.has('one_answer') || !isSharedPage || by === undefined || by === last.by) return
+  if (isPartner(book, last.payerId, by)) updateAttempt(context, book, attempt, { by })
+}
 
 /** The invoices on one bill: those of the payer's party, as far as credit moves between them. */
 export const listBilledInvoices = (book: Book, payerId: SubjectId): Invoice[] =>

@@ -16,6 +16,7 @@ import { bookId, recordId, timelineOfRecord } from '../ids.ts'
 import { paymentMethod, provider } from '../invoices/events.ts'
 import { type Invoice, invoicesOf, listByReference } from '../invoices/invoice.ts'
 import { settleAccount, writePayment } from '../invoices/settle.ts'
+import { isPartner } from '../shared-bills.ts'
 import { updateAttempt } from './charge.ts'
 import { findFeature, person, positive, reference, target } from './commands.ts'
 import { invoiceOf, isPrepayment, livePurchasesOf, lotOf } from './cover.ts'
@@ -129,8 +130,21 @@ export function putOnInvoice(context: ApplyContext, book: Book, payment: Payment
   const { net: amount, recorded } = payment
   if (amount <= 0 || amount > amountMax - invoice.paid) return
   const { by, id: source, method, reference } = recorded
-  writePayment(context, book, invoice, compact({ kind: 'payment', amount, method, reference, by, source }))
+  const paidBy = context.state.group.has('one_answer') ? findPayingPartner(book, payment) : undefined
+  writePayment(
+    context,
+    book,
+    invoice,
+    compact({ kind: 'payment', amount, method, reference, by, source, paidBy }),
+  )
   cardsOf(book)
+}
+
+/** The payer's partner, if they opened the page on which this payment was made. */
+function findPayingPartner(book: Book, { recorded: { payerId, reference } }: Payment): SubjectId | undefined {
+  const { attempts = [] } = cardsOf(book).byPayer.get(payerId) ?? {}
+  const { by, kind } = attempts.findLast(({ last }) => last.reference === reference)?.last ?? {}
+  return kind === 'checkout' && by !== undefined && isPartner(book, payerId, by) ? by : undefined
 }
 
 /** Puts each prepayment on the invoice that has its lot, and then settles the payer's invoices with credit and deposit. */

@@ -115,6 +115,10 @@ export class ConsignorAccount {
   readonly snapshots: Snapshot[] = []
   /** Payouts less repayments. */
   paidOut = 0
+  /** `paidOut` as it was when the statement was last e-mailed. */
+  toldPaidOut = 0
+  /** The latest event that may have made an e-mailed statement untrue. */
+  lastChange: BookEvent | undefined = undefined
   /** It exceeds the debt only until the end of the log entry in which the debt fell. */
   writtenOff = 0
 
@@ -153,7 +157,24 @@ class Accounts {
   /** By the id of a live purchase. */
   private readonly shares = new Map<string, Share>()
 
+  /** The accounts that the event being folded names, each with its amounts from before. */
+  private readonly opened = new Map<ConsignorAccount, Pick<ConsignorAccount, 'due' | 'paidOut'>>()
+
   fold(event: BookEvent): void {
+    this.apply(event)
+    if (this.opened.size === 0) return
+
+    const isHammer = event.type === 'purchase_recorded' && event.by === undefined
+    for (const [account, { due, paidOut }] of this.opened) {
+      // An unsettled statement says that it is provisional, so further lots are news only at the settlement.
+      if (isHammer && account.settlement === undefined) continue
+      if (account.due !== due || account.paidOut !== paidOut || event.type === 'statement_settled')
+        account.lastChange = event
+    }
+    this.opened.clear()
+  }
+
+  private apply(event: BookEvent): void {
     switch (event.type) {
       case 'purchase_recorded':
         this.setShare(event.id, event)
@@ -197,7 +218,7 @@ class Accounts {
         this.noteIssued(event.consignorId, event.atMs)
         break
       case 'document_sent':
-        if (event.consignorId !== undefined) this.noteIssued(event.consignorId, event.atMs)
+        if (event.consignorId !== undefined) this.noteSent(event.consignorId, event.atMs)
         break
       case 'statement_numbered':
         this.open(event.consignorId).number = event
@@ -219,9 +240,16 @@ class Accounts {
     if (account !== undefined) keepSnapshot(account.snapshots, this.takeSnapshot(account, atMs))
   }
 
+  private noteSent(id: SubjectId, atMs: number): void {
+    const account = this.byConsignor.get(id)
+    if (account !== undefined) account.toldPaidOut = account.paidOut
+    this.noteIssued(id, atMs)
+  }
+
   private open(id: SubjectId): ConsignorAccount {
     const account = this.byConsignor.get(id) ?? new ConsignorAccount(id)
     this.byConsignor.set(id, account)
+    if (!this.opened.has(account)) this.opened.set(account, { due: account.due, paidOut: account.paidOut })
     return account
   }
 

@@ -37,7 +37,14 @@ export const tenderOptions = {
 
 /** The first `payersDone` payers of the command have nothing left to invoice. */
 export const invoicesIssued = accepted('invoices_issued', 256, {
-  invoices: list(record('issued invoice', { id: recordId, payerId: id<SubjectId>() })),
+  invoices: list(
+    record('issued invoice', {
+      id: recordId,
+      payerId: id<SubjectId>(),
+      /** Its e-mail is queued already, because it continues an invoice that the payer holds. */
+      isMailed: added(mark),
+    }),
+  ),
   payersDone: count,
 })
 /** The id of the line, payment or credit note that the command created. */

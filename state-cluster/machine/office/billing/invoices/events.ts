@@ -122,6 +122,8 @@ export const paymentRecorded = bookEvent('payment_recorded', 259, {
   partOf: added(recordId),
   /** The earlier payment whose money this gives back, or brings back from another sale (funds.ts). */
   origin: added(recordId),
+  /** The partner on a shared bill who paid, and so gets a receipt too. */
+  paidBy: added(id<SubjectId>()),
 })
 
 export const creditNoteIssued = bookEvent('credit_note_issued', 260, {
@@ -178,6 +180,8 @@ export const documentSent = bookEvent('document_sent', 266, {
   invoiceIds: list(recordId),
   consignorId: optional(id<SubjectId>()),
   due: optional(signed),
+  /** The balances that payers now know, where the invoice's own figures do not give them (tell-changes.ts). */
+  balances: added(list(record('told balance', { invoiceId: recordId, balance: signed }))),
 })
 
 /** The house no longer expects this much of the balance. A negative amount makes it a debt again. */

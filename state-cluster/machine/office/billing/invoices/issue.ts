@@ -39,6 +39,7 @@ import { declareBookCommand, withBook, withStaffBook } from '../book-commands.ts
 import { applyPrepayments } from '../cards/pay.ts'
 import { bookId, recordId } from '../ids.ts'
 import { refuseField } from '../resale/admission.ts'
+import { mailSuccessor } from '../sent-documents.ts'
 import { findPayerId } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { writeCollection } from './collect.ts'
@@ -95,14 +96,16 @@ const issueInvoicesCommand = declareCommand('issue_invoices', 256, {
 
 export function issueInvoices(context: ApplyContext, command: IssueInvoices): Reply {
   return withBook(context, command, (book) => {
-    const invoices: { id: string; payerId: SubjectId }[] = []
+    const invoices: { id: string; payerId: SubjectId; isMailed?: true }[] = []
     let work = 0
     for (const [payersDone, payer] of command.payers.entries()) {
       const account = invoicesOf(book).byPayer.get(payer.payerId)
       for (let draft = account && draftOf(account); account && draft; draft = draftOf(account)) {
         if (work >= linesPerCommand) return { ok: true, type: 'invoices_issued', invoices, payersDone }
-        const { id, lines } = writeInvoice(context, book, command, payer, draft)
-        invoices.push({ id, payerId: payer.payerId })
+        const invoice = writeInvoice(context, book, command, payer, draft)
+        const { id, lines } = invoice
+        const isMailed = mailSuccessor(context, book, invoice)
+        invoices.push({ id, payerId: payer.payerId, ...(isMailed && { isMailed }) })
         work += linesPerInvoice + lines.length
         context.searched(4 * lines.length)
       }

@@ -30,6 +30,7 @@ export type NewPayment = Pick<
   | 'received'
   | 'partOf'
   | 'origin'
+  | 'paidBy'
 >
 
 /** A payment may exceed the balance, which then shows as a refund that is due. `paid` must stay a safe integer. */

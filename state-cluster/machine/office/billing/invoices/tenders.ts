@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md INVOICE4, INVOICE5, INVOICE11.
  */
 
-import { flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
+import { added, flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
 import { paymentReferenceLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
@@ -27,7 +27,7 @@ import { type Invoice, invoicesOf } from './invoice.ts'
 import { type NewPayment, settleAccount, writePayment } from './settle.ts'
 import { refuseFull } from './with-invoice.ts'
 
-type Request = Omit<RecordPayment, 'type' | 'invoiceId'>
+type Request = Omit<RecordPayment, 'type' | 'invoiceId'> & Pick<PaymentRecorded, 'paidBy'>
 type Split = ReadonlyMap<Invoice, number>
 
 /** The invoices on which a buyer pays the auction house, oldest first. */
@@ -134,6 +134,7 @@ export function takeTender(
     kind,
     method,
     origin,
+    paidBy,
     reason,
     received,
     reference,
@@ -157,7 +158,7 @@ export function takeTender(
     context,
     book,
     split,
-    compact({ kind, method, reference, reason, received, by, origin, request: requestId }),
+    compact({ kind, method, reference, reason, received, by, origin, paidBy, request: requestId }),
   )
   if (keepsCredit || (book.isTraced && kind === 'refund')) settleAccount(context, book, payerId)
   return { ok: true, type: 'invoice_record', id }
@@ -176,9 +177,13 @@ export const payAccountCommand = declareBookCommand(
     /** Marks the lots as collected if nothing is left to pay. */
     collects: flag,
   },
-  tenderOptions,
+  {
+    ...tenderOptions,
+    /** The partner who pays this shared bill. */
+    paidBy: added(id<SubjectId>()),
+  },
 ).as({
-  feature: 'corrections',
+  feature: ({ paidBy }) => (paidBy ? 'one_answer' : 'corrections'),
   run(context, command) {
     return withStaffBook(context, command, (book) => {
       const invoices = listPayable(book, command.payerId)

@@ -25,6 +25,7 @@ import { fundsOf } from '../invoices/funds.ts'
 import { type Account, freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
 import { findLetter, wordedKind, wording } from './records.ts'
+import { listReceiptHolders } from './send.ts'
 
 const accountsPerPage = 200
 
@@ -137,7 +138,8 @@ const letterCause = readOfGroup({
       const won = book.purchasesOf(recipient).filter((one) => isLive(one) && lots.has(one.auctionId))
       return { wins: { title: event.title, purchases: won.map((one) => purchaseView(book, one)) } }
     }
-    if (event.type !== 'payment_recorded' || event.payerId !== recipient) return undefined
+    if (event.type !== 'payment_recorded' || !listReceiptHolders(book, event).includes(recipient))
+      return undefined
     const { byId, tenders } = invoicesOf(book)
     const parts = (tenders.get(event.id) ?? [event]).filter(
       (part) => !byId.get(part.invoiceId)?.undone.has(part.id),

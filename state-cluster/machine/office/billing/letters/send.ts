@@ -16,6 +16,8 @@ import type { ApplyContext, BookEvent, OutboxKind } from '../../../core/domain.t
 import type { Book } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
+import type { PaymentRecorded } from '../invoices/events.ts'
+import { fundsOf } from '../invoices/funds.ts'
 import {
   announcementQueued,
   findLetter,
@@ -106,13 +108,24 @@ export function mailAnnouncement(
 
 /** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
 export function mailReceipts(context: ApplyContext): void {
-  for (const event of context.state.books.written) {
+  const { books } = context.state
+  for (const event of books.written) {
     if (event.type !== 'payment_recorded' || event.partOf !== undefined) continue
     const isMoved = event.method === 'credit' || (event.method === 'set_off' && event.kind === 'refund')
-    const isSilent =
-      event.request && findLegOfRecord(context.state.books.getAny(event.bookId), event.id)?.isSilent
-    if (!isMoved && !isSilent) queueLetters(context, 'RECEIPT', event, [event.payerId])
+    const isSilent = event.request && findLegOfRecord(books.getAny(event.bookId), event.id)?.isSilent
+    if (!isMoved && !isSilent)
+      queueLetters(context, 'RECEIPT', event, listReceiptHolders(books.getAny(event.bookId), event))
   }
+}
+
+/** The invoice's payer, and a partner who made the payment or whose money a refund gives back. */
+export function listReceiptHolders(
+  book: Book,
+  { id, kind, paidBy, payerId, undoes }: PaymentRecorded,
+): SubjectId[] {
+  const returned = kind === 'refund' || undoes ? (fundsOf(book).parts.get(id) ?? []) : []
+  const partners = [paidBy, ...returned.map(([origin]) => origin.first.paidBy)]
+  return [...new Set([payerId, ...partners.filter((one) => one !== undefined)])]
 }
 
 export const sendCommands = [setLetterCommand, sendLettersCommand] as const

@@ -149,7 +149,7 @@ function invoiceAgain(context: ApplyContext, book: Book, { issued }: Invoice, { 
       ...(issuer && { issuer }),
     })
     if (!reply.ok || reply.type !== 'invoices_issued') return
-    const invoiceIds = reply.invoices.map(({ id }) => id)
+    const invoiceIds = reply.invoices.flatMap(({ id, isMailed }) => (isMailed ? [] : id))
     mailInvoices(context, book, new Map(invoiceIds.map((id) => [id, payerId])))
     // Before this feature, `mailInvoices` leaves the mark to its caller.
     if (!group.has('traced_money')) noteSent(context, { type: 'note_sent', bookId, invoiceIds })

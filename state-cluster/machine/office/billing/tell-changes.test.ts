@@ -1,0 +1,140 @@
+/** Which messages follow a change of a balance or a statement, and who gets a receipt. */
+import { expect, it, vi } from 'vitest'
+import { EntryContext } from '../../apply-context.ts'
+import type { Reply } from '../../core/domain.ts'
+import { CardRoom } from '../../testing/cards.ts'
+import { consignor } from '../../testing/consignors.ts'
+import { saleId } from '../../testing/room.ts'
+
+const billingKinds = ['INVOICE', 'RECEIPT', 'STATEMENT']
+const payout = { kind: 'payout', method: 'transfer', reference: '', overpays: true }
+
+/** Runs `act`, and lists the billing mail that it queues as kind, recipient and subject matter. */
+function listMail(act: () => unknown): string[] {
+  const queue = vi.spyOn(EntryContext.prototype, 'queue')
+  act()
+  const entries = queue.mock.calls.map(([entry]) => entry).filter(({ kind }) => billingKinds.includes(kind))
+  queue.mockRestore()
+  return entries.map(({ auctionId, kind, recipient }) => `${kind} ${recipient} ${auctionId}`)
+}
+
+function must(reply: Reply): void {
+  expect(reply).toMatchObject({ ok: true })
+}
+
+function sendInvoice(room: CardRoom, payerId: string) {
+  const invoice = room.invoice(payerId)
+  must(room.onBook('note_sent', { invoiceIds: [invoice.id] }))
+  return invoice
+}
+
+function openWithCouple(): CardRoom {
+  const room = new CardRoom()
+  room.sell('1', 'ann')
+  room.enter('bob')
+  must(room.onBook('link_paddles', { bidderId: 'bob', intoId: 'ann' }))
+  return room
+}
+
+it('INVOICE17: a new invoice is mailed on issue only if it continues one that its payer holds', () => {
+  const room = new CardRoom()
+  const sold = [room.sell('1', 'ann'), room.sell('2', 'bob')]
+  sendInvoice(room, 'ann')
+  room.invoice('bob')
+  for (const { id: purchaseId } of sold)
+    must(room.onBook('correct_purchase', { purchaseId, price: 900, reason: 'Misheard' }))
+
+  const mail = listMail(() => room.issue(['bob', 'ann']))
+  expect(mail).toEqual([`INVOICE ann ${room.invoices().at(-1)?.id}`])
+  room.sell('3', 'ann')
+  expect(listMail(() => room.issue(['ann']))).toEqual([])
+  room.check()
+})
+
+it('INVOICE17: an invoice goes out again when the credit note of another one pays it', () => {
+  const room = new CardRoom()
+  room.sell('1', 'ann')
+  const first = sendInvoice(room, 'ann')
+  room.pay(first, first.total)
+  room.sell('2', 'ann')
+  const second = sendInvoice(room, 'ann')
+
+  expect(listMail(() => room.credit(first, { amount: 300 }))).toEqual([
+    `INVOICE ann ${first.id}`,
+    `INVOICE ann ${second.id}`,
+  ])
+  expect(listMail(() => room.pay(second, 100))).toEqual([`RECEIPT ann ${saleId}`])
+  expect(
+    listMail(() =>
+      must(room.onBook('write_off_invoice', { invoiceId: second.id, isWrittenOff: true, reason: 'Gone' })),
+    ),
+  ).toEqual([])
+  room.check()
+})
+
+it('INVOICE17: a promised refund is corrected once when a later purchase uses it up', () => {
+  const room = new CardRoom()
+  room.sell('1', 'ann')
+  const invoice = sendInvoice(room, 'ann')
+  room.pay(invoice, invoice.total)
+  room.credit(invoice, { amount: 300 })
+
+  expect(listMail(() => room.sell('2', 'ann'))).toEqual([`INVOICE ann ${invoice.id}`])
+  room.group.restart()
+  expect(listMail(() => room.sell('3', 'ann'))).toEqual([])
+  room.check()
+})
+
+it('INVOICE17: a payer is told when staff decide to ask again for money that left at Stripe', () => {
+  const room = new CardRoom()
+  room.sell('1', 'ann')
+  const invoice = sendInvoice(room, 'ann')
+  room.paid(room.charge(invoice, { kind: 'checkout' }), 'pi_1')
+
+  expect(listMail(() => room.returned('pi_1', 're_1', 'succeeded', 400))).toEqual([`RECEIPT ann ${saleId}`])
+  expect(listMail(() => must(room.resolve('dismiss')))).toEqual([`INVOICE ann ${invoice.id}`])
+  room.check()
+})
+
+it('INVOICE17: a statement follows payouts, waits for the settlement with hammers, and goes only to the consignor concerned', () => {
+  const room = new CardRoom()
+  const sell = (number: string) =>
+    room.sell(number, 'ann', 1_000, { lotTerms: { related: [], private: '{"consignor":"cleo"}' } } as never)
+  for (const consignorId of ['cleo', 'dora'])
+    room.ask({ type: 'set_consignor', consignor: consignor(consignorId) })
+  sell('1')
+  for (const consignorId of ['cleo', 'dora']) must(room.onBook('note_sent', { invoiceIds: [], consignorId }))
+  const toCleo = [`STATEMENT cleo ${saleId}`]
+
+  expect(listMail(() => sell('2'))).toEqual([])
+  const settle = () =>
+    must(
+      room.onBook('settle_statement', { consignorId: 'cleo', salt: '0123456789abcdef'.repeat(2), by: 'sam' }),
+    )
+  expect(listMail(settle)).toEqual(toCleo)
+  expect(listMail(settle)).toEqual([])
+  expect(
+    listMail(() => must(room.onBook('record_payout', { ...payout, consignorId: 'cleo', amount: 500 }))),
+  ).toEqual(toCleo)
+  expect(listMail(() => sell('3'))).toEqual(toCleo)
+  room.check()
+})
+
+it('LETTER1: a partner who pays by card gets the receipt, and that of its refund', () => {
+  const room = openWithCouple()
+  const invoice = room.invoice('ann')
+  const page = room.charge(invoice, { kind: 'checkout' })
+  room.report(page, 'open', { pageId: 'cs_1' })
+  expect(room.charge(invoice, { kind: 'checkout', by: 'bob' }).outcome).toBe('in_progress')
+  const toBoth = [`RECEIPT ann ${saleId}`, `RECEIPT bob ${saleId}`]
+
+  expect(listMail(() => room.paid(page, 'pi_1'))).toEqual(toBoth)
+  expect(listMail(() => room.returned('pi_1', 're_1', 'succeeded', 400))).toEqual(toBoth)
+  room.check()
+})
+
+it('LETTER1: a partner who did not pay gets no receipt', () => {
+  const room = openWithCouple()
+  const page = room.charge(room.invoice('ann'), { kind: 'checkout' })
+  expect(listMail(() => room.paid(page, 'pi_1'))).toEqual([`RECEIPT ann ${saleId}`])
+})
