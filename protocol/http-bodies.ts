@@ -206,6 +206,10 @@ export const httpBodies = {
       .exactOptional()
       .describe('`false` unblocks the bidder'),
     reason,
+    dryRun: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .describe('Only reports what a block would leave'),
   }),
   /** POST /auctions/:id/open, /reopen, /retract-bid */
   directLot: z.object({ expect, reason }),

@@ -9,6 +9,7 @@ import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'
 import { accountsQueries } from './billing/accounts.ts'
 import { invoiceStatuses } from './billing/invoice-terms.ts'
+import { previewQuery } from './billing/previews.ts'
 import { doorQuery } from './door.ts'
 import { firstFault, integer, subjectId } from './fields.ts'
 import { idShape, requestIdShape } from './ids.ts'
@@ -208,6 +209,7 @@ export const httpQueries = {
       .describe('Instead of `q`: this buyer'),
   }),
   door: doorQuery,
+  preview: previewQuery,
   officeSearch: officeSearchQuery,
   till: z.object({
     day: word(/^[2-8]\d{3}-\d\d-\d\d$/, 'must be a date such as 2027-03-06')

@@ -9,6 +9,7 @@ import { z } from 'zod'
 import { auctionView } from './auction-view.ts'
 import { savedCardBody } from './billing/cards.ts'
 import { otherDebts } from './billing/other-debts.ts'
+import { dryRunPreview } from './billing/previews.ts'
 import { purchaseRecord } from './billing/purchases.ts'
 import { taxBases } from './charges.ts'
 import {
@@ -207,7 +208,7 @@ export const depositsBody = z.strictObject({
 export type DepositsBody = z.infer<typeof depositsBody>
 
 /** 200 of POST /blocks. */
-export const blockBody = z.strictObject({ bidderId: subjectId, blocked: z.boolean() })
+export const blockBody = z.strictObject({ bidderId: subjectId, blocked: z.boolean(), preview: dryRunPreview })
 
 /** 200 of GET /blocks: the bidders who are blocked from all sales, sorted by id. */
 export const blocksBody = z.strictObject({

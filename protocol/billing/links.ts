@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { amount, count, integer, list, subjectId } from '../fields.ts'
 import { paddleNumberMax } from '../limits.ts'
+import { dryRunPreview } from './previews.ts'
 import { purchasesPerStep } from './resale-terms.ts'
 
 const moveError = { error: `must be a list of at most ${purchasesPerStep} ids of entries` }
@@ -37,6 +38,7 @@ export const linkBody = z.object({
   pledges: count.describe('The donations and orders that move'),
   invoices: count.describe('The unpaid invoices of the joining person that are replaced'),
   amount: amount.describe('The total that moves'),
+  preview: dryRunPreview,
 })
 export type LinkBody = z.output<typeof linkBody>
 
@@ -53,7 +55,9 @@ const swapEntry = z.strictObject({
   obstacle: z
     .enum(['paid', 'running'])
     .exactOptional()
-    .describe('Why it cannot move: its invoice has a payment or a collection, or its lot is live or paused'),
+    .describe(
+      'Why it cannot move: its lot is live or paused. Until the feature `one_answer` is on, also a payment or a collection on its invoice',
+    ),
 })
 export type SwapEntry = z.output<typeof swapEntry>
 
@@ -64,5 +68,6 @@ export const swapBody = z.strictObject({
   entries: list(swapEntry).describe(
     'What staff have entered for the two guests. Empty without the permission `purchases.correct`',
   ),
+  preview: dryRunPreview,
 })
 export type SwapBody = z.output<typeof swapBody>

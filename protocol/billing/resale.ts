@@ -21,6 +21,7 @@ import {
   subjectId,
 } from '../fields.ts'
 import { paddleNumberMax, reasonLengthMax } from '../limits.ts'
+import { dryRunPreview } from './previews.ts'
 
 const reason = line(reasonLengthMax)
 const paddle = integer(1, paddleNumberMax, '')
@@ -90,6 +91,10 @@ export const resaleBodies = {
     from: paddle.describe('The paddle number to give up'),
     into: paddle.describe('The paddle number to keep'),
     reason,
+    dryRun: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .describe('Only reports what would move'),
   }),
 }
 
@@ -104,6 +109,10 @@ export const purchaseChangeBody = z.strictObject({
   created: list(z.string()).describe('The ids of the purchases that replace them'),
 })
 export type PurchaseChangeBody = z.infer<typeof purchaseChangeBody>
+
+/** 200 of POST /sales/:id/paddles/merge. */
+export const mergeBody = purchaseChangeBody.extend({ preview: dryRunPreview })
+export type MergeBody = z.infer<typeof mergeBody>
 
 export const noSecondChanceReasons = [
   'no_other_bids',

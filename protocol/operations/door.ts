@@ -1,5 +1,6 @@
 /** Operations for check-in, pledges that wait for staff, and self-checkout. */
 import { pledgeMadeBody } from '../billing/giving.ts'
+import { previewBody } from '../billing/previews.ts'
 import { billsBody, checkedOutBody, doorBody, doorGuestBody } from '../door.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
@@ -49,9 +50,20 @@ export const doorOperations = {
     method: 'DELETE',
     path: '/sales/:id/arrivals/:subject',
     summary:
-      "Takes back a guest's arrival, with its sign-in code and that code's session. Bids stay, and a substitute gives the seat back",
+      "Takes back a guest's arrival, with its sign-in code, that code's session and the details that the door changed. Bids stay, and a substitute gives the seat back",
     refusals: changes,
     audit: byDispatcher('Undid a check-in', { ...plain, concerns: ['path.subject'] }),
+  },
+  previewAct: {
+    ...atDoor,
+    method: 'GET',
+    path: '/sales/:id/paddles/:subject/preview',
+    summary:
+      'Lists the bids, pledges, payments and details that a block or an undone check-in changes or leaves',
+    query: 'preview',
+    answer: previewBody,
+    refusals: ['not_found', 'sale_not_found', 'not_the_seller'],
+    audit: 'none',
   },
   approvePledge: {
     method: 'POST',

@@ -5,6 +5,7 @@
  */
 
 import {
+  mergeBody,
   purchaseChangeBody,
   purchaseOfferBody,
   purchaseOffersBody,
@@ -191,7 +192,7 @@ export const resaleOperations = {
     audit: byCommand({ merge_paddles: 'Merged paddles' }, { ...plain, voids: 'purchases-of-sale' }),
     body: 'mergePaddles',
     status: 200,
-    answer: purchaseChangeBody,
+    answer: mergeBody,
     refusals: [...changes, ...admission, 'sale_not_found'],
   },
 } as const satisfies Record<string, Operation>

@@ -13,6 +13,7 @@ import {
 } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepScreenshot } from '../support/screenshots.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
 
@@ -131,6 +132,48 @@ describe.runIf(hasChromium())('listed guests', () => {
       ]),
     )
     expect(await http.send('POST', `/sales/${saleId}/charges`, {})).toMatchObject({ charged: 2 })
+  })
+
+  test('GUEST12 a swap after checkout, an undone check-in and a block show what they move and leave', async () => {
+    const { id } = await http.createSale({ title: 'Autumn Gala', mode: 'silent' })
+    const send = <Body>(path: string, body: object) => http.send<Body>('POST', `/sales/${id}/${path}`, body)
+    const add = (name: string, paddle: number, email: string) =>
+      http.send<{ id: string }>('POST', '/people', { name, paddle, email, saleId: id })
+    const dee = await add('Dee Marr', 1, 'dee@example.org')
+    await add('Eve Noon', 2, 'eve@example.org')
+    await send('arrivals', { bidderId: dee.id, email: 'stranger@example.org' })
+    await send('donations', { paddle: 1, amount: 40_000 })
+    await send('invoices', { send: false })
+    await send('payments', { bidderId: dee.id, amount: 40_000, method: 'cash' })
+    await send('donations', { paddle: 2, amount: 20_000 })
+    const dialog = office.getByRole('dialog')
+    async function look(name: string, text: RegExp): Promise<void> {
+      await dialog.filter({ hasText: text }).waitFor()
+      expect(await findingsOn(office)).toEqual([])
+      await keepScreenshot(office, `preview-${name}`)
+    }
+
+    await office.goto(`${house.url}/#/manage/${id}/guests`)
+    await press(office, 'Swap two paddles')
+    await office.getByLabel('One paddle').fill('1')
+    await office.getByLabel('The other paddle').fill('2')
+    await press(office, 'Continue')
+    await look('swap', /Payment: Cash · \$400.00.*is charged \$200.00 and has paid \$400.00/s)
+    await press(office, 'Swap the paddles')
+    await waitForText(office, 'Dee Marr now has paddle 2')
+
+    for (const name of ['More Eve Noon', 'Block Eve Noon']) await press(office, name)
+    await office.getByLabel('Also cancel their unpaid pledges and orders.').check()
+    await look('block', /Will be removed.*\$400.00/s)
+    await press(office, 'Block')
+    await waitForText(office, 'Eve Noon is blocked.')
+    expect(await http.get(`/sales/${id}/progress`)).toMatchObject({ raised: 20_000 })
+
+    await office.goto(`${house.url}/#/manage/${id}/door`)
+    await press(office, /^Dee Marr/)
+    await look('undo', /Will be restored.*stranger@example.org.*→.*dee@example.org/s)
+    await press(office, 'Undo check-in')
+    await mail.next('dee@example.org', /was restored/)
   })
 
   test('GUEST9 two guests who bid under one number, before and after a swap, stay apart', async () => {

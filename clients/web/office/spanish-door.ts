@@ -57,8 +57,6 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} of {1} guests have arrived': 'Han llegado {0} de {1} invitados',
   'Count {0} from {1}? It goes on their bill and on the projector.':
     '¿Contar {0} de {1}? Irá a su factura y al proyector.',
-  'Block {0}, remove their bids on open lots, and cancel their pledges that are not invoiced? Removed bids cannot be restored.':
-    '¿Bloquear a {0}, quitar sus pujas de los lotes abiertos y cancelar sus aportaciones sin facturar? Las pujas quitadas no se pueden restaurar.',
   'Numbers and limits for guests': 'Números y límites de los invitados',
   'First number for guests who register themselves': 'Primer número para quienes se registran por su cuenta',
   'Choose a number above your printed paddles.': 'Elige un número mayor que los de tus paletas impresas.',

@@ -1,7 +1,5 @@
 /** Spanish for the office's people, staff and organisation pages. */
 export const spanish: Readonly<Record<string, string>> = {
-  'A blocked person cannot bid. Their earlier bids still count.':
-    'Una persona bloqueada no puede pujar. Sus pujas anteriores siguen contando.',
   Add: 'Añadir',
   'Add a person': 'Añadir una persona',
   'Add as a different person': 'Añadir como otra persona',

@@ -1,6 +1,7 @@
 /** Links people in a sale, undoes that, and joins the paddles of one person. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
 
 import type { LinkBody } from '../../../protocol/billing/links.ts'
+import type { PreviewBody } from '../../../protocol/billing/previews.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import { belongsTo } from '../../../protocol/practice.ts'
 import {
@@ -20,8 +21,9 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readJoinedSales } from '../directory/account-use.ts'
 import { explainLinkRefusal, refuseLinking } from '../directory/link-rules.ts'
 import { maySeePerson } from '../directory/person-access.ts'
+import { readActPreview } from './act-preview.ts'
 import { onBook } from './find-book.ts'
-import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
+import { type InvoiceSender, issueReplacements, withBilledPayers } from './mail-invoices.ts'
 import { proposeInSteps } from './resale.ts'
 
 type Context = Pick<InvoiceSender, 'config'>
@@ -40,15 +42,16 @@ const featureOff = (): HttpAnswer =>
       'this needs the feature "one_account": the operator switches it on with `martillo house configure --upgrade`',
   })
 
-/** Runs `change`, and invoices these people again if it has credited an invoice of theirs. */
+/** Runs `change`, and invoices these people's bills again if it has credited an invoice of theirs. */
 export async function withNewInvoices(
   { config }: Context,
   call: Call,
   bookId: string,
-  payerIds: readonly SubjectId[],
+  personIds: readonly SubjectId[],
   change: () => Promise<Reply>,
 ): Promise<Reply> {
   const { cluster } = call
+  const payerIds = await withBilledPayers(cluster, bookId, personIds)
   async function countCreditNotes(): Promise<number> {
     const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds })
     return accounts.flatMap(({ invoices }) => invoices.flatMap(({ creditNotes }) => creditNotes)).length
@@ -88,7 +91,10 @@ export function linkHandlers(context: Context) {
         const reply = await withNewInvoices(context, call, book.id, [bidderId, intoId], link)
         if (!reply.ok) return refuse(reply)
       }
-      return jsonAnswer(200, { paddle: intoPaddle, ...moved } satisfies LinkBody)
+      const shown = dryRun && {
+        preview: await readActPreview(call, book.id, { act: 'link', bidderId, withId: intoId }),
+      }
+      return jsonAnswer(200, { paddle: intoPaddle, ...moved, ...shown } satisfies LinkBody)
     },
     async unlinkPerson(call, _, book) {
       const { cluster, params } = call
@@ -132,38 +138,68 @@ export async function endLinks(context: Context, call: Call, personId: SubjectId
   }
 }
 
+interface Join {
+  readonly from: number
+  readonly into: number
+  readonly reason: string
+}
+
+const readHolders = ({ cluster }: Call, book: BillingBookView, { from, into }: Join) =>
+  Promise.all([from, into].map((number) => cluster.read(reads.paddleHolder, { bookId: book.id, number })))
+
 /**
- * Joins two paddles with their bids. Resolves with `undefined` if only purchases can move, which `merge_paddles` then does:
- * the caller may not link these people, or that command has a refusal to give.
+ * Plans the merge that joins two paddles with their bids. Resolves with `undefined` if only purchases can move, which `merge_paddles`
+ * then does: the caller may not link these people, or that command has a refusal to give.
  */
-export async function joinWithBids(
-  context: Context,
+async function planJoin(
   call: Call,
   book: BillingBookView,
-  request: { readonly from: number; readonly into: number; readonly reason: string },
-): Promise<Reply | undefined> {
+  request: Join,
+): Promise<Link | Rejected | undefined> {
   const { cluster } = call
-  const [from, into] = await Promise.all(
-    [request.from, request.into].map((number) =>
-      cluster.read(reads.paddleHolder, { bookId: book.id, number }),
-    ),
-  )
+  if (!(await isFeatureOn(cluster, 'one_account'))) return undefined
+  const [from, into] = await readHolders(call, book, request)
   if (from === undefined || into?.status !== 'approved' || request.from === request.into) return undefined
   // A merge would pass the block on to the paddle that is kept.
   if (from.status === 'blocked') return undefined
-  const ids = [from.bidderId, into.bidderId] as const
   const merge = {
     ...onBook(call, book),
-    bidderId: ids[0],
-    intoId: ids[1],
+    bidderId: from.bidderId,
+    intoId: into.bidderId,
     isMerge: true,
     reason: request.reason,
   } as const
   const refusal = await refuseLinking(cluster, identityOf(call), merge)
-  if (refusal?.field === 'own') return refusal
-  if (refusal !== undefined) {
-    const isLeading = (from.publicExposure ?? 0) > from.won
-    return isLeading ? { ok: false, code: 'state_changed', field: 'leading' } : undefined
-  }
-  return withNewInvoices(context, call, book.id, ids, () => linkPaddles(cluster, merge))
+  if (refusal === undefined) return merge
+  if (refusal.field === 'own') return refusal
+  const isLeading = (from.publicExposure ?? 0) > from.won
+  return isLeading ? { ok: false, code: 'state_changed', field: 'leading' } : undefined
+}
+
+/** Resolves with `undefined` if only purchases can move. */
+export async function joinWithBids(
+  context: Context,
+  call: Call,
+  book: BillingBookView,
+  request: Join,
+): Promise<Reply | undefined> {
+  const merge = await planJoin(call, book, request)
+  if (merge === undefined || 'ok' in merge) return merge
+  const payerIds = [merge.bidderId, merge.intoId]
+  return withNewInvoices(context, call, book.id, payerIds, () => linkPaddles(call.cluster, merge))
+}
+
+export async function previewJoin(
+  call: Call,
+  book: BillingBookView,
+  request: Join,
+): Promise<PreviewBody | Rejected> {
+  const [from, into] = await readHolders(call, book, request)
+  if (from === undefined || into === undefined) return { ok: false, code: 'not_admitted', field: 'paddle' }
+  if (request.from === request.into) return { ok: false, code: 'terms_invalid', field: 'into' }
+
+  const merge = await planJoin(call, book, request)
+  if (merge !== undefined && 'ok' in merge) return merge
+  const act = merge === undefined ? 'move_purchases' : 'merge'
+  return await readActPreview(call, book.id, { act, bidderId: from.bidderId, withId: into.bidderId })
 }

@@ -83,19 +83,14 @@ test('GUEST9 a leading room bid goes to the other guest at the same price', asyn
 
 test('GUEST9 only the chosen entries move, and a refusal changes nothing', async () => {
   const { ann, ask, bid, bob, lots, pledge, preview, sale } = await openGala()
-  await pledge(13, 900)
-  const [{ id: invoiceId }] = (await staff(`${sale}/invoices`, { send: false })).invoices
-  await staff(`/invoices/${invoiceId}/payments`, { amount: 900, method: 'cash' })
   const { id: own } = await venue.must<Json>(ann.token, `${sale}/donations`, { amount: 300 })
   const [first] = [await pledge(12, 1_000), await pledge(12, 2_000)]
   await bid(lots[0], 12, 5_000)
   await staff(`${sale}/paddles`, { bidderId: bob.id, status: 'approved', limit: 4_000 })
   const before = await preview()
-  const [lead, paid] = before.entries.slice(2)
-  expect(paid).toMatchObject({ amount: 900, obstacle: 'paid' })
+  const lead = before.entries[2]
   for (const [body, code] of [
     [{ move: [first.id, own] }, 'state_changed'],
-    [{ move: [first.id, paid?.id] }, 'state_changed'],
     [{ move: [first.id, lead?.id] }, 'over_limit'],
     [{ withPaddle: 12 }, 'terms_invalid'],
     [{ withPaddle: 99 }, 'not_admitted'],

@@ -7,6 +7,7 @@ import { may } from '../../engine/access/policy.ts'
 import { jsonAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { readActPreview } from './act-preview.ts'
 import { sendToBook } from './find-book.ts'
 import { withNewInvoices } from './paddle-links.ts'
 
@@ -52,8 +53,12 @@ export function swapHandlers(context: Parameters<typeof withNewInvoices>[0]) {
         preview = await readPreview(call, book, swap)
       }
       if (preview === undefined) return explain({ ok: false, code: 'not_admitted', field: 'paddle' })
+      const { bidderId, withId } = preview
       const entries = may(call.identity, 'purchases.correct', book) ? preview.entries : []
-      return jsonAnswer(200, { ...preview, entries } satisfies SwapBody)
+      const shown = dryRun && {
+        preview: await readActPreview(call, book.id, { act: 'swap', bidderId, withId, move: swap.move }),
+      }
+      return jsonAnswer(200, { bidderId, withId, entries, ...shown } satisfies SwapBody)
     },
   } satisfies Partial<Handlers>
 }

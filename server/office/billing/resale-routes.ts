@@ -7,6 +7,7 @@
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type {
+  MergeBody,
   PurchaseChangeBody,
   PurchaseOffer,
   RelistedBody,
@@ -33,7 +34,7 @@ import { readPaddleHolders } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { findBook, onBook, proposeToBook, readBookIdsOf, sendToBook } from './find-book.ts'
 import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
-import { joinWithBids } from './paddle-links.ts'
+import { joinWithBids, previewJoin } from './paddle-links.ts'
 import { readPages } from './read-pages.ts'
 import { proposeInSteps, readOffer, relistAuction } from './resale.ts'
 import { resaleRefusal } from './resale-causes.ts'
@@ -75,9 +76,13 @@ export function resaleHandlers(context: ResaleContext) {
       } as const
       return changeAnswer(await proposeToBook(call, command), true)
     },
-    mergePaddles: async (call, body, book) => {
-      const joined =
-        (await isFeatureOn(call.cluster, 'one_account')) && (await joinWithBids(context, call, book, body))
+    mergePaddles: async (call, { dryRun, ...body }, book) => {
+      if (dryRun) {
+        const preview = await previewJoin(call, book, body)
+        if ('ok' in preview) return resaleRefusal(preview)
+        return jsonAnswer(200, { voided: [], created: [], preview } satisfies MergeBody)
+      }
+      const joined = await joinWithBids(context, call, book, body)
       if (joined) return changeAnswer(joined)
       const reply = await proposeInSteps(call.cluster, {
         type: 'merge_paddles',

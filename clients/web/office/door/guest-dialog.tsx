@@ -20,6 +20,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { findCode } from '../../invoices/giving-words.ts'
+import { ActPreview } from '../../staff/act-preview.tsx'
 import { LocalLinkWarning, SignInLink } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
@@ -88,6 +89,7 @@ export function GuestDialog({
             <ActionButton label={t`Undo check-in`} onPress={undo} />
             <ActionButton label={t`Swap two paddles`} onPress={goTo('swap')} />
           </div>
+          <UndoPreview sale={sale} guest={guest} />
         </>
       )}
       <Permitted to="lots.call">
@@ -96,6 +98,25 @@ export function GuestDialog({
         )}
       </Permitted>
     </Dialog>
+  )
+}
+
+/** Shows nothing for an ordinary arrival, where an undo would leave only the guest's own address. */
+function UndoPreview({ sale, guest }: GuestProps): JSX.Element | null {
+  const { http } = useApp()
+  const preview = useLoad(
+    () => apiOf(http).previewAct({ id: sale.id, subject: guest.id, query: { act: 'undo_check_in' } }),
+    [guest],
+  ).data
+  const isPlain =
+    preview?.withheld === 0 &&
+    preview.items.every(({ effect, kind }) => kind === 'email' && effect === 'stays')
+  if (preview === undefined || isPlain) return null
+  return (
+    <>
+      <p class="hint">{t`If you undo the check-in:`}</p>
+      <ActPreview preview={preview} />
+    </>
   )
 }
 

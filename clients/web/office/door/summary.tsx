@@ -1,16 +1,17 @@
 /** How many guests have arrived, and the pledges and paddles that wait for staff. */
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
 import type { DoorBody } from '../../../../protocol/door.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { cancelPledge, listAllPledges } from '../../../core/billing/giving.ts'
+import { cancelPledge } from '../../../core/billing/giving.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { removeSaleBids } from '../../../core/live-sales.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
@@ -18,6 +19,7 @@ import { describePledge } from '../../invoices/giving-words.ts'
 import { Link, Name, Panel } from '../../staff/parts.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { changePaddle, type PaddleStatus } from '../paddle-changes.ts'
+import { BlockForm } from '../people/block-form.tsx'
 import './door.css'
 
 export const describeArrivals = ({ arrived, expected }: DoorBody): string =>
@@ -60,12 +62,13 @@ async function setStatus(
   bidderId: SubjectId,
   number: number,
   status: PaddleStatus,
+  why: { readonly reason?: string } = {},
 ): Promise<void> {
   const { paddles } = await http.paddles(sale.id, { after: number - 1, limit: 1 })
   const paddle = paddles.find((one) => one.bidderId === bidderId)
   await (paddle
-    ? changePaddle(http, sale, paddle, { status })
-    : http.admitBidder(sale.id, { bidderId, status }))
+    ? changePaddle(http, sale, paddle, { status, ...why })
+    : http.admitBidder(sale.id, { bidderId, status, ...why }))
 }
 
 interface WaitingProps {
@@ -119,17 +122,14 @@ function WaitingPledge({
     const question = t`Count ${sum} from ${name}? It goes on their bill and on the projector.`
     if (await app.ask(question, t`Approve`)) await apiOf(http).approvePledge({ id: sale.id, pledgeId: id })
   }
-  /** This pledge goes last, so that its button stays if a step fails. */
-  async function block(): Promise<void> {
-    const question = t`Block ${name}, remove their bids on open lots, and cancel their pledges that are not invoiced? Removed bids cannot be restored.`
-    if (!(await app.ask(question, t`Block`))) return
-    await setStatus(http, sale, bidderId, paddle, 'blocked')
-    await removeSaleBids(http, sale.id, { bidderId, reason: t`Blocked` })
-    for (const other of await listAllPledges(http, sale.id))
-      if (other.bidderId === bidderId && other.id !== id && ['pledged', 'waiting'].includes(other.status))
-        await cancelPledge(http, sale.id, other)
-    await cancelPledge(http, sale.id, pledge)
+  const isBlocking = useSignal(false)
+  const showBlock = (isShown: boolean) => async (): Promise<void> => {
+    isBlocking.value = isShown
+  }
+  async function finishBlock(): Promise<void> {
+    isBlocking.value = false
     app.say(t`${name} is blocked.`, 'good')
+    await reload()
   }
   const button = (label: string, press: () => Promise<void>): JSX.Element => (
     <ActionButton label={label} about={`${name}, ${sum}`} onPress={() => press().finally(reload)} />
@@ -142,8 +142,19 @@ function WaitingPledge({
       <div class="actions">
         {button(t`Approve`, approve)}
         {button(t`Decline`, () => cancelPledge(http, sale.id, pledge))}
-        <Permitted to="lots.call">{button(t`Block`, block)}</Permitted>
+        <Permitted to="lots.call">{button(t`Block`, showBlock(true))}</Permitted>
       </div>
+      {isBlocking.value && (
+        <Dialog title={name} onClose={showBlock(false)}>
+          <BlockForm
+            bidderId={bidderId}
+            saleId={sale.id}
+            removesAll
+            block={(why) => setStatus(http, sale, bidderId, paddle, 'blocked', why)}
+            onDone={finishBlock}
+          />
+        </Dialog>
+      )}
     </div>
   )
 }

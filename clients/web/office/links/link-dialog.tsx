@@ -14,6 +14,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { findCode } from '../../invoices/giving-words.ts'
+import { ActPreview } from '../../staff/act-preview.tsx'
 import { SelectField } from '../../staff/parts.tsx'
 
 interface Person {
@@ -87,18 +88,21 @@ function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   )
 }
 
-function Preview({ contestedLots, invoices, paddle, pledges, purchases }: LinkBody): JSX.Element {
+function Preview({ contestedLots, invoices, paddle, pledges, preview, purchases }: LinkBody): JSX.Element {
   return (
-    <ul>
-      <li>{t`Both will use paddle ${paddle}.`}</li>
-      {contestedLots.length > 0 && (
-        <li>{t`They have bid against each other, so the price may fall on these lots: ${contestedLots.join(', ')}.`}</li>
-      )}
-      {purchases + pledges > 0 && (
-        <li>{t`Purchases and gifts that move to the shared bill: ${purchases + pledges}.`}</li>
-      )}
-      {invoices > 0 && <li>{t`One new invoice replaces their unpaid invoices.`}</li>}
-    </ul>
+    <>
+      <ul>
+        <li>{t`Both will use paddle ${paddle}.`}</li>
+        {contestedLots.length > 0 && (
+          <li>{t`They have bid against each other, so the price may fall on these lots: ${contestedLots.join(', ')}.`}</li>
+        )}
+        {purchases + pledges > 0 && (
+          <li>{t`Purchases and gifts that move to the shared bill: ${purchases + pledges}.`}</li>
+        )}
+        {invoices > 0 && <li>{t`One new invoice replaces their unpaid invoices.`}</li>}
+      </ul>
+      {preview && <ActPreview preview={preview} />}
+    </>
   )
 }
 

@@ -6,7 +6,6 @@ import type { PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
 import type { PaddleBody, SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { removeSaleBids } from '../../../core/live-sales.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -16,6 +15,7 @@ import { useLoad } from '../../base/ui/load.tsx'
 import { AccountWarning, DebtWarning } from '../../staff/debt-warning.tsx'
 import { SelectField, useIsOperator } from '../../staff/parts.tsx'
 import { changePaddle } from '../paddle-changes.ts'
+import { BlockForm } from './block-form.tsx'
 import {
   blameField,
   DetailFields,
@@ -134,38 +134,29 @@ export function BlockDialog(props: PersonProps): JSX.Element {
   const { http } = useApp()
   const isOperator = useIsOperator()
   const scope = useSignal<string>(props.sale?.id ?? (isOperator ? '' : (sales[0]?.id ?? '')))
-  const reason = useSignal('')
-  const removesBids = useSignal(false)
-  async function block(): Promise<void> {
-    const why = reason.value.trim() === '' ? {} : { reason: reason.value.trim() }
-    const sale = sales.find(({ id }) => id === scope.value)
+  const sale = sales.find(({ id }) => id === scope.value)
+  async function block(why: { readonly reason?: string }): Promise<void> {
     const paddle = sale && (await findPaddle(http, sale, person))
     if (sale === undefined) await http.blockBidder({ bidderId: person.id, ...why })
     else if (paddle !== undefined) await changePaddle(http, sale, paddle, { status: 'blocked', ...why })
     else await http.admitBidder(sale.id, { bidderId: person.id, status: 'blocked', ...why })
-    if (sale !== undefined && removesBids.value)
-      await removeSaleBids(http, sale.id, { bidderId: person.id, reason: t`Blocked`, ...why })
-    onDone(t`${person.name} is blocked.`)
   }
   const all = isOperator ? [['', t`All sales`] as const] : []
   return (
     <Dialog title={person.name} onClose={onClose}>
-      <Form submit={t`Block`} onSubmit={block}>
-        <p>{t`A blocked person cannot bid. Their earlier bids still count.`}</p>
+      <BlockForm
+        bidderId={person.id}
+        saleId={sale?.id}
+        block={block}
+        onDone={() => onDone(t`${person.name} is blocked.`)}
+      >
         <SelectField
           label={t`Block in`}
           name="scope"
           value={scope}
           options={[...all, ...saleOptions(sales)]}
         />
-        {scope.value !== '' && (
-          <Checkbox
-            label={t`Also remove their bids on lots that have not ended. This cannot be undone.`}
-            checked={removesBids}
-          />
-        )}
-        <TextField label={t`Reason`} name="reason" value={reason} optional />
-      </Form>
+      </BlockForm>
     </Dialog>
   )
 }

@@ -2,6 +2,7 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SwapBody, SwapEntry } from '../../../../protocol/billing/links.ts'
+import type { PreviewBody } from '../../../../protocol/billing/previews.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
@@ -10,7 +11,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { findCode } from '../../invoices/giving-words.ts'
+import { ActPreview, nameInPreview } from '../../staff/act-preview.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { readPaddle } from './fields.tsx'
 
@@ -110,6 +113,14 @@ function SwapChoice({
   const move = useSignal<readonly string[]>(
     entries.filter(({ isSinceArrival, obstacle }) => isSinceArrival && !obstacle).map(({ id }) => id),
   )
+  const effect = useLoad(
+    () =>
+      apiOf(app.http).swapPaddles({
+        id: sale.id,
+        body: { paddle, withPaddle, move: [...move.value], dryRun: true },
+      }),
+    [move.value],
+  )
   async function swap(): Promise<void> {
     const body = { paddle, withPaddle, move: [...move.value] }
     await sendOnce(body, (idempotencyKey) =>
@@ -142,8 +153,40 @@ function SwapChoice({
       </p>
       {listEntries(paddle, names[0], names[1])}
       {listEntries(withPaddle, names[1], names[0])}
+      <Loaded from={effect}>
+        {({ preview }) => preview && <SwapEffect preview={preview} currency={sale.currency} />}
+      </Loaded>
       <p class="hint">{t`What each did on their own phone stays theirs, and so do written bids and saved cards. To undo this, swap the paddles again.`}</p>
     </Form>
+  )
+}
+
+/** The entries that move are ticked above, so they are repeated only if there is more to say about them. */
+function SwapEffect({
+  currency,
+  preview,
+}: {
+  readonly preview: PreviewBody
+  readonly currency: string
+}): JSX.Element {
+  const items = preview.items.filter(
+    ({ effect, isCollected, newAmount }) => effect === 'stays' || isCollected || newAmount !== undefined,
+  )
+  return (
+    <>
+      <ActPreview preview={{ ...preview, items }} />
+      {preview.people.map(
+        ({ bidderId, charged = 0, paid = 0 }) =>
+          charged + paid > 0 && (
+            <p
+              key={bidderId}
+            >{t`Afterwards, ${nameInPreview(preview, bidderId)} is charged ${money(charged, currency)} and has paid ${money(paid, currency)}.`}</p>
+          ),
+      )}
+      {items.some(({ kind }) => kind === 'payment') && (
+        <p class="hint">{t`If the other guest made a payment, move it to them at Checkout afterwards. Otherwise, refund there what was paid too much.`}</p>
+      )}
+    </>
   )
 }
 

@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { correctPurchase, mergePaddles, voidPurchase } from '../../../core/billing/resale.ts'
 import { InputError } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
@@ -10,7 +11,9 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
 import { SecondOne } from '../../desk/second-one.tsx'
+import { ActPreview } from '../../staff/act-preview.tsx'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { isEmpty, useCreateOnce } from '../../staff/edits.ts'
 import { RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
@@ -183,6 +186,12 @@ export function JoinDialog({
   const app = useApp()
   const sendOnce = useCreateOnce()
   const [from, into, reason] = [useSignal(''), useSignal(''), useSignal('')]
+  const [fromNumber, intoNumber] = [from, into].map(({ value }) => Number(value.normalize('NFKC')))
+  const preview = useLoad(async () => {
+    if (!fromNumber || !intoNumber || fromNumber === intoNumber) return undefined
+    const body = { from: fromNumber, into: intoNumber, reason: t`Preview`, dryRun: true }
+    return (await apiOf(app.http).mergePaddles({ id: saleId, body })).preview
+  }, [fromNumber, intoNumber]).data
   async function join(): Promise<void> {
     const paddles = { from: requirePaddle('from', from), into: requirePaddle('into', into) }
     if (paddles.from === paddles.into) throw new FieldError('into', t`Enter two different paddle numbers.`)
@@ -200,6 +209,7 @@ export function JoinDialog({
         </p>
         <HolderField saleId={saleId} label={t`Paddle to give up`} name="from" value={from} />
         <HolderField saleId={saleId} label={t`Paddle to keep`} name="into" value={into} />
+        {preview && <ActPreview preview={preview} />}
         <WhyField value={reason} />
       </Form>
     </Dialog>

@@ -113,6 +113,7 @@ const special: Readonly<Record<string, Describe>> = {
   cancelItemOrder: async (scene) => ({ params: { pledgeId: await scene.itemOrder() } }),
   checkIn: async (scene) => ({ body: { bidderId: await scene.guest(), again: true } }),
   undoCheckIn: async (scene) => ({ params: { subject: await scene.guest() } }),
+  previewAct: withQuery('act=block'),
   async approvePledge(scene) {
     const held = await scene.server.arrange('buyer', `/sales/${await scene.sale()}/donations`, {
       amount: 9_000_000,

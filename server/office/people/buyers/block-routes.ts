@@ -18,6 +18,7 @@ import { identityOf, invalid, propose, requestOf } from '../../../engine/http/ca
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { pickContact, readPeople } from '../../directory/contacts.ts'
+import { previewBlock } from './block-preview.ts'
 
 /**
  * Rounds in which a bidder's block is copied from the first group to the others. More are needed only while other
@@ -36,10 +37,12 @@ export function blockHandlers(cluster: Cluster): Pick<Handlers, 'blockBidder' | 
 async function blockBidder(
   cluster: Cluster,
   call: Call,
-  { bidderId, blocked = true, reason }: HttpBodyOf<'blockBidder'>,
+  { bidderId, blocked = true, dryRun, reason }: HttpBodyOf<'blockBidder'>,
 ): Promise<HttpAnswer> {
   if (blocked && findRehearsalOf(bidderId) !== undefined)
     return invalid('bidderId is a guest of a practice sale: block their paddle there instead')
+  if (dryRun) return jsonAnswer(200, { bidderId, blocked, preview: await previewBlock(call, bidderId) })
+
   const { subject } = identityOf(call)
   const reply = await propose(cluster, cluster.groups[0] ?? 0, {
     type: 'block_bidder',

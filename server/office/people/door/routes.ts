@@ -1,6 +1,7 @@
 /** HTTP handlers of check-in. Source: docs/reference/spec.md GUEST1. */
 
 import { omit } from 'es-toolkit'
+import type { PreviewBody } from '../../../../protocol/billing/previews.ts'
 import type { DoorBody, DoorGuestBody } from '../../../../protocol/door.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
@@ -15,6 +16,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { emptyPreview, readActPreview } from '../../billing/act-preview.ts'
 import { sendToBook } from '../../billing/find-book.ts'
 import { toPledgeBody } from '../../billing/giving/pledges.ts'
 import { readPeople } from '../../directory/contacts.ts'
@@ -22,6 +24,7 @@ import { Directory, type Entry } from '../../directory/directory.ts'
 import type { PeopleContext } from '../../directory/routes.ts'
 import { type Query, readQuery } from '../../directory/search.ts'
 import { planCorrection } from './details.ts'
+import { describeRestored, planRestoration, withEarlierDetails } from './earlier-details.ts'
 import { checkInSubstitute, removeUnusedSubstitute } from './substitutes.ts'
 
 type Context = PeopleContext & { readonly revoked: () => Promise<unknown> }
@@ -45,6 +48,7 @@ export function doorHandlers(context: Context) {
     showDoor: (call, _, sale) => whenOn(call, () => showDoor(call, sale)),
     checkIn: (call, body, sale) => whenOn(call, () => checkIn(context, call, sale, body)),
     undoCheckIn: (call, _, sale) => whenOn(call, () => undoCheckIn(context, call, sale)),
+    previewAct: (call, _, sale) => previewAct(call, sale),
   } satisfies Partial<Handlers>
 }
 
@@ -205,7 +209,13 @@ async function checkIn(
     ...(number !== undefined && { number }),
   })
   if (!reply.ok) return explain(reply)
-  const corrected = correction && (await propose(cluster, firstGroup(cluster), correction))
+  const corrected =
+    correction &&
+    (await propose(
+      cluster,
+      firstGroup(cluster),
+      await withEarlierDetails(cluster, sale.id, person, correction),
+    ))
   if (corrected?.ok === false) return rejectionAnswer(corrected)
   // A placeholder often has the address of its host, whose own account has not changed.
   if (correction?.email !== undefined && person.email !== undefined && !isStandIn(person.name))
@@ -213,8 +223,49 @@ async function checkIn(
   return await showGuest(call, sale, guestId)
 }
 
-/** The code ends before the arrival does, so that a failure leaves an undo to retry. */
-async function undoCheckIn({ revoked }: Context, call: Call, sale: SaleView): Promise<HttpAnswer> {
+async function previewAct(call: Call<HttpQueryOf<'preview'>>, sale: SaleView): Promise<HttpAnswer> {
+  const { cluster, params, query } = call
+  const bidderId = params['subject'] as SubjectId
+  // Staff may block somebody who has no paddle yet.
+  if (query.act === 'block')
+    return jsonAnswer(
+      200,
+      isId(bidderId) ? await readActPreview(call, sale.id, { act: 'block', bidderId }) : emptyPreview,
+    )
+
+  const person =
+    (await findGuest(call, sale, bidderId)) && (await cluster.read(reads.person, { buyerId: bidderId }))
+  if (person === undefined) return noSuchGuest()
+  const preview = await readActPreview(call, sale.id, { act: 'undo_check_in', bidderId })
+  const { restored } = await planRestoration(cluster, sale.id, person)
+  const items = [
+    ...restored.map((detail) => describeRestored(person, detail)),
+    ...preview.items.filter(({ kind }) => restored.every(({ field }) => field !== kind)),
+  ]
+  return jsonAnswer(200, { ...preview, items } satisfies PreviewBody)
+}
+
+async function restoreDetails(
+  { emailSignIn }: Context,
+  call: Call,
+  sale: SaleView,
+  buyerId: SubjectId,
+): Promise<Rejected | undefined> {
+  const { cluster } = call
+  const person = await cluster.read(reads.person, { buyerId })
+  const plan = person && (await planRestoration(cluster, sale.id, person))
+  if (person === undefined || plan?.command === undefined) return undefined
+
+  const reply = await propose(cluster, firstGroup(cluster), plan.command)
+  if (!reply.ok) return reply
+  // The check-in told this address that it was replaced, unless it was a placeholder's.
+  const { email, name = person.name } = plan.command
+  if (email && !isStandIn(name)) emailSignIn.tellRestoredAddress(call, { ...person, email })
+  return undefined
+}
+
+/** The code ends and the details return before the arrival ends, so that a failure leaves an undo to retry. */
+async function undoCheckIn(context: Context, call: Call, sale: SaleView): Promise<HttpAnswer> {
   const guestId = call.params['subject'] as SubjectId
   const guest = await findGuest(call, sale, guestId)
   if (guest === undefined) return noSuchGuest()
@@ -227,7 +278,9 @@ async function undoCheckIn({ revoked }: Context, call: Call, sale: SaleView): Pr
       ofCheckIn: { guestId: guest.id, saleId: sale.id, atMs: guest.arrivedAt },
     })
     if (!ended.ok) return rejectionAnswer(ended)
-    await revoked()
+    await context.revoked()
+    const refusal = await restoreDetails(context, call, sale, guest.id)
+    if (refusal !== undefined) return rejectionAnswer(refusal)
   }
   const absentId = (await readArrivals(call, sale)).absent.get(guest.id)
   const undo = { guestId, hasArrived: false, approves: false, again: false }

@@ -19,6 +19,21 @@ const replaced = {
   },
 }
 
+const restored = {
+  en: {
+    subject: 'The e-mail address of your account was restored',
+    blocks: [
+      'The organiser has undone the change. This address signs you in again, and gets the messages about your bids.',
+    ],
+  },
+  es: {
+    subject: 'Se ha restablecido la dirección de correo de tu cuenta',
+    blocks: [
+      'La organización ha deshecho el cambio. Esta dirección vuelve a servir para iniciar sesión y recibirá los mensajes sobre tus pujas.',
+    ],
+  },
+}
+
 const merged = {
   en: {
     subject: 'Your account was merged with another',
@@ -36,7 +51,7 @@ const merged = {
   },
 }
 
-const texts = { replaced, merged }
+const texts = { replaced, restored, merged }
 export type AddressChange = keyof typeof texts
 
 export function composeAddressNotice(

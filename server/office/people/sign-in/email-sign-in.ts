@@ -120,6 +120,11 @@ export class EmailSignIn {
     if (before?.email !== after?.email) this.#tellAddress(call, 'replaced', before)
   }
 
+  /** Tells an address that it is the account's again. It returns immediately. */
+  tellRestoredAddress(call: Call, person: PersonView): void {
+    this.#tellAddress(call, 'restored', person)
+  }
+
   /** Tells both addresses that staff have merged their records, unless they are one address. It returns immediately. */
   tellOfMerge(call: Call, one: PersonView, other: PersonView): void {
     if (one.email !== other.email)
@@ -133,8 +138,10 @@ export class EmailSignIn {
     if (mailer === undefined || email === undefined || findRehearsalOf(id)) return
     const client = this.#identifyClient(call)
     const isLimited = (): boolean =>
-      this.#repeats.take(`${client} old ${email}`, clock.monotonicMs()) > 0 ||
-      this.#confirmations.take(client, clock.monotonicMs()) > 0
+      this.#repeats.take(
+        `${client} ${change === 'restored' ? change : 'old'} ${email}`,
+        clock.monotonicMs(),
+      ) > 0 || this.#confirmations.take(client, clock.monotonicMs()) > 0
     if (emailStatus !== 'verified' && isLimited()) return
     mailer
       .sendInTurn('billing', async () => {

@@ -34,6 +34,7 @@ import {
   retainedCodec,
 } from './contact.ts'
 import { AddressIndex, formatEndedKey, WatchIndex } from './directory.ts'
+import { type DoorChange, doorChangeCodec } from './door-change.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
@@ -70,6 +71,7 @@ const row = record('buyer', {
   bouncedAtMs: added(count),
   copyOf: added(id<SubjectId>()),
   isSellersEntry: added(mark),
+  doorChange: added(doorChangeCodec),
 })
 
 export class Buyer extends Stored {
@@ -114,6 +116,8 @@ export class Buyer extends Stored {
   copyOf: SubjectId | undefined = undefined
   /** `addedBy` is an independent seller, and not the organisation's staff. */
   isSellersEntry: true | undefined = undefined
+  /** From the latest check-in that changed this record. */
+  doorChange: DoorChange | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -297,6 +301,11 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
+  noteDoorChange(buyer: Buyer, change: DoorChange): void {
+    buyer.doorChange = change.details.length === 0 ? undefined : change
+    this.changes.touch(buyer)
+  }
+
   setEmailStatus(buyer: Buyer, emailStatus: 'vouched' | 'verified'): void {
     this.updateContact(buyer, { emailStatus })
   }
@@ -394,6 +403,7 @@ export class Buyers {
       invitations: undefined,
       copyOf: undefined,
       isSellersEntry: undefined,
+      doorChange: undefined,
     })
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)

@@ -13,6 +13,7 @@ import type { Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { ownToken } from './commands.ts'
 import { contactChange, isValidContact } from './contact.ts'
+import { doorChangeCodec } from './door-change.ts'
 import { seatCodec } from './seats.ts'
 
 const done: Reply = { ok: true, type: 'done' }
@@ -31,8 +32,11 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
   seat: added(seatCodec),
   /** `state_changed` if `email` would replace a verified address. */
   keepsVerified: added(mark),
+  /** Replaces what the record remembers of a check-in. */
+  doorChange: added(doorChangeCodec),
 }).as({
-  feature: ({ keepsVerified, seat }) => (seat || keepsVerified ? 'working_lists' : 'people'),
+  feature: ({ doorChange, keepsVerified, seat }) =>
+    doorChange ? 'one_answer' : seat || keepsVerified ? 'working_lists' : 'people',
   mayRepeat: true,
   run({ state }, command) {
     const { buyers, limits } = state
@@ -51,6 +55,7 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
       return refuse('state_changed')
 
     if (command.seat !== undefined) buyers.seat(buyer, command.seat)
+    if (command.doorChange !== undefined) buyers.noteDoorChange(buyer, command.doorChange)
     if (name !== undefined) buyers.rename(buyer, name)
     buyers.changeContact(buyer, command)
     if (mailOptOut !== undefined) buyers.setMailOptOut(buyer, mailOptOut)

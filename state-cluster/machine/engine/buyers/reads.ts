@@ -8,6 +8,7 @@ import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { limits } from '../../core/limits.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
+import { doorChange } from './door-change.ts'
 import { mailReads } from './mail-reads.ts'
 import { peopleReads } from './people.ts'
 import { buyerView, buyerViewCodec, interestedBuyers as interestedIn } from './view.ts'
@@ -34,4 +35,4 @@ const interestedBuyers = readOfGroup({
   run: ({ state }, { after, limit, tags }) => interestedIn(state, tags, after, limit),
 })
 
-export const buyerReads = { buyer, interestedBuyers, ...peopleReads, ...mailReads }
+export const buyerReads = { buyer, doorChange, interestedBuyers, ...peopleReads, ...mailReads }

@@ -30,7 +30,7 @@ import { moveDeposit, refuseDepositMove } from '../billing/deposits/record-depos
 import { mergeAccounts } from '../billing/invoices/carry.ts'
 import { refuseField } from '../billing/resale/admission.ts'
 import { billShared } from '../billing/shared-bills.ts'
-import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges } from './move-charges.ts'
+import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges, movesWithLink } from './move-charges.ts'
 import { tellParty } from './notices.ts'
 import { regroupBids } from './regroup-bids.ts'
 
@@ -139,11 +139,14 @@ function absorb({ state }: ApplyContext, from: Paddle, into: Paddle): void {
       sale.setLink(one, { main: one.main.place, sameAs: into.place })
 }
 
+/** The paddle that is billed after a link. A record that is merged away cannot go on holding its party's number and bill. */
+export const chooseMain = (from: Paddle, into: Paddle, isMerge: boolean): Paddle =>
+  isMerge && into.main === from ? into : into.main
+
 function unite(context: ApplyContext, book: Book, from: Paddle, into: Paddle, command: LinkPaddles): void {
   const members = [...new Set([...into.party, ...from.party])]
   const { main: old, sale } = from
-  // A record that is merged away cannot go on holding its party's number and bill.
-  const main = command.isMerge && into.main === from ? into : into.main
+  const main = chooseMain(from, into, command.isMerge === true)
   if (command.isMerge) absorb(context, from, into)
   else if (from.ownNumber === 0) join(context.state, from)
   if (main !== into.main) Object.assign(main, { status: old.status, limit: old.limit })
@@ -172,8 +175,8 @@ function joinBills(
   const moved = party
     .slice(1)
     .flatMap((one) =>
-      listCharges(book, one.bidderId).filter(
-        (charge) => (movesMoney && one === from) || !isSettling(book, charge),
+      listCharges(book, one.bidderId).filter((charge) =>
+        movesWithLink(book, charge, movesMoney && one === from),
       ),
     )
   // The payer's own unpaid invoice is credited too, so that the next one has everything.

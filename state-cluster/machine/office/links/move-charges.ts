@@ -29,6 +29,10 @@ export function isSettling(book: Book, charge: Charge): boolean {
   return isPurchase(charge) && isPrepaid(book, charge)
 }
 
+/** Whether a link takes a charge to the shared bill. A merge that moves the money takes paid charges too. */
+export const movesWithLink = (book: Book, charge: Charge, movesMoney: boolean): boolean =>
+  movesMoney || !isSettling(book, charge)
+
 /** Everything that a person is charged. A discount on a purchase is left out, because it follows that purchase. */
 export function listCharges(book: Book, payerId: SubjectId): Charge[] {
   const account = invoicesOf(book).byPayer.get(payerId)

@@ -9,8 +9,9 @@ import { listArrivals } from '../billing/guests/arrivals.ts'
 import { bookId, ofBook } from '../billing/ids.ts'
 import { invoicesOf } from '../billing/invoices/invoice.ts'
 import { listSharers } from '../billing/shared-bills.ts'
+import { actPreview } from './act-preview.ts'
 import { countPublicBidders, listOpenLots } from './link-paddles.ts'
-import { isSettling, listCharges } from './move-charges.ts'
+import { listCharges, movesWithLink } from './move-charges.ts'
 import { listStaffEntries, type StaffEntry } from './staff-entries.ts'
 import { findSwapped, swappedNumbers } from './swap-paddles.ts'
 
@@ -41,7 +42,9 @@ const linkPreview = readOfGroup({
     const joining = from === undefined || from.main === into?.main ? [] : from.party
     const lots = listOpenLots(joining).filter((lot) => countPublicBidders(lot, joining) > 0)
     const charges = joining.flatMap((one) =>
-      book ? listCharges(book, one.bidderId).filter((charge) => isMerge || !isSettling(book, charge)) : [],
+      book
+        ? listCharges(book, one.bidderId).filter((charge) => movesWithLink(book, charge, isMerge === true))
+        : [],
     )
     return {
       ...(from && { paddle: from.number }),
@@ -194,4 +197,4 @@ const swapPreview = readOfGroup({
   },
 })
 
-export const linkReads = { billedPayers, linkStakes, paddleHolder, linkPreview, swapPreview }
+export const linkReads = { actPreview, billedPayers, linkStakes, paddleHolder, linkPreview, swapPreview }

@@ -28,7 +28,7 @@ export type StaffEntry = {
   readonly amount: Amount
   /** When it was first entered. Absent for a bid. */
   readonly atMs?: number
-  /** Why it cannot move. */
+  /** Why it cannot move. With the feature `one_answer`, a paid entry moves and leaves its payment behind. */
   readonly obstacle?: 'paid' | 'running'
 } & (
   | { readonly kind: 'purchase'; readonly purchase: Purchase; readonly charges: PurchaseCharges }
@@ -78,7 +78,7 @@ function listChargeEntries(state: DomainState, book: Book, from: Paddle, to: Pad
         id: charge.id,
         from,
         to,
-        ...(isSettling(book, charge) && { obstacle: 'paid' as const }),
+        ...(!state.group.has('one_answer') && isSettling(book, charge) && { obstacle: 'paid' as const }),
       }
       if (isPurchase(charge)) {
         const first = findFirstPurchase(book, charge)

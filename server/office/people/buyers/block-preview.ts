@@ -1,0 +1,48 @@
+/** Lists what a block in the whole deployment leaves standing. Source: docs/reference/spec.md GUEST12. */
+import { uniqBy } from 'es-toolkit'
+import type { PreviewBody, PreviewItem } from '../../../../protocol/billing/previews.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import { reads } from '../../../../state-cluster/index.ts'
+import type { Call } from '../../../engine/http/route.ts'
+import { readActPreview } from '../../billing/act-preview.ts'
+import { readJoinedSales } from '../../directory/account-use.ts'
+
+const bidsPerRead = 100
+
+/** The auctions outside sales that the person leads. Their other bids there may be hidden ones. */
+async function listStandaloneLeads({ cluster }: Call, bidderId: SubjectId): Promise<PreviewItem[]> {
+  const items: PreviewItem[] = []
+  let after: string | undefined
+  do {
+    const page = await cluster.read(reads.ownBids, { bidderId, limit: bidsPerRead, ...(after && { after }) })
+    for (const { auction, you } of page.auctions) {
+      const { currency, id, price, title } = auction
+      if (you.status === 'winning' && price !== undefined && lotOfId(id) === undefined)
+        items.push({ kind: 'bid', effect: 'stays', bidderId, id, title, currency, amount: price })
+    }
+    after = page.next
+  } while (after !== undefined)
+  return items
+}
+
+export async function previewBlock(call: Call, bidderId: SubjectId): Promise<PreviewBody> {
+  const previews: PreviewBody[] = []
+  for (const { id } of await readJoinedSales(call.cluster, bidderId))
+    previews.push(await readActPreview(call, id, { act: 'block', bidderId }))
+
+  const inSales = previews.flatMap(({ items }) => items)
+  const address = inSales.find(({ kind }) => kind === 'email')
+  return {
+    items: [
+      ...(await listStandaloneLeads(call, bidderId)),
+      ...inSales.filter(({ kind }) => kind !== 'email'),
+      ...(address ? [address] : []),
+    ],
+    people: uniqBy(
+      previews.flatMap(({ people }) => people),
+      (person) => person.bidderId,
+    ),
+    withheld: 0,
+  }
+}
