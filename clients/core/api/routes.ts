@@ -177,6 +177,7 @@ export const routes: Readonly<Record<string, Route>> = {
   showDoor: ['GET', '/sales/:id/door', 'json'],
   checkIn: ['POST', '/sales/:id/arrivals', 'json'],
   undoCheckIn: ['DELETE', '/sales/:id/arrivals/:subject', 'json'],
+  previewAct: ['GET', '/sales/:id/paddles/:subject/preview', 'json'],
   approvePledge: ['POST', '/sales/:id/pledges/:pledgeId/approval', 'json'],
   listBills: ['GET', '/buyers/:id/bills', 'json'],
   checkOut: ['POST', '/sales/:id/self-checkout', 'json'],

@@ -422,9 +422,9 @@ class Api:
         """Puts an unsold or unpaid lot up for bids again, under a new number."""
         return cast(models.RelistedBody, await self._house.request("POST", path_of("auctions", id, "relist"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def merge_paddles(self, id: str, body: models.MergePaddlesRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseChangeBody:
+    async def merge_paddles(self, id: str, body: models.MergePaddlesRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.MergeBody:
         """Joins the two paddles of a person who registered twice, with their bids and purchases. This is final."""
-        return cast(models.PurchaseChangeBody, await self._house.request("POST", path_of("sales", id, "paddles", "merge"), result="json", body=body or {}, key=idempotency_key, headers=headers))
+        return cast(models.MergeBody, await self._house.request("POST", path_of("sales", id, "paddles", "merge"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def link_people(self, id: str, body: models.LinkPeopleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.LinkPeopleResponse:
         """Links two people, who then share a paddle number and a bill, and never bid each other up."""
@@ -703,8 +703,12 @@ class Api:
         return cast(models.CheckInResponse, await self._house.request("POST", path_of("sales", id, "arrivals"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def undo_check_in(self, id: str, subject: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CheckInResponse:
-        """Takes back a guest's arrival, with its sign-in code and that code's session. Bids stay, and a substitute gives the seat back."""
+        """Takes back a guest's arrival, with its sign-in code, that code's session and the details that the door changed. Bids stay, and a substitute gives the seat back."""
         return cast(models.CheckInResponse, await self._house.request("DELETE", path_of("sales", id, "arrivals", subject), result="json", key=idempotency_key, headers=headers))
+
+    async def preview_act(self, id: str, subject: str, *, act: Literal['block', 'undo_check_in']) -> models.PreviewActResponse:
+        """Lists the bids, pledges, payments and details that a block or an undone check-in changes or leaves."""
+        return cast(models.PreviewActResponse, await self._house.request("GET", path_of("sales", id, "paddles", subject, "preview"), result="json", query={"act": act}))
 
     async def approve_pledge(self, id: str, pledge_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PledgeMadeBody:
         """Approves a donation or order that waits for staff. To decline it, cancel it."""

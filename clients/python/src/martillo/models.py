@@ -1080,11 +1080,45 @@ BlockBidderRequest = TypedDict("BlockBidderRequest", {
     "bidderId": "str",
     "blocked": "NotRequired[bool]",
     "reason": "NotRequired[str]",
+    "dryRun": "NotRequired[bool]",
+})
+
+_PreviewActResponse_items = TypedDict("_PreviewActResponse_items", {
+    "kind": "Literal['bid', 'purchase', 'donation', 'order', 'charge', 'payment', 'deposit', 'card', 'name', 'email', 'phone', 'postalAddress', 'table']",
+    "effect": "Literal['moves', 'stays', 'restored']",
+    "bidderId": "str",
+    "toId": "NotRequired[str]",
+    "id": "NotRequired[str]",
+    "saleId": "NotRequired[str]",
+    "title": "NotRequired[str]",
+    "restoredTo": "NotRequired[str]",
+    "lot": "NotRequired[str]",
+    "currency": "NotRequired[str]",
+    "amount": "NotRequired[int]",
+    "newAmount": "NotRequired[int]",
+    "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']]",
+    "isCollected": "NotRequired[Literal[True]]",
+    "isWaiting": "NotRequired[Literal[True]]",
+    "isRemovable": "NotRequired[Literal[True]]",
+})
+
+_PreviewActResponse_people = TypedDict("_PreviewActResponse_people", {
+    "bidderId": "str",
+    "name": "NotRequired[str]",
+    "charged": "NotRequired[int]",
+    "paid": "NotRequired[int]",
+})
+
+PreviewActResponse = TypedDict("PreviewActResponse", {
+    "items": "list[_PreviewActResponse_items]",
+    "people": "list[_PreviewActResponse_people]",
+    "withheld": "int",
 })
 
 BlockBody = TypedDict("BlockBody", {
     "bidderId": "str",
     "blocked": "bool",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1420,6 +1454,14 @@ MergePaddlesRequest = TypedDict("MergePaddlesRequest", {
     "from": "int",
     "into": "int",
     "reason": "str",
+    "dryRun": "NotRequired[bool]",
+})
+
+MergeBody = TypedDict("MergeBody", {
+    "voided": "list[str]",
+    "created": "list[str]",
+    "preview": "NotRequired[PreviewActResponse]",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 LinkPeopleRequest = TypedDict("LinkPeopleRequest", {
@@ -1436,6 +1478,7 @@ LinkPeopleResponse = TypedDict("LinkPeopleResponse", {
     "pledges": "int",
     "invoices": "int",
     "amount": "int",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1461,6 +1504,7 @@ SwapPaddlesResponse = TypedDict("SwapPaddlesResponse", {
     "bidderId": "str",
     "withId": "str",
     "entries": "list[_SwapPaddlesResponse_entries]",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1840,6 +1884,14 @@ _InvoiceBody_writeOff = TypedDict("_InvoiceBody_writeOff", {
     "at": "int",
 })
 
+_InvoiceBody_position = TypedDict("_InvoiceBody_position", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+    "carried": "int",
+})
+
 _InvoiceBody_payments_undone = TypedDict("_InvoiceBody_payments_undone", {
     "cause": "Literal['mistake', 'bounced', 'moved']",
     "reason": "str",
@@ -1945,6 +1997,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -1957,6 +2010,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -2012,6 +2066,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2024,6 +2079,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "payment": "_InvoiceBody_payments",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -2122,6 +2178,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2134,6 +2191,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "creditNote": "_InvoiceBody_creditNotes",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -2156,6 +2214,13 @@ _CheckoutBody_buyers_uninvoiced = TypedDict("_CheckoutBody_buyers_uninvoiced", {
     "total": "int",
 })
 
+_CheckoutBody_buyers_position = TypedDict("_CheckoutBody_buyers_position", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+})
+
 _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "bidderId": "str",
     "paddle": "NotRequired[int]",
@@ -2167,6 +2232,7 @@ _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "deposit": "int",
     "prepaid": "NotRequired[int]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "capped": "NotRequired[Literal[True]]",
     "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "stillBidding": "bool",
@@ -2448,6 +2514,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2460,6 +2527,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "outcome": "Literal['charged', 'pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'balance_changed', 'nothing_owed', 'parked', 'taken_back']",
 })
 
@@ -2496,7 +2564,7 @@ WebhookReceivedBody = TypedDict("WebhookReceivedBody", {
 
 _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "id": "str",
-    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed']",
+    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed', 'outside_refund']",
     "bookId": "str",
     "title": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
@@ -2514,8 +2582,9 @@ _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "reference": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "payBy": "NotRequired[int]",
-    "actions": "list[Literal['apply', 'refund', 'refunded', 'dismiss']]",
+    "actions": "list[Literal['apply', 'refund', 'refunded', 'dismiss', 'credit']]",
     "at": "int",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
 })
 
 PaymentProblemsBody = TypedDict("PaymentProblemsBody", {
@@ -2538,7 +2607,7 @@ UnsentRefundsBody = TypedDict("UnsentRefundsBody", {
 })
 
 ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
-    "action": "Literal['apply', 'refund', 'refunded', 'dismiss']",
+    "action": "Literal['apply', 'refund', 'refunded', 'dismiss', 'credit']",
     "invoiceId": "NotRequired[str]",
     "note": "NotRequired[str]",
 })
@@ -2738,6 +2807,7 @@ _ListBillsResponse_bills = TypedDict("_ListBillsResponse_bills", {
     "currency": "str",
     "lines": "list[InvoiceLineBody]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "settled": "int",
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",
@@ -2770,6 +2840,7 @@ CheckOutResponse = TypedDict("CheckOutResponse", {
     "currency": "str",
     "lines": "list[InvoiceLineBody]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "settled": "int",
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",

@@ -23,11 +23,15 @@ import { readPeople } from '../../directory/contacts.ts'
 import { Directory, type Entry } from '../../directory/directory.ts'
 import type { PeopleContext } from '../../directory/routes.ts'
 import { type Query, readQuery } from '../../directory/search.ts'
+import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { planCorrection } from './details.ts'
 import { describeRestored, planRestoration, withEarlierDetails } from './earlier-details.ts'
 import { checkInSubstitute, removeUnusedSubstitute } from './substitutes.ts'
 
-type Context = PeopleContext & { readonly revoked: () => Promise<unknown> }
+type Context = PeopleContext & {
+  readonly emailSignIn: Pick<EmailSignIn, 'tellRestoredAddress'>
+  readonly revoked: () => Promise<unknown>
+}
 
 /** By guest. */
 interface Arrivals {

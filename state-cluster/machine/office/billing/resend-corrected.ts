@@ -2,7 +2,6 @@
  * Sends invoices and statements again after certain kinds of event. Logs from before the feature `one_answer` replay with this;
  * tell-changes.ts has replaced it.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, BookEvent, DomainState } from '../../core/domain.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
 import type { Book } from './book.ts'
