@@ -4,7 +4,7 @@ import { EntryContext } from '../../apply-context.ts'
 import type { Reply } from '../../core/domain.ts'
 import { CardRoom } from '../../testing/cards.ts'
 import { consignor } from '../../testing/consignors.ts'
-import { saleId } from '../../testing/room.ts'
+import { lot, saleId } from '../../testing/room.ts'
 
 const billingKinds = ['INVOICE', 'RECEIPT', 'STATEMENT']
 const payout = { kind: 'payout', method: 'transfer', reference: '', overpays: true }
@@ -98,8 +98,14 @@ it('INVOICE17: a payer is told when staff decide to ask again for money that lef
 
 it('INVOICE17: a statement follows payouts, waits for the settlement with hammers, and goes only to the consignor concerned', () => {
   const room = new CardRoom()
-  const sell = (number: string) =>
-    room.sell(number, 'ann', 1_000, { lotTerms: { related: [], private: '{"consignor":"cleo"}' } } as never)
+  function sell(number: string): void {
+    room.lot(number, { openingBid: 1_000 })
+    const edit = { auctionId: lot(number), operator: false, patch: {}, private: [['consignor', 'cleo']] } as const
+    room.ask({ type: 'edit_auction', ...room.by('sam'), ...edit })
+    room.enter('ann')
+    room.accept('ann', 1_000, 'max', lot(number))
+    room.manage('close_auction', 'sam', lot(number))
+  }
   for (const consignorId of ['cleo', 'dora'])
     room.ask({ type: 'set_consignor', consignor: consignor(consignorId) })
   sell('1')

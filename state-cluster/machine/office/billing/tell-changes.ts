@@ -105,10 +105,10 @@ function listUntold(
 
   return compared
     .filter(({ invoice, now, told }) => {
-      const { acts, id, issued } = invoice
+      const { acts, issued } = invoice
       // A new invoice goes out by the rules of its issue.
       if (now === told || written.has(issued) || !isWithPayer(state, book, invoice)) return false
-      if (corrected.has(id) || withReceipt.has(issued.payerId)) return false
+      if (corrected.has(invoice.findLatest().id) || withReceipt.has(issued.payerId)) return false
 
       const news = acts.filter((act) => written.has(act))
       // The message about the invoice that got the credit says where it went.
