@@ -1081,11 +1081,45 @@ BlockBidderRequest = TypedDict("BlockBidderRequest", {
     "bidderId": "str",
     "blocked": "NotRequired[bool]",
     "reason": "NotRequired[str]",
+    "dryRun": "NotRequired[bool]",
+})
+
+_PreviewActResponse_items = TypedDict("_PreviewActResponse_items", {
+    "kind": "Literal['bid', 'purchase', 'donation', 'order', 'charge', 'payment', 'deposit', 'card', 'name', 'email', 'phone', 'postalAddress', 'table']",
+    "effect": "Literal['moves', 'stays', 'restored']",
+    "bidderId": "str",
+    "toId": "NotRequired[str]",
+    "id": "NotRequired[str]",
+    "saleId": "NotRequired[str]",
+    "title": "NotRequired[str]",
+    "restoredTo": "NotRequired[str]",
+    "lot": "NotRequired[str]",
+    "currency": "NotRequired[str]",
+    "amount": "NotRequired[int]",
+    "newAmount": "NotRequired[int]",
+    "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']]",
+    "isCollected": "NotRequired[Literal[True]]",
+    "isWaiting": "NotRequired[Literal[True]]",
+    "isRemovable": "NotRequired[Literal[True]]",
+})
+
+_PreviewActResponse_people = TypedDict("_PreviewActResponse_people", {
+    "bidderId": "str",
+    "name": "NotRequired[str]",
+    "charged": "NotRequired[int]",
+    "paid": "NotRequired[int]",
+})
+
+PreviewActResponse = TypedDict("PreviewActResponse", {
+    "items": "list[_PreviewActResponse_items]",
+    "people": "list[_PreviewActResponse_people]",
+    "withheld": "int",
 })
 
 BlockBody = TypedDict("BlockBody", {
     "bidderId": "str",
     "blocked": "bool",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1421,6 +1455,14 @@ MergePaddlesRequest = TypedDict("MergePaddlesRequest", {
     "from": "int",
     "into": "int",
     "reason": "str",
+    "dryRun": "NotRequired[bool]",
+})
+
+MergeBody = TypedDict("MergeBody", {
+    "voided": "list[str]",
+    "created": "list[str]",
+    "preview": "NotRequired[PreviewActResponse]",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 LinkPeopleRequest = TypedDict("LinkPeopleRequest", {
@@ -1437,6 +1479,7 @@ LinkPeopleResponse = TypedDict("LinkPeopleResponse", {
     "pledges": "int",
     "invoices": "int",
     "amount": "int",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1462,6 +1505,7 @@ SwapPaddlesResponse = TypedDict("SwapPaddlesResponse", {
     "bidderId": "str",
     "withId": "str",
     "entries": "list[_SwapPaddlesResponse_entries]",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
