@@ -9,7 +9,8 @@ import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
-const stories = 14
+/** One for each theme. */
+const stories = 11
 
 test('stories break no law', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()

@@ -66,7 +66,8 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
   const last = then.findInvoice(decodeURIComponent(/#\/invoice\/(\S+)/.exec(text)?.[1] ?? ''))
   const [, kind, amount] = [...text.matchAll(/^(Balance due|Refund due to you): (\S+)/gm)].at(-1) ?? []
   if (last === undefined || kind === undefined || /reminder/i.test(subject)) return
-  const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1)
+  const underReview = parseDollars(/^Under review.*: (\S+)/m.exec(text)?.[1])
+  const told = parseDollars(amount) * (kind === 'Balance due' ? 1 : -1) + underReview
   const carried = parseDollars(/^Carried over.*: (\S+)/m.exec(text)?.[1])
   // One receipt can add up several invoices.
   const named = then.invoices.filter(({ number }) => text.includes(`Invoice ${number}: `))
@@ -76,6 +77,8 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
     const parts = named.map((one) => sumOwed(one) + sumTold(findNow(one)) - sumTold(one))
     if (parts.length > 1 && [told, told - carried].includes(sum(parts))) return undefined
     const now = findNow(last)
+    if (underReview > 0 && now.balance > 0 && now.position.waiting === 0)
+      return `they were told that ${underReview} is not due, and ${last.id} now asks for it`
     const balance = sumOwed(last) + sumTold(now) - sumTold(last)
     // Money that waits for a corrected invoice is not promised as a refund.
     const isTrue = [balance, sumOwed(now)].includes(told) || (balance < told && told <= 0 && carried > 0)

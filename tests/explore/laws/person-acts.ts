@@ -2,9 +2,10 @@
 import { sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import { isGuest } from '../stories/cast.ts'
-import type { View } from '../stories/view.ts'
+import type { Act } from '../stories/stage.ts'
+import { isPractice, type View } from '../stories/view.ts'
 import { listBills } from './bills.ts'
-import { type Breach, isLive, type Scene } from './episode.ts'
+import { type Breach, isLive, listPayments, type Scene, sumNet } from './episode.ts'
 
 const details = ['name', 'email', 'phone']
 
@@ -72,7 +73,49 @@ function* checkSwap(scene: Scene): Generator<Breach> {
   }
 }
 
+/** The people whose records an act concerns. */
+function listSubjects({ before, saleId }: Scene, { body, name, path, preview }: Act): string[] {
+  const { paddles = [] } = before.findSale(saleId) ?? {}
+  const subjects: Record<string, () => Json[]> = {
+    swapPaddles: () => [preview.bidderId, preview.withId],
+    linkPeople: () => [body.bidderId],
+    mergePaddles: () => [paddles.find(({ linkedTo, paddle }) => paddle === body.from && !linkedTo)?.bidderId],
+    blockBidder: () => (body.blocked === false || isPractice(saleId) ? [] : [body.bidderId]),
+    undoCheckIn: () => [decodeURIComponent(path.split('/').at(-1) ?? '')],
+  }
+  return subjects[name]?.() ?? []
+}
+
+/** The preview lists each purchase, pledge and payment of the act's people, and the act does what it says. */
+function* checkPreview(scene: Scene, act: Act): Generator<Breach> {
+  const { after, before, saleId } = scene
+  const subjects = listSubjects(scene, act)
+  const { items = [], withheld = 0 } = act.preview?.preview ?? act.preview ?? {}
+  if (subjects.length === 0 || withheld > 0) return
+  const listed = items.filter((item: Json) => item.saleId === saleId)
+
+  for (const record of listHoldings(before, saleId).filter(({ bidderId }) => subjects.includes(bidderId))) {
+    const item = listed.find(({ id }: Json) => id === record.id)
+    const holder = findHolder(scene, saleId, record)
+    const promised = item?.toId ?? record.bidderId
+    if (item === undefined)
+      yield [`the preview of ${act.name} lists all that the person has`, `it leaves out the ${record.kind} ${record.id}`]
+    else if (holder === undefined || (holder !== promised && !after.shareBill(saleId, holder, promised)))
+      yield [`${act.name} does what its preview says`, `${record.id} should be with ${promised}, and is with ${holder}`]
+  }
+
+  const invoices = before.findSale(saleId)?.invoices.filter(({ bidderId }) => subjects.includes(bidderId)) ?? []
+  const paid = sumNet(listPayments(invoices))
+  if (paid > 0 && !listed.some(({ kind }: Json) => kind === 'payment' || kind === 'deposit'))
+    yield [`the preview of ${act.name} lists all that the person has`, `it leaves out payments of ${paid}`]
+
+  for (const { bidderId, effect, kind, restoredTo } of items)
+    if (effect === 'restored' && details.includes(kind) && after.people[bidderId] && after.people[bidderId][kind] !== restoredTo)
+      yield [`${act.name} does what its preview says`, `the ${kind} of ${bidderId} should be ${restoredTo} again`]
+}
+
 export function* actOnPersonIsPreviewed(scene: Scene): Generator<Breach> {
+  for (const act of scene.acts) yield* checkPreview(scene, act)
   yield* checkUndoneCheckIn(scene)
   yield* checkSwap(scene)
 }

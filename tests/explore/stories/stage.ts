@@ -1,4 +1,5 @@
 /** Plays the moves of one story on a deployment, as its people would, and keeps their devices and codes. */
+import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Deployment } from '../deployment.ts'
 import type { Browser } from '../pages/browser.ts'
 import { Pool } from '../pool.ts'
@@ -106,11 +107,9 @@ export class Stage {
     // The observer reads with Olga's token, so she leaves her own sessions alone.
     const member = operation.permission === 'token' ? move.colleague : move.staff
     const actor = allow.includes('bidder') && (values.random.chance(0.7) || !isForStaff) ? move.guest : member
-    const { body, method, path } = values.drawRequest(operation)
+    const { body, path } = values.drawRequest(operation)
     for (let isWorthSending = true; isWorthSending; ) {
-      const preview = hasField(operation, 'dryRun')
-        ? (await this.send(actor, method, path, { ...body, dryRun: true })).body
-        : undefined
+      const preview = await this.#preview(actor, operation, path, body)
       const response = await this.act(actor, move.name, path, body, preview)
       if (response !== undefined && move.name === 'mergePaddles') {
         const { id, paddles = [] } = view.findSale(this.cast.findId(move.sale)) ?? {}
@@ -121,6 +120,14 @@ export class Stage {
       if (response !== undefined) return await this.#followUp(move, actor, path, response)
       isWorthSending = repairBody(operation, body, this.refusals.at(-1)?.code ?? '', values)
     }
+  }
+
+  /** A request without a body has its preview at another address. */
+  async #preview(actor: Name, operation: Operation, path: string, body: Json): Promise<Json> {
+    if (hasField(operation, 'dryRun'))
+      return (await this.send(actor, operation.method, path, { ...body, dryRun: true })).body
+    if (operation !== registry['undoCheckIn']) return undefined
+    return (await this.send(actor, 'GET', `${path.replace('/arrivals/', '/paddles/')}/preview?act=undo_check_in`)).body
   }
 
   /** Does what a person does with a response: pays on Stripe's page, keeps a code or a token, or publishes a copy. */
