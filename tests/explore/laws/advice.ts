@@ -61,7 +61,7 @@ function* checkPayment(scene: Scene): Generator<Breach> {
   const { amount, bidderId = cast.findId(act.actor ?? ''), shown = amount } = act.body
   if (amount !== shown)
     yield ['a button charges what it shows', `it showed ${shown}, and Stripe took ${amount}`]
-  const bill = findBill(after, { saleId, payerId: after.findPaddle(saleId, bidderId)?.linkedTo ?? bidderId })
+  const bill = findBill(after, { saleId, payerId: act.name === 'payAtDesk' ? bidderId : after.findPayer(saleId, bidderId) })
   const due = bill && unexplained.findDue(bill)
   if (due !== undefined && !isWithin(0, due))
     yield [

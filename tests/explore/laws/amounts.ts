@@ -91,7 +91,7 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
     yield* checkInvoices(scene, bill, 'pages', [...balances.values()])
 
   // A linked guest sees the shared bill, and no longer their own.
-  if (scene.after.findPaddle(saleId, payerId)?.linkedTo !== undefined) return
+  if (scene.after.findPayer(saleId, payerId) !== payerId) return
   const due = scene.unexplained.findDue(bill)
   yield* await visitAs(scene, payerId, 'bids', function* (page) {
     const [panel] = page.findAll(

@@ -62,7 +62,7 @@ function* checkSwap(scene: Scene): Generator<Breach> {
     if (obstacle === 'paid')
       yield ['a swap can move what was paid for', `${id} has to stay with the wrong guest`]
   for (const record of listHoldings(before, saleId)) {
-    const receiver = record.bidderId === preview.bidderId ? preview.withId : preview.bidderId
+    const receiver = before.shareBill(saleId, record.bidderId, preview.bidderId) ? preview.withId : preview.bidderId
     const expected = body.move?.includes(record.id) ? receiver : record.bidderId
     const holder = findHolder(scene, saleId, record)
     if (holder !== expected)

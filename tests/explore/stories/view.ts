@@ -172,6 +172,12 @@ export class View {
     return isJoined && own?.status !== 'approved' ? this.findPaddle(saleId, joinedTo, [...seen, id]) : own
   }
 
+  /** The person whose bill this record's purchases go on. */
+  findPayer(saleId: string, id: string): string {
+    const paddle = this.findPaddle(saleId, id)
+    return paddle?.linkedTo ?? paddle?.bidderId ?? id
+  }
+
   isApproved(saleId: string, id: string): boolean {
     const paddles = this.findSale(saleId)?.paddles ?? []
     return paddles.some(
