@@ -294,6 +294,39 @@ describe.runIf(hasChromium())('card pages', () => {
     })
   })
 
+  async function payByCard(invoiceId: string): Promise<string> {
+    const { url } = await http.send<{ url: string }>('POST', `/invoices/${invoiceId}/card-checkout`, {})
+    stripe.submitPage(url)
+    await http.send('POST', `/invoices/${invoiceId}/card-check`, {})
+    return stripe.all('payment_intent').at(-1)?.['id']
+  }
+
+  test('INVOICE22 the office suggests a refund of only what another lot does not need', async () => {
+    const { id, invoiceId } = await sell('Cleo', 30_000)
+    const card = await payByCard(invoiceId)
+    await http.createLot(id, { lot: '2', title: 'Rug', openingBid: 20_000, durationMs: 600_000 })
+    await houseHttp(house.url, tokens.Cleo).placeBid({ auctionId: lotIdOf(id, '2'), amount: 20_000 })
+    await http.manage(lotIdOf(id, '2'), 'close')
+    const { lines } = await getInvoice(http, invoiceId)
+    await http.send('POST', `/purchases/${lines[0]?.purchaseId}/void`, { reason: 'Wrong lot' })
+    await office.reload()
+    await waitForText(office.locator('.invoice-balance'), '$100.00')
+    await inspect(office, 'carried')
+    await openProblems()
+    await resolve('Overpayment: Cleo', 'refund')
+    await expect.poll(() => stripe.refunded(card), { timeout: 60_000 }).toBe(10_000)
+  })
+
+  test('CARD13 a refund from Stripe’s dashboard waits, until staff let the buyer keep it', async () => {
+    const { invoiceId } = await sell('Cleo', 40_000)
+    stripe.refund({ payment_intent: await payByCard(invoiceId), amount: 5_000 })
+    await waitForText(office, '$50.00 is under review')
+    await inspect(office, 'under-review')
+    await findLink(office, 'Decide in Payment problems').click()
+    await resolve('Refunded in Stripe’s dashboard: Cleo', 'credit')
+    expect(await getInvoice(http, invoiceId)).toMatchObject({ credited: 5_000, balance: 0 })
+  })
+
   test('LETTER2 a customer in credit is offered a set-off instead of a reminder', async () => {
     const { invoiceId } = await sell('Dan', 1_000)
     await recordPayment(http, invoiceId, { amount: 50_000, method: 'transfer', keepCredit: true })

@@ -28,7 +28,7 @@ import { dueFor, findParking, lotOf } from './cover.ts'
 import { type AttemptRecorded, attemptKind, attemptRecorded, reportedCodes } from './events.ts'
 import { type Attempt, cardsOf, hasLeft, isUndecided, type Payment } from './records.ts'
 import { compact, invoiceFor, purchasesFor, viewAttempt } from './views.ts'
-import { measureAsked } from './waiting.ts'
+import { mayBePaid, measureAsked } from './waiting.ts'
 import { listHolders } from './whereabouts.ts'
 
 type BeginCharge = CommandOf<'begin_charge'>
@@ -84,14 +84,18 @@ const listOpenInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
 export const sumOpenInvoices = (book: Book, payerId: SubjectId): Amount =>
   listOpenInvoices(book, payerId).reduce((sum, invoice) => addCapped(sum, measureAsked(book, invoice)), 0)
 
-function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void' | 'paid' | 'parked' {
+function findDebt(
+  book: Book,
+  command: BeginCharge,
+): Debt | 'not_found' | 'void' | 'paid' | 'parked' | 'taken_back' {
   const invoice = invoiceFor(book, command)
   const purchase = book.purchase(command.purchaseId ?? '')
   const payerId = (purchase ?? invoice?.issued)?.payerId
   if (payerId === undefined || isPractice(book.id)) return 'not_found'
   if (purchase ? !isLive(purchase) : invoice?.isVoid) return 'void'
   const amount = purchase ? dueFor(book, purchase) : measureAsked(book, invoice as Invoice)
-  if (amount === 0 && purchase === undefined && (invoice as Invoice).balance > 0) return 'parked'
+  if (amount === 0 && purchase === undefined && invoice !== undefined && invoice.balance > 0)
+    return mayBePaid(book, payerId, invoice.lines) ? 'parked' : 'taken_back'
   const isLost = invoicesOf(book).lost.has(purchase?.id ?? '')
   if (amount <= 0 && (isLost || (invoice?.writtenOff ?? 0) > 0)) return 'parked'
   if (amount > 0 && command.isWholeBill) {

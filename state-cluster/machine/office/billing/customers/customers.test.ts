@@ -43,3 +43,16 @@ test('CUSTOMER5: a leg is decided once, whatever happens before a copy of it arr
   pay()
   expect(room.invoices()[0]?.balance).toBe(600)
 })
+
+test('CUSTOMER2: write-offs from before the feature `one_answer` join the index when it is switched on', () => {
+  const room = new CustomerRoom()
+  const { group, openAccounts } = room.group.source.state
+  group.features = knownFeatures.filter((one) => one !== featureNumberOf('one_answer'))
+  delete openAccounts.progress.hasWriteOffs
+  room.sell('1', 'ann', 600)
+  room.onBook('write_off_invoice', { invoiceId: room.invoice('ann').id, isWrittenOff: true, reason: 'Gone' })
+  expect(listOpen(room)).toEqual([])
+  group.features = knownFeatures
+  room.issue([])
+  expect(listOpen(room)).toEqual(['ann'])
+})

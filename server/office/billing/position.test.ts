@@ -1,0 +1,245 @@
+/** A payer's position over HTTP, with the fake Stripe: every list, document and charge must agree with it. */
+import { extractText } from 'unpdf'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import type { Json } from '../../../tests/support/stripe/account.ts'
+import { FakeStripe } from '../../../tests/support/stripe/fake-stripe.ts'
+import { CustomerHouse } from '../../testing/customer-house.ts'
+
+const fake = await FakeStripe.start({ livemode: true })
+const office = new CustomerHouse({
+  stripeKey: fake.key,
+  paymentsUrl: fake.url,
+  stripeReconcileMs: 3_600_000,
+  stripeWebhookSecret: fake.webhookSecret,
+})
+beforeAll(() => office.start(), 120_000)
+afterEach(() => expect(office.house.logLines.filter((line) => line.includes('handler_failed'))).toEqual([]))
+afterAll(async () => {
+  await office.close()
+  fake.close()
+})
+
+const reason = 'A slip'
+const nothing = { toAsk: 0, toRefund: 0, writtenOff: 0, waiting: 0 }
+const send = (path: string, body?: object, method?: string) =>
+  office.send<Json>(path, body, method === undefined ? {} : { method })
+const deliverLatest = () =>
+  fake.deliver(fake.all('event').at(-1) as Json, `${office.house.server.url}/stripe/webhook`)
+
+async function readPdf(path: string): Promise<string> {
+  const { operatorToken, server } = office.house
+  const response = await fetch(server.url + path, { headers: { authorization: `Bearer ${operatorToken}` } })
+  const { text } = await extractText(new Uint8Array(await response.arrayBuffer()), { mergePages: true })
+  return text.replace(/\s+/g, ' ')
+}
+
+/** Resolves with Stripe's id of the payment. */
+async function payByCard(invoice: string): Promise<string> {
+  fake.submitPage((await send(`${invoice}/card-checkout`, {}))['url'])
+  await send(`${invoice}/card-check`, {})
+  return fake.all('payment_intent').at(-1)?.['id']
+}
+
+let guests = 0
+
+/** A live sale with one guest, who has paddle 1. Invoices are named by their paths. */
+async function openSale(terms: object = {}) {
+  const path = `/sales/${(await send('/sales', { title: 'Clocks', mode: 'live', ...terms }))['id']}`
+  const saleId = path.slice('/sales/'.length)
+  const guest = { name: `Bea ${++guests}`, email: `bea${guests}@example.org`, saleId, paddle: 1 }
+  const personId: string = (await send('/people', guest))['id']
+  let lots = 0
+  const readProblems = async (): Promise<Json[]> => (await send(`${path}/payment-problems`))['problems']
+  return {
+    path,
+    personId,
+    readProblems,
+    /** Resolves with the path of the purchase. */
+    async sell(amount: number, lotTerms: object = {}): Promise<string> {
+      const lot = await send(`${path}/lots`, {
+        lot: String(++lots),
+        title: 'A clock',
+        openingBid: 100,
+        ...lotTerms,
+      })
+      await send(`/auctions/${lot['id']}/paper-result`, { paddle: 1, amount })
+      const { purchases } = await send(`${path}/purchases`)
+      return `/purchases/${purchases.findLast(({ auctionId }: Json) => auctionId === lot['id']).id}`
+    },
+    issue: async () => `/invoices/${(await send(`${path}/invoices`, {}))['invoices'].at(-1).id}`,
+    readPosition: async () => (await send(`${path}/checkout?bidderId=${personId}`))['buyers'][0].position,
+    resolve: async (action: string) =>
+      send(`/payment-problems/${(await readProblems())[0]?.['id']}/resolution`, { action }),
+    readAmounts: async () => (await send(`${path}/history`))['entries'].at(-1).amounts,
+  }
+}
+
+/** The guest has paid 1,000.00 by card for two lots, and the treasurer has refunded the second in Stripe's dashboard. */
+async function refundFromOutside() {
+  const sale = await openSale()
+  await sale.sell(80_000)
+  const purchase = await sale.sell(20_000)
+  const invoice = await sale.issue()
+  fake.refund({ payment_intent: await payByCard(invoice), amount: 20_000 })
+  await deliverLatest()
+  return { sale, invoice, purchase }
+}
+
+test('INVOICE22: an overpayment is refunded only as far as other purchases do not need it', async () => {
+  const sale = await openSale()
+  const cancelled = await sale.sell(30_000)
+  const invoice = await sale.issue()
+  await payByCard(invoice)
+  await sale.sell(20_000)
+  await send(`${cancelled}/void`, { reason })
+  expect(await send(invoice)).toMatchObject({
+    balance: -30_000,
+    overpaid: 10_000,
+    position: { toRefund: 10_000, carried: 20_000 },
+  })
+  expect(await sale.readProblems()).toMatchObject([{ kind: 'overpaid', amount: 10_000 }])
+
+  await sale.resolve('refund')
+  expect(await send(invoice)).toMatchObject({ refunded: 10_000 })
+  expect(await sale.readPosition()).toEqual(nothing)
+  expect(await send(await sale.issue())).toMatchObject({ status: 'paid' })
+})
+
+test('INVOICE22: two invoices promise one refund between them, and issuing the next changes nothing', async () => {
+  const sale = await openSale()
+  const invoices: string[] = []
+  for (const amount of [30_000, 20_000]) {
+    await sale.sell(amount)
+    invoices.push(await sale.issue())
+    await send(`${invoices.at(-1)}/payments`, { amount, method: 'cash' })
+  }
+  await sale.sell(15_000)
+  for (const invoice of invoices) await send(`${invoice}/credit-notes`, { amount: 10_000, reason })
+  expect(await readPdf(`${invoices[0]}/pdf`)).toContain('next invoice 100.00 Balance due 0.00')
+  expect(await readPdf(`${invoices[1]}/pdf`)).toContain('next invoice 50.00 Refund due to you 50.00')
+
+  expect(await sale.readPosition()).toEqual({ ...nothing, toRefund: 5_000 })
+  await sale.issue()
+  expect(await sale.readPosition()).toEqual({ ...nothing, toRefund: 5_000 })
+})
+
+test('CARD13: nobody is asked or charged for a refund from outside, until staff say that it is owed', async () => {
+  const { invoice, sale } = await refundFromOutside()
+  const waiting = { ...nothing, waiting: 20_000 }
+  expect(await send(invoice)).toMatchObject({ balance: 20_000, position: waiting })
+  expect(await send(invoice)).not.toHaveProperty('payUrl')
+  expect((await office.readAccount(sale.personId)).positions).toEqual([{ currency: 'USD', ...waiting }])
+  expect((await office.ask(`${invoice}/card-checkout`, {})).body).toMatchObject({ code: 'card_refused' })
+  expect(await readPdf(`${invoice}/pdf`)).toMatch(/not due now \W200.00 Balance due 0.00/)
+  expect(await sale.readProblems()).toMatchObject([
+    { kind: 'outside_refund', amount: 20_000, actions: ['credit', 'dismiss'] },
+  ])
+
+  await sale.resolve('dismiss')
+  expect(await sale.readPosition()).toEqual({ ...nothing, toAsk: 20_000 })
+  await payByCard(invoice)
+  expect(await send(invoice)).toMatchObject({ status: 'paid' })
+})
+
+test.each(['the problem', 'the lot'])(
+  'CARD13: crediting %s explains a refund from outside for good',
+  async (what) => {
+    const { invoice, purchase, sale } = await refundFromOutside()
+    await (what === 'the lot' ? send(`${purchase}/void`, { reason }) : sale.resolve('credit'))
+    expect(await send(invoice)).toMatchObject({ credited: 20_000, balance: 0 })
+
+    await sale.sell(5_000)
+    await sale.issue()
+    expect(await sale.readProblems()).toEqual([])
+    expect(await sale.readPosition()).toEqual({ ...nothing, toAsk: 5_000 })
+  },
+)
+
+test('CARD13: a debt goes on waiting through a reissue, and other payments do not go to it', async () => {
+  const { invoice, sale } = await refundFromOutside()
+  const { id } = await send(`${invoice}/reissue`, { name: 'Clocks Ltd', reason })
+  await sale.sell(5_000)
+  const next = await sale.issue()
+  expect(await sale.readPosition()).toEqual({ ...nothing, toAsk: 5_000, waiting: 20_000 })
+
+  await send(`${sale.path}/payments`, { bidderId: sale.personId, amount: 5_000, method: 'cash' })
+  expect(await send(next)).toMatchObject({ status: 'paid' })
+  expect(await sale.readProblems()).toMatchObject([{ invoiceId: id, amount: 20_000 }])
+  await sale.resolve('credit')
+  expect(await sale.readPosition()).toEqual(nothing)
+})
+
+test('CARD13: a debt goes on waiting when the rates are corrected', async () => {
+  const { sale } = await refundFromOutside()
+  await send(sale.path, { charges: { premium: [], taxBasisPoints: 1_000, taxOn: 'both' }, reason }, 'PATCH')
+  await expect
+    .poll(sale.readPosition, { timeout: 20_000 })
+    .toEqual({ ...nothing, toAsk: 10_000, waiting: 20_000 })
+})
+
+test('INVOICE22: a lost dispute is owed on the latest invoice, and is not called a refund', async () => {
+  const sale = await openSale()
+  await sale.sell(40_000)
+  const invoice = await sale.issue()
+  const card = await payByCard(invoice)
+  const { id } = await send(`${invoice}/reissue`, { name: 'Clocks Ltd', reason })
+  fake.closeDispute(fake.dispute(card)['id'], 'lost')
+  await deliverLatest()
+  expect(await sale.readProblems()).toMatchObject([{ kind: 'dispute', invoiceId: id }])
+  const text = await readPdf(`/invoices/${id}/pdf`)
+  expect(text).toContain('Reversed by the bank 400.00 Balance due 400.00')
+  expect(text).not.toContain('Refunded')
+})
+
+test('GIVE7: a write-off falls on the pledge first, and is not raised until it is paid after all', async () => {
+  const sale = await openSale()
+  await sale.sell(10_000)
+  await send(`${sale.path}/donations`, { paddle: 1, amount: 500_000 })
+  const invoice = await sale.issue()
+  await send(`${invoice}/payments`, { amount: 10_000, method: 'cash' })
+  await send(`${invoice}/write-off`, { reason })
+  expect(await send(`${sale.path}/progress`)).toMatchObject({ raised: 10_000, donors: 0 })
+  expect(JSON.stringify(await send(`${sale.path}/letters/buyers`))).not.toMatch(/5,[01]00|5[01]0000/)
+
+  await send(`${invoice}/payments`, { amount: 200_000, method: 'cash' })
+  expect(await send(`${sale.path}/progress`)).toMatchObject({ raised: 210_000, donors: 1 })
+})
+
+test('CUSTOMER7: staff see a written-off debt on a statement, an invoice, a paddle and the account', async () => {
+  const id = await office.addCustomer('Max')
+  const [unpaid] = (await office.holdSale([[id, 66_000]])).invoices
+  await send(`/invoices/${unpaid?.id}/write-off`, { reason })
+  const buyerId = await office.addCustomer('Nia')
+  const { invoices, path } = await office.holdSale([[buyerId, 100_000, 'Max']])
+  await send(`${path}/paddles`, { bidderId: id, status: 'approved' })
+  const otherDebts = { amounts: [], writtenOff: [{ currency: 'USD', amount: 66_000 }] }
+  expect(await send(`${path}/statements/${id}`)).toMatchObject({ otherDebts })
+  expect((await send(`${path}/paddles`))['paddles'].at(-1)).toMatchObject({ otherDebts })
+  expect(await send(`/invoices/${unpaid?.id}`)).toMatchObject({ otherDebts })
+  expect(await send(`/invoices/${invoices[0]?.id}`)).not.toHaveProperty('otherDebts')
+  expect((await office.readAccount(id)).positions).toMatchObject([{ toRefund: 90_000, writtenOff: 66_000 }])
+})
+
+test('PERMIT9: History shows what a buyer owed before and after any act that changes it', async () => {
+  const charges = (hammerTaxBasisPoints: number) => ({
+    premium: [],
+    classes: [{ name: 'Books', hammerTaxBasisPoints, premiumTaxBasisPoints: 0, commissionTaxBasisPoints: 0 }],
+  })
+  const sale = await openSale({ charges: charges(2_000) })
+  await sale.sell(100_000, { chargeClass: 'Books' })
+  const expectOwed = async (before: number, after: number) =>
+    expect(await sale.readAmounts()).toContainEqual({ name: 'owed1', before, after })
+  await expectOwed(0, 120_000)
+
+  await sale.issue()
+  await send(sale.path, { charges: charges(500), reason }, 'PATCH')
+  await expectOwed(120_000, 105_000)
+  expect(await sale.readAmounts()).toContainEqual({ name: 'classTaxRate1', before: 2_000, after: 500 })
+  await send(`${sale.path}/donations`, { paddle: 1, amount: 3_000 })
+  await expectOwed(105_000, 108_000)
+  const { purchases } = await send(`${sale.path}/purchases`)
+  await send(`/purchases/${purchases.at(-1).id}/void`, { reason })
+  await expectOwed(108_000, 3_000)
+  await send(sale.path, { title: 'Watches' }, 'PATCH')
+  expect(await sale.readAmounts()).toBeUndefined()
+})
