@@ -29,6 +29,8 @@ interface ReminderContext {
 interface Watch {
   readonly auctionId: AuctionId
   readonly buyerId: SubjectId
+  /** The time that the watcher was told, if they have been reminded. */
+  readonly closesAt?: number
 }
 
 interface ClosingLot {
@@ -74,7 +76,7 @@ async function queueReminders(context: ReminderContext, before: Round): Promise<
     ...(await listMisinformed(context, [...lots, ...departed])),
   ]
 
-  const nameWatch = ({ auctionId, buyerId }: Watch): string => `${buyerId} ${auctionId}`
+  const nameWatch = ({ auctionId, buyerId, closesAt }: Watch): string => `${buyerId} ${auctionId} ${closesAt}`
   const fresh = watches.filter((watch) => !before.queued.has(nameWatch(watch)))
   // One entry is enough: the message lists all of the buyer's closing lots. A practice sale has its own message.
   const messages = uniqBy(

@@ -867,6 +867,7 @@ _PaddleBody_otherDebts_amounts = TypedDict("_PaddleBody_otherDebts_amounts", {
 _PaddleBody_otherDebts = TypedDict("_PaddleBody_otherDebts", {
     "status": "Literal['owing', 'unknown']",
     "amounts": "list[_PaddleBody_otherDebts_amounts]",
+    "writtenOff": "NotRequired[list[_PaddleBody_otherDebts_amounts]]",
 })
 
 SavedCardBody = TypedDict("SavedCardBody", {
@@ -2321,6 +2322,7 @@ _ListDebtorsResponse_debtors = TypedDict("_ListDebtorsResponse_debtors", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
     "personId": "str",
@@ -2335,6 +2337,7 @@ _ListDebtorsResponse_totals = TypedDict("_ListDebtorsResponse_totals", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
 })
@@ -2344,6 +2347,7 @@ _ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "personId": "str",
     "name": "NotRequired[str]",
@@ -2362,7 +2366,16 @@ _ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
+})
+
+_ShowCustomerAccountResponse_positions = TypedDict("_ShowCustomerAccountResponse_positions", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+    "currency": "str",
 })
 
 _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_items", {
@@ -2375,6 +2388,7 @@ _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_ite
     "kind": "Literal['invoice', 'uninvoiced', 'statement']",
     "dueAt": "NotRequired[int]",
     "daysOverdue": "int",
+    "waiting": "NotRequired[int]",
 })
 
 ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
@@ -2384,6 +2398,7 @@ ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
     "phone": "NotRequired[str]",
     "timeZone": "str",
     "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
     "pending": "NotRequired[Literal[True]]",
 })
@@ -2426,6 +2441,7 @@ PayCustomerAccountResponse = TypedDict("PayCustomerAccountResponse", {
     "phone": "NotRequired[str]",
     "timeZone": "str",
     "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
     "pending": "NotRequired[Literal[True]]",
     "transferId": "str",

@@ -97,10 +97,14 @@ function listUntold(
   corrected: ReadonlyMap<string, SubjectId>,
 ): Invoice[] {
   const withReceipt = new Set<SubjectId>()
+  const withOtherMail = new Set(corrected.values())
   for (const event of written) {
-    if (event.type !== 'payment_recorded' || event.method === 'credit') continue
-    // The receipt of a set-off is about the other sale.
-    if (event.method !== 'set_off' || event.kind === 'payment') withReceipt.add(event.payerId)
+    if (event.type !== 'payment_recorded') continue
+    const { kind, method, payerId } = event
+    const isCreditTaken = method === 'credit' && kind === 'payment'
+    // The invoice that gets credit goes out, and the receipt of a set-off is about the other sale.
+    if (isCreditTaken || (method === 'set_off' && kind === 'refund')) withOtherMail.add(payerId)
+    else if (method !== 'credit') withReceipt.add(payerId)
   }
 
   return compared
@@ -110,11 +114,10 @@ function listUntold(
       if (now === told || written.has(issued) || !isWithPayer(state, book, invoice)) return false
       if (corrected.has(invoice.findLatest().id) || withReceipt.has(issued.payerId)) return false
 
+      // The payer's other message says where the credit went.
+      if (told < 0 && now === 0 && withOtherMail.has(issued.payerId)) return false
       const news = acts.filter((act) => written.has(act))
-      // The message about the invoice that got the credit says where it went.
-      const isCreditUsedUp = told < 0 && now === 0 && news.length > 0
-      const isOnlyWrittenOff = news.length > 0 && news.every(({ type }) => type === 'invoice_written_off')
-      return !isCreditUsedUp && !isOnlyWrittenOff
+      return news.length === 0 || news.some(({ type }) => type !== 'invoice_written_off')
     })
     .map(({ invoice }) => invoice)
 }
