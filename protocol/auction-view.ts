@@ -65,6 +65,19 @@ export const standing = z.strictObject({
 })
 export type Standing = z.infer<typeof standing>
 
+/** How a lot has ended for one reader. `findOutcome` (lot-outcome.ts) decides it. */
+const lotOutcome = z.discriminatedUnion('type', [
+  z.strictObject({
+    type: z.literal('won'),
+    quantity,
+    total: amount.describe(
+      "The reader's own hammer price for all these units, after corrections and without charges",
+    ),
+  }),
+  z.strictObject({ type: z.enum(['outbid', 'unsold', 'withdrawn']) }),
+])
+export type LotOutcome = z.infer<typeof lotOutcome>
+
 /** `bidder` is an alias; `total` is what it pays for `quantity` units. */
 export const allocations = z.array(z.strictObject({ bidder: z.string(), quantity, total: amount }))
 
@@ -179,5 +192,10 @@ export const auctionView = z.strictObject({
     .exactOptional()
     .describe('Present in the preview of a lot that is not published yet'),
   you: standing.exactOptional(),
+  outcome: lotOutcome
+    .exactOptional()
+    .describe(
+      'How the lot has ended for the bidder who reads it. Absent for a sold lot in which they had no part',
+    ),
 })
 export type AuctionView = z.infer<typeof auctionView>

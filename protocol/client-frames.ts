@@ -40,6 +40,11 @@ const frameId: z.ZodType<FrameId> = z.union([z.string().max(frameIdLengthMax), z
   error: frameIdError,
 })
 
+const wantsRefresh = z
+  .boolean({ error: 'must be true or false' })
+  .exactOptional()
+  .describe('Asks for `refresh` frames, for all watched auctions and as long as the socket is open')
+
 const position = z.object(
   { epoch: integer(0, Number.MAX_SAFE_INTEGER, ''), seq: integer(0, Number.MAX_SAFE_INTEGER, '') },
   { error: 'must be {epoch, seq}' },
@@ -55,6 +60,7 @@ export const clientFrames = {
       id: frameId,
       auctionId,
       since: position.exactOptional(),
+      wantsRefresh,
     })
     .describe(
       'Watch an auction. With `since`, resume after that event if the server still has the later events',
@@ -68,6 +74,7 @@ export const clientFrames = {
           error: 'must be an array of {id, auctionId, since}',
         })
         .max(resumedAuctionsMax, { error: `must have at most ${resumedAuctionsMax} entries` }),
+      wantsRefresh,
     })
     .describe(
       'Several `subscribe` frames in one, once per socket. An entry gets its own response only if there is something to say',

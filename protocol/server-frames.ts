@@ -170,6 +170,7 @@ export const publicEvents = {
         corrections: true,
         ranking: true,
         you: true,
+        outcome: true,
       }),
     })
     .describe(
@@ -403,6 +404,7 @@ export const serverFrames = {
       serverTime: instantMs,
       heartbeatMs: count,
       canResume: z.literal(true).exactOptional().describe('The server knows the `resume` frame'),
+      canRefresh: z.literal(true).exactOptional().describe('The server knows `wantsRefresh`'),
       you: z.strictObject({ id: subjectId, roles: z.array(z.enum(roles)) }).exactOptional(),
       cutOff,
       otherUrls: otherUrls.exactOptional(),
@@ -490,6 +492,19 @@ export const serverFrames = {
   resync: z
     .strictObject({ type: z.literal('resync'), ...event, expected: count, current: count })
     .describe('Events `expected` to `current` will not be sent: subscribe again. `seq` equals `current`'),
+
+  refresh: z
+    .strictObject({
+      type: z.literal('refresh'),
+      auctionId,
+      seq: count
+        .exactOptional()
+        .describe("The reader's own bid. The response to that bid has the new standing too"),
+    })
+    .describe(
+      "The reader's standing or the lot's result has changed in a way that events do not show: subscribe again. " +
+        'Sent only after `wantsRefresh`',
+    ),
 
   ...privateEvents,
 

@@ -7,7 +7,7 @@ import type { PriceSchedule } from '../../protocol/price-schedule.ts'
 import { noDeadlineMs, uncalledAtMs } from '../../protocol/sale-modes.ts'
 import type { PrivateEventFrame, PublicEventFrame } from '../../protocol/server-frames.ts'
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
-import { askingBidAt, formatAmount } from '../core/index.ts'
+import { askingBidAt, findStanding, formatAmount } from '../core/index.ts'
 
 /** Puts text on one line, without control or invisible characters. */
 export function plain(text: string): string {
@@ -170,6 +170,24 @@ export function ownEventText(event: PrivateEventFrame, currency: string | undefi
     case 'leading':
       return `${event.type} at ${money(event.price)}`
   }
+}
+
+/** Says whether the reader leads, was outbid or has won. Returns `undefined` for a reader without a bid. */
+export function standingText(view: AuctionView): string | undefined {
+  const { allocations, currency, outcome, price, you } = view
+  const at = price === null ? '' : ` at ${formatAmount(price, currency)}`
+  if (outcome?.type === 'won') {
+    const total = formatAmount(outcome.total, currency)
+    const units = `${outcome.quantity} ${outcome.quantity === 1 ? 'unit' : 'units'}`
+    return allocations === undefined ? `won at ${total}` : `won ${units} for ${total}`
+  }
+  if (outcome?.type === 'outbid') return `lost${at}`
+  if (outcome !== undefined)
+    return you?.maxBid === undefined ? undefined : `did not win: the lot is ${outcome.type}`
+
+  const standing = findStanding(view)
+  if (standing === 'none') return undefined
+  return standing === 'bid' ? 'have bid' : standing + at
 }
 
 function ownText({ maxBid, rank, status }: Standing, money: (amount: number) => string): string | undefined {

@@ -21,8 +21,6 @@ export interface WatchedLot {
   /** The latest prices, oldest first. */
   prices: readonly number[]
   isCurrent: boolean
-  /** The watcher's own standing, as `outbid`. */
-  own?: string
 }
 
 function sparkline(prices: readonly number[]): string {
@@ -54,11 +52,12 @@ function stateOf(view: AuctionView, isCurrent: boolean, nowMs: number): readonly
 }
 
 function rowsOf(lots: readonly WatchedLot[], nowMs: number) {
-  return lots.flatMap(({ isCurrent, own = 'none', prices, view: known }) => {
+  return lots.flatMap(({ isCurrent, prices, view: known }) => {
     if (known === undefined) return []
     const { view } = viewAt(known, nowMs)
     const [state, colour] = stateOf(view, isCurrent, nowMs)
     const price = formatAmount(view.price ?? view.askingBid, view.currency)
+    const own = view.status === 'passed' ? 'none' : (view.you?.status ?? 'none')
     const status = own === 'none' || !(isCurrent || isEnded(view)) ? state : `${state}, ${own}`
     const cells = [view.title, price, String(view.bidCount), status, sparkline(prices)].map(plain)
     return [{ cells, colour, isOver: isEnded(view) }]

@@ -8,11 +8,11 @@
 import type { Command } from 'commander'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { isEnded, type Session, type SessionState, type WatchEvent } from '../core/index.ts'
+import { findStanding, isEnded, type Session, type SessionState, type WatchEvent } from '../core/index.ts'
 import { CliFailure, exitCodes } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { auctionText, eventText, ownEventText } from './text.ts'
+import { auctionText, eventText, ownEventText, standingText } from './text.ts'
 import { readAuctionId } from './values.ts'
 import type { WatchedLot } from './watch-screen.ts'
 
@@ -32,7 +32,7 @@ export function registerWatchVerb(program: Command, io: Io): void {
       .description('follow auctions until they end: a live table on a terminal, lines in a pipe')
       .argument('<id...>', 'ids of the auctions')
       .option('--lines', 'print one line per event, even on a terminal')
-      .option('--as <name>', 'watch as this named bidder, and be notified when you are outbid'),
+      .option('--as <name>', 'watch as this named bidder, instead of the one that `martillo bid` uses'),
   )
     .addHelpText(
       'after',
@@ -51,12 +51,24 @@ interface Display {
 
 async function watch(target: Target, texts: readonly string[], options: WatchOptions, io: Io): Promise<void> {
   const ids = [...new Set(texts.map(readAuctionId))]
-  const token = options.as === undefined ? target.givenToken : (await target.bidder(options.as)).token
+  const given = options.as === undefined ? target.givenToken : (await target.bidder(options.as)).token
+  let token = given ?? (await target.keptToken(undefined))
+  // Anybody may watch, so a stored token that is no longer valid must not end the command.
+  const renewToken = async (): Promise<boolean> => {
+    if (given !== undefined || token === undefined) return false
+    note(io, "warning: the stored bidder's token is not valid; watching anonymously")
+    token = undefined
+    return true
+  }
   const isLive =
     io.stdout.isTTY === true && io.env['TERM'] !== 'dumb' && !target.isJson && options.lines !== true
   const screen = isLive ? await import('./watch-screen.ts') : undefined
-  const session = target.session(token)
-  const watching = { ids, io, session, target, token }
+  const session = target.session(undefined, {
+    token: () => token,
+    renewToken,
+    ...(token !== given && { firstAttemptsMax: 2 }),
+  })
+  const watching = { ids, io, session, target, token: given }
   const display = screen === undefined ? lineDisplay(watching) : tableDisplay(watching, screen)
   try {
     await untilEnded(session, ids, io.signal, display)
@@ -81,7 +93,8 @@ export function untilEnded(
         return
       }
       display.seen(event)
-      if (isEnded(event.auction)) running.delete(event.auction.id)
+      // A sealed bid's result follows the close.
+      if (isEnded(event.auction) && findStanding(event.auction) !== 'bid') running.delete(event.auction.id)
       else running.add(event.auction.id)
       if (running.size === 0) resolve()
     }
@@ -109,6 +122,7 @@ function lineDisplay({ ids, io, session, target }: Watching): Display {
   const currencies = new Map<AuctionId, string>()
   const stale = new Set<AuctionId>()
   const staleTimers = new Map<AuctionId, NodeJS.Timeout>()
+  const toldStandings = new Map<AuctionId, string>()
   let hasEnded = false
   const print = (frame: { readonly auctionId: AuctionId }, text: () => string): void => {
     if (target.isJson) printJson(io, frame)
@@ -116,15 +130,27 @@ function lineDisplay({ ids, io, session, target }: Watching): Display {
   }
   session.on('state', noteStates(session, io))
   session.on('private', (frame) => {
-    if (ids.includes(frame.auctionId))
+    // In text, the watch's standing says what these events say.
+    const isStanding = 'you' in frame && frame.type !== 'ranked'
+    if (ids.includes(frame.auctionId) && (target.isJson || !isStanding))
       print(frame, () => `you: ${ownEventText(frame, currencies.get(frame.auctionId))}`)
   })
+  const printStanding = (auction: AuctionView): void => {
+    const standing = auction.outcome ? JSON.stringify(auction.outcome) : findStanding(auction)
+    const told = toldStandings.get(auction.id)
+    toldStandings.set(auction.id, standing)
+    // The first snapshot has a line for the standing.
+    if (told === undefined || told === standing || target.isJson) return
+    const text = standingText(auction) ?? (standing === 'none' ? 'have no bid' : undefined)
+    if (text !== undefined) print({ auctionId: auction.id }, () => `you: ${text}`)
+  }
   return {
     seen(event) {
       const { currency, id } = event.auction
       currencies.set(id, currency)
       if (event.type === 'event') print(event.event, () => eventText(event.event, currency))
-      else printSnapshot(target, event, session.serverNowMs(), io)
+      else if (target.isJson || !event.isRefresh) printSnapshot(target, event, session.serverNowMs(), io)
+      printStanding(event.auction)
     },
     current(id, isCurrent) {
       clearTimeout(staleTimers.get(id))
@@ -153,17 +179,12 @@ function tableDisplay(
   const show = screen.watchScreen(io)
   const draw = (): void => show([...lots.values()], session.serverNowMs())
   const timer = setInterval(draw, redrawMs)
-  // Both are extras: if they cannot be read, the table is still right without them.
+  // Earlier prices are an extra: if they cannot be read, the table is still right without them.
   const ignore = (): void => undefined
   async function addEarlierPrices(lot: WatchedLot, { id, seq }: AuctionView): Promise<void> {
     const { bids } = await http.bids(id, { after: Math.max(0, seq - 2 * screen.sparkLength) })
     const earlier = bids.filter((bid) => bid.seq <= seq).map(({ price }) => price)
     lot.prices = [...earlier, ...lot.prices].slice(-screen.sparkLength)
-  }
-  async function readStanding(lot: WatchedLot, id: AuctionId): Promise<void> {
-    lot.own = 'none'
-    const { highBidder, you } = await http.auction(id)
-    if (you !== undefined && highBidder === lot.view?.highBidder) lot.own = you.status
   }
   return {
     seen(event) {
@@ -172,11 +193,6 @@ function tableDisplay(
       const before = lot.view
       lot.view = auction
       if (before === undefined) addEarlierPrices(lot, auction).catch(ignore)
-      if (event.type === 'snapshot') lot.own = auction.you?.status ?? 'none'
-      else if (isEnded(auction))
-        lot.own = lot.own === 'winning' && auction.winner === before?.highBidder ? 'won' : 'none'
-      else if (token !== undefined && before?.highBidder !== auction.highBidder)
-        readStanding(lot, auction.id).catch(ignore)
       if (event.type === 'event' && event.event.type === 'bid_placed')
         lot.prices = [...lot.prices, event.event.price].slice(-screen.sparkLength)
     },

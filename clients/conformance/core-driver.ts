@@ -10,6 +10,7 @@ import {
   ClientError,
   type Connected,
   connect,
+  findStanding,
   jsonCodec,
   ProblemError,
   parseAmount,
@@ -43,9 +44,9 @@ function watch(auctionId: string): void {
         return
       }
       const { auction } = heard
-      const { seq } = auction
-      if (heard.type === 'snapshot') say('snapshot', { auctionId, seq, missed: heard.missed, auction })
-      else say('event', { auctionId, seq, type: heard.event.type, auction })
+      const view = { auctionId, seq: auction.seq, auction, standing: findStanding(auction) }
+      if (heard.type === 'snapshot') say('snapshot', { ...view, missed: heard.missed })
+      else say('event', { ...view, type: heard.event.type })
     },
     (isCurrent) => say('current', { isCurrent }),
   )

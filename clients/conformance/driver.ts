@@ -34,6 +34,7 @@ export interface Report {
   readonly isCurrent?: boolean
   readonly type?: string
   readonly auction?: unknown
+  readonly standing?: string
   readonly requestId?: string
   readonly outcome?: string
   readonly code?: string

@@ -9,6 +9,7 @@ import type { AuctionView } from '../../protocol/auction-view.ts'
 import { epochsPerTimeline } from '../../protocol/ids.ts'
 import type { Driver } from './driver.ts'
 import { type Line, ScriptedHouse } from './scripted-house.ts'
+import { standingScenarios } from './standing-scenarios.ts'
 
 export interface Scenario {
   /** Starts with the number of the rule that it tests. */
@@ -559,6 +560,6 @@ const failingServers: readonly Scenario[] = [
 export const scenarios: readonly Scenario[] = [
   ...connecting,
   ...watchingScenarios,
-  ...bidding,
+  ...standingScenarios, ...bidding,
   ...failingServers,
 ]

@@ -20,6 +20,7 @@ export interface Sent {
   readonly requestId?: string
   readonly ageMs?: number
   readonly since?: { readonly epoch: number; readonly seq: number }
+  readonly wantsRefresh?: boolean
   readonly t0?: number
 }
 
@@ -100,7 +101,7 @@ export class Line {
     this.#socket.send(JSON.stringify(frame))
   }
 
-  hello(heartbeatMs = 15_000, status: { cutOff?: true; otherUrls?: string[] } = {}): void {
+  hello(heartbeatMs = 15_000, status: { canRefresh?: true; cutOff?: true; otherUrls?: string[] } = {}): void {
     const serverTime = Date.now() + this.aheadMs
     this.send({ type: 'hello', version: 1, sessionId: 's', serverTime, heartbeatMs, ...status })
   }

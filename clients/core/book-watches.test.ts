@@ -5,6 +5,7 @@ import type { Levels } from '../../protocol/exchange.ts'
 import { checksumOf } from '../../protocol/order-book.ts'
 import type { ServerFrameOf } from '../../protocol/server-frames.ts'
 import { BookWatches } from './book-watches.ts'
+import { createNotify } from './listeners.ts'
 
 const bookId = 'm:gold'
 const of = { bookId, depth: 10, serverTime: 5 }
@@ -14,6 +15,9 @@ function scene() {
   const later: (() => void)[] = []
   const seen: string[] = []
   const watches = new BookWatches({
+    random: () => 0.5,
+    isOpen: () => true,
+    notify: createNotify(),
     nextFrameId: () => sent.length + 1,
     send: (frame) => sent.push(frame) > 0,
     later: (_delayMs, fire) => later.push(fire),

@@ -4,16 +4,19 @@
  * Listeners get the same best price levels that the server has. After a checksum mismatch or a reconnect, the
  * book starts again from a snapshot. Source: docs/guides/exchange.md, "Market data"; spec CLIENT25.
  */
-import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { bookDepths, Side } from '../../protocol/exchange.ts'
 import { type FrameErrorCode, isRetried } from '../../protocol/frame-errors.ts'
-import { LevelBook } from '../../protocol/order-book.ts'
+import { checksumOf, LevelBook } from '../../protocol/order-book.ts'
 import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { Channel } from './channel.ts'
+import { visitEach } from './listeners.ts'
 
 /** The delay before a refused subscription is retried, if the server gives no `retryAfterMs`. */
 const repeatMs = 500
 
 export type BookDepth = (typeof bookDepths)[number]
+
+type Trades = readonly (readonly [price: number, quantity: number, side: Side])[]
 
 export type BookWatchEvent =
   | {
@@ -21,45 +24,67 @@ export type BookWatchEvent =
       /** Updated in place, so copy any levels that you want to keep. */
       readonly book: LevelBook
       /** The trades since the previous event: price, quantity in lots, and the side of the incoming order. */
-      readonly trades: readonly (readonly [price: number, quantity: number, side: Side])[]
+      readonly trades: Trades
     }
   | { readonly type: 'refused'; readonly code: FrameErrorCode; readonly message: string }
 
-interface Watch {
-  readonly bookId: string
+interface Watcher {
   readonly depth: BookDepth
   readonly listener: (event: BookWatchEvent) => void
-  book: LevelBook
+}
+
+/** One subscription, at the greatest depth that any of its watchers has asked for. */
+interface Watch {
+  readonly bookId: string
+  readonly watchers: Set<Watcher>
+  depth: BookDepth
+  /** Undefined until the snapshot arrives. */
+  book: LevelBook | undefined
   /** The id of the `subscribe_book` frame that is waiting for a response. */
   askedId: number | undefined
 }
 
-export interface BookWatchesOptions {
-  readonly nextFrameId: () => number
-  /** Sends a frame. Returns false if no socket is open. */
-  readonly send: (frame: ClientFrame) => boolean
-  /** Starts a timer that is cancelled when the socket closes. */
-  readonly later: (delayMs: number, fire: () => void) => void
+/** Copies the best levels, for a watcher that has asked for fewer than the subscription has. */
+function cutBook({ asks, bids, lastPrice, phase, seq }: LevelBook, depth: number): LevelBook {
+  const book = new LevelBook()
+  const levels = { bids: bids.slice(0, depth), asks: asks.slice(0, depth) }
+  const checksum = checksumOf(levels.bids, levels.asks)
+  book.take({ type: 'book_snapshot', bookId: '', serverTime: 0, depth, lastPrice, phase, seq, checksum, ...levels })
+  return book
 }
 
 export class BookWatches {
-  readonly #options: BookWatchesOptions
+  readonly #options: Channel
   readonly #watches = new Map<string, Watch>()
 
-  constructor(options: BookWatchesOptions) {
+  constructor(options: Channel) {
     this.#options = options
   }
 
-  /** Watches a book until the returned function is called. A second listener of the same book replaces the first. */
-  watch(bookId: string, depth: BookDepth, listener: Watch['listener']): () => void {
-    const watch: Watch = { bookId, depth, listener, book: new LevelBook(), askedId: undefined }
+  /** Watches a book until the returned function is called. */
+  watch(bookId: string, depth: BookDepth, listener: Watcher['listener']): () => void {
+    const watcher: Watcher = { depth, listener }
+    const known = this.#watches.get(bookId)
+    const watch = known ?? { bookId, watchers: new Set(), depth, book: undefined, askedId: undefined }
     this.#watches.set(bookId, watch)
-    this.#subscribe(watch)
+    watch.watchers.add(watcher)
+    if (known === undefined || depth > watch.depth) {
+      watch.depth = depth
+      this.#subscribe(watch)
+    } else this.#show(watch, watcher, [])
+
     return () => {
-      if (this.#watches.get(bookId) !== watch) return
+      watch.watchers.delete(watcher)
+      if (watch.watchers.size > 0 || this.#watches.get(bookId) !== watch) return
       this.#watches.delete(bookId)
       this.#options.send({ type: 'unsubscribe_book', id: this.#options.nextFrameId(), bookId })
     }
+  }
+
+  #show({ book, depth }: Watch, watcher: Watcher, trades: Trades): void {
+    if (book === undefined) return
+    const shown = watcher.depth < depth ? cutBook(book, watcher.depth) : book
+    this.#options.notify(watcher.listener, { type: 'book', book: shown, trades })
   }
 
   /** Subscribes every book on a socket that has just opened. */
@@ -80,8 +105,9 @@ export class BookWatches {
     const watch = this.#watches.get(frame.bookId)
     // Drop frames that were still in flight for an earlier subscription.
     if (watch === undefined || watch.askedId !== undefined) return
-    const { book, listener } = watch
-    if (book.take(frame)) listener({ type: 'book', book, trades: 'trades' in frame ? frame.trades : [] })
+    const trades = 'trades' in frame ? frame.trades : []
+    watch.book ??= new LevelBook()
+    if (watch.book.take(frame)) visitEach(watch.watchers, (watcher) => this.#show(watch, watcher, trades))
     else this.#subscribe(watch)
   }
 
@@ -97,7 +123,9 @@ export class BookWatches {
       })
     else {
       this.#watches.delete(watch.bookId)
-      watch.listener({ type: 'refused', code, message })
+      visitEach(watch.watchers, ({ listener }) =>
+        this.#options.notify(listener, { type: 'refused', code, message }),
+      )
     }
     return true
   }
@@ -105,7 +133,7 @@ export class BookWatches {
   #subscribe(watch: Watch): void {
     const { bookId, depth } = watch
     const id = this.#options.nextFrameId()
-    watch.book = new LevelBook()
+    watch.book = undefined
     watch.askedId = id
     this.#options.send({ type: 'subscribe_book', id, bookId, depth })
   }

@@ -19,13 +19,15 @@ import { ClientError, ProblemError } from './errors.ts'
 import { overdueMs } from './pending-requests.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from './ports.ts'
 import type { Session } from './session.ts'
+import { type TokenSource, Tokens } from './tokens.ts'
 
 export interface HouseHttpOptions {
   /** The server's base URL, such as `http://127.0.0.1:8080`. */
   readonly url: string
   /** Requests go to the server that this session is connected to, and move with it. */
   readonly session?: Pick<Session, 'on' | 'otherUrls' | 'url'>
-  readonly token?: () => string | undefined
+  /** The token of an asynchronous function is kept until the server refuses it. */
+  readonly token?: TokenSource
   readonly fetch: Fetch
   readonly clock: Clock
   readonly random: Random
@@ -101,11 +103,13 @@ declare const AbortController: new () => { readonly signal: unknown; abort(): vo
 
 export class HttpRequester {
   readonly #options: HouseHttpOptions
+  readonly #tokens: Tokens
   /** Whether the copy of an overdue bid is in flight. One at a time cannot add much to an overload. */
   #isCopying = false
 
   constructor(options: HouseHttpOptions) {
     this.#options = options
+    this.#tokens = new Tokens(options.token, options.clock)
   }
 
   get #base(): string {
@@ -163,7 +167,43 @@ export class HttpRequester {
     accept: string,
     read: (received: Received) => Answer,
   ): Promise<Answer> {
-    const token = content?.isAnonymous ? undefined : this.#options.token?.()
+    const given = content?.isAnonymous ? undefined : this.#tokens.read()
+    const token = given instanceof Promise ? await this.#awaitToken(given) : given
+    try {
+      return await this.#requestAs(token, method, path, content, accept, read)
+    } catch (error) {
+      const isRefused = error instanceof ProblemError && error.code === 'token_invalid'
+      if (!isRefused || !this.#tokens.forget(token)) throw error
+      const renewed = await this.#awaitToken(this.#tokens.read())
+      if (renewed === undefined || renewed === token) throw error
+      // An earlier attempt, whose response was lost, may have taken effect before the token expired.
+      const again = content && { ...content, key: error.idempotencyKey as RequestId | undefined }
+      return await this.#requestAs(renewed, method, path, again, accept, read)
+    }
+  }
+
+  /** Retries a failed fetch of the token a few times. Nothing has been sent when this rejects. */
+  async #awaitToken(first: ReturnType<Tokens['read']>): Promise<string | undefined> {
+    const backoff = new Backoff(defaultBackoff, this.#options.random)
+    for (let failures = 0; ; failures += 1) {
+      try {
+        return await (failures === 0 ? first : this.#tokens.read())
+      } catch (cause) {
+        if (failures === resendsMaxDefault)
+          throw new ClientError('unreachable', 'the token could not be fetched', { cause })
+        await this.#wait(backoff.next())
+      }
+    }
+  }
+
+  async #requestAs<Answer>(
+    token: string | undefined,
+    method: string,
+    path: string,
+    content: Content | undefined,
+    accept: string,
+    read: (received: Received) => Answer,
+  ): Promise<Answer> {
     // `fetch` would refuse the header, which looks the same as a network failure.
     if (/[^ -~]/.test(token?.trim() ?? '')) throw new ProblemError(malformedToken)
     const headers: Record<string, string> = { accept, ...content?.headers }

@@ -5,7 +5,7 @@
  * These exports are the public API of the `martillo-client` package (scripts/client-package.ts).
  */
 
-export type { AuctionView, Standing } from '../../protocol/auction-view.ts'
+export type { AuctionView, LotOutcome, Standing } from '../../protocol/auction-view.ts'
 export type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 export { type Moment, parseMoment } from '../../protocol/moments.ts'
 export {
@@ -27,6 +27,7 @@ export {
   HouseHttp,
 } from './http.ts'
 export type { HouseHttpOptions } from './http-requester.ts'
+export { findStanding, type LotSnapshot, type LotStanding, type LotWatch } from './lot-watch.ts'
 export { placeOrder } from './place-order.ts'
 export {
   type Connected,
@@ -37,6 +38,7 @@ export {
   platformClock,
   randomBytes,
 } from './platform.ts'
+export { httpFallback } from './polling.ts'
 export type {
   Clock,
   Fetch,
@@ -62,5 +64,6 @@ export type {
   SessionState,
 } from './session-types.ts'
 export type { FollowEvent, FollowListener } from './streams.ts'
+export type { TokenSource } from './tokens.ts'
 export type { WatchEvent, WatchListener } from './watch.ts'
 export { type WebSocketClass, webSocketTransport } from './websocket-transport.ts'

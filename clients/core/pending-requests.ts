@@ -48,6 +48,8 @@ export interface PendingRequestsOptions {
   readonly patienceMs: number
   /** Sends a frame. Returns false if no socket is open. */
   readonly send: (frame: RequestFrame) => boolean
+  /** Called before the bid's promise resolves, whichever connection has brought the response. */
+  readonly onAccepted: (frame: ServerFrameOf<'bid_accepted'>) => void
 }
 
 export class PendingRequests {
@@ -168,6 +170,7 @@ export class PendingRequests {
   /** Returns false if the request has been answered before. */
   answered(outcome: Outcome): boolean {
     const bid = this.#take(outcome.replyTo)
+    if (bid !== undefined && outcome.type === 'bid_accepted') this.#options.onAccepted(outcome)
     bid?.settle(outcome)
     return bid !== undefined
   }

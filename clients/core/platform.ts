@@ -6,9 +6,11 @@
  */
 import { ClientError } from './errors.ts'
 import { HouseHttp } from './http.ts'
+import { httpFallback } from './polling.ts'
 import type { Clock, Fetch, NewId, RandomBytes, Transport } from './ports.ts'
 import { Session } from './session.ts'
 import type { SessionOptions } from './session-types.ts'
+import type { TokenSource } from './tokens.ts'
 import { type WebSocketClass, webSocketTransport } from './websocket-transport.ts'
 
 /** The globals that the client uses. */
@@ -61,15 +63,15 @@ export function platformTransport(given = globals.WebSocket): Transport {
   return webSocketTransport(given, platformClock)
 }
 
-const platform = { clock: platformClock, random: Math.random, newId, fetch: platformFetch }
+export const platform = { clock: platformClock, random: Math.random, newId, fetch: platformFetch }
 
 export interface ConnectOptions
   extends Partial<Omit<SessionOptions, 'clock' | 'newId' | 'random' | 'token' | 'transport' | 'url'>> {
   /**
-   * A token, or a function that is called for one at each connection. Without a token, the client can only
+   * A token, or a function that returns or fetches one, as in `SessionOptions`. Without a token, the client can only
    * watch.
    */
-  readonly token?: string | (() => string | undefined)
+  readonly token?: string | TokenSource
   /** Required on Node 20, which has no built-in WebSocket. Pass the class from the `ws` package. */
   readonly WebSocket?: WebSocketClass
   /** Called when no leader has confirmed an HTTP response, which may therefore be out of date. */
@@ -96,7 +98,12 @@ export function connect(
   { onPossiblyStale, token, WebSocket, ...options }: ConnectOptions = {},
 ): Connected {
   const common = commonOptions(url, token)
-  const session = new Session({ ...options, ...common, transport: platformTransport(WebSocket) })
+  const session = new Session({
+    fallback: httpFallback(platform),
+    ...options,
+    ...common,
+    transport: platformTransport(WebSocket),
+  })
   return { session, http: new HouseHttp({ ...common, session, ...(onPossiblyStale && { onPossiblyStale }) }) }
 }
 

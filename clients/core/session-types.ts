@@ -13,6 +13,7 @@ import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../p
 import type { BackoffOptions } from './backoff.ts'
 import type { Codec } from './codec.ts'
 import type { Clock, NewId, Random, Transport } from './ports.ts'
+import type { TokenSource } from './tokens.ts'
 
 export interface SessionOptions {
   /**
@@ -25,15 +26,23 @@ export interface SessionOptions {
    */
   readonly otherUrls?: readonly string[]
   /**
-   * Called for every connection, so that a renewed token is used. Without a token, the session can only
-   * watch.
+   * Returns the token. Without one, the session can only watch. A synchronous function is called for every connection.
+   * The token of an asynchronous function is kept until the server refuses it. The function is then called again, and the
+   * session closes if it gives no other token. If it throws or rejects, it is retried with backoff.
    */
-  readonly token?: () => string | undefined
+  readonly token?: TokenSource
   /**
    * Called when the server rejects the token. Resolve with true once `token` returns a new one, and the
-   * session reconnects. If it resolves with false or is not set, the session closes.
+   * session reconnects. If it resolves with false, the session closes. If it rejects, it is retried with backoff.
    */
   readonly renewToken?: () => Promise<boolean>
+  /** Gets whatever a listener throws or rejects with. Default: `console.error`. */
+  readonly onListenerError?: (error: unknown) => void
+  /**
+   * Called when a socket fails to open. Resolves with a transport that needs no WebSocket if the server at `url` answers
+   * in that way, and rejects otherwise. `connect` passes `httpFallback`.
+   */
+  readonly fallback?: (url: string) => Promise<Transport>
   readonly transport: Transport
   readonly clock: Clock
   readonly random: Random
@@ -71,6 +80,8 @@ export type SessionReason =
   | 'heartbeat'
   /** The server could not reach the state nodes, and another server could. */
   | 'cut_off'
+  /** The session was working over HTTP, and a WebSocket has opened. */
+  | 'socket_restored'
   | 'drain'
   | 'going_away'
   | 'restart'
@@ -82,6 +93,8 @@ export type SessionReason =
   | 'rate'
   /** The token is invalid, expired or revoked. */
   | 'token'
+  /** The application's `token` or `renewToken` has failed, and will be called again. */
+  | 'token_unavailable'
   /** The session gave up after `attemptsMax` attempts. */
   | 'unreachable'
   /** The peer does not speak the Martillo protocol. */
@@ -94,6 +107,8 @@ export interface SessionState {
   readonly reason: SessionReason
   /** While reconnecting: the delay before the next attempt. */
   readonly retryInMs?: number
+  /** With `token_unavailable`: what the application's function threw. */
+  readonly error?: unknown
 }
 
 /** The versions that the bidder saw. If one is not current, the bid is refused with `state_changed`. */
@@ -180,7 +195,7 @@ export interface SessionEvents {
     readonly outcome: Promise<BidOutcome>
     readonly auction: AuctionView | undefined
   }
-  /** Any watched auction has a new view. Without `event` it is a snapshot, whose `you` is current. */
+  /** Any watched auction has a new view. Without `event` it is a snapshot. */
   view: { readonly auction: AuctionView; readonly event?: PublicEventFrame }
   /** An error frame that belongs to no pending request. */
   error: { readonly code: FrameErrorCode; readonly message: string; readonly replyTo?: FrameId }

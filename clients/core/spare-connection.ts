@@ -16,12 +16,17 @@ import type { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import type { Codec } from './codec.ts'
 import type { PendingRequests } from './pending-requests.ts'
-import type { Clock, Random, Socket } from './ports.ts'
+import type { Clock, Random, Socket, Transport } from './ports.ts'
 
 /** One socket of a session. */
 export interface Line {
   readonly url: string
   readonly socket: Socket
+  readonly codec: Codec
+  /** Whether HTTP requests stand in for the socket. */
+  readonly isPolled: boolean
+  /** Present if the server had answered over HTTP before this attempt began. */
+  readonly fallback: Transport | undefined
   /** Whether the WebSocket handshake has finished. */
   isOpened: boolean
   /** Whether `hello` has arrived. */
@@ -31,14 +36,13 @@ export interface Line {
 export interface SpareConnectionOptions {
   readonly clock: Clock
   readonly random: Random
-  readonly codec: Codec
   readonly addresses: Addresses
   /** Returns the address of the session's server. */
   readonly readUrl: () => string
   readonly bids: PendingRequests
   /** Opens a socket, and calls `onTimeout` if the attempt hangs. `failures` is the number of attempts before it. */
   readonly dial: (url: string, failures: number, onTimeout: () => void) => Line
-  /** Whether the session's server is silent or cut off. */
+  /** Whether the session's server is silent or cut off, or is reached only over HTTP. */
   readonly isFailing: () => boolean
   /** Makes the session continue on `line`. */
   readonly move: (line: Line, hello: ServerFrameOf<'hello'>) => void
@@ -134,9 +138,9 @@ export class SpareConnection {
 
   /** A server that still talks keeps the session and its watches, and only the overdue bids go to the spare. */
   #use(): void {
-    const { bids, codec, isFailing } = this.#options
+    const { bids, isFailing } = this.#options
     if (isFailing()) this.#move()
-    else bids.copyOverdue((frame) => this.#line?.socket.send(codec.encode(frame)))
+    else bids.copyOverdue((frame) => this.#line?.socket.send(this.#line.codec.encode(frame)))
   }
 
   #move(): void {

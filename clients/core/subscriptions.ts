@@ -7,13 +7,14 @@
  */
 
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { ClientFrame } from '../../protocol/client-frames.ts'
 import { isRetried } from '../../protocol/frame-errors.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedAuctionsMax } from '../../protocol/limits.ts'
 import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import type { Random } from './ports.ts'
-import { type CurrentListener, type Since, Watch, type WatchListener } from './watch.ts'
+import type { Channel } from './channel.ts'
+import { LotWatch } from './lot-watch.ts'
+import { hasStake } from './own-standing.ts'
+import { type Since, Watch, type Watcher } from './watch.ts'
 
 const subscribesMax = 16
 const turnMs = 40
@@ -28,22 +29,23 @@ const repeatMs = 500
 const confirmMsMax = 4_000
 /** A lot is about to close from this long before its deadline. */
 const nearCloseMs = 30_000
-
-export interface SubscriptionsOptions {
-  readonly random: Random
-  readonly nextFrameId: () => number
-  readonly isOpen: () => boolean
-  /** Sends a frame. Returns false if no socket is open. */
-  readonly send: (frame: ClientFrame) => boolean
-  /** Starts a timer that is cancelled when the socket closes. */
-  readonly later: (delayMs: number, fire: () => void) => void
-}
+/** The base delay before a standing in doubt is read again. A private event or a bid's response usually settles it first. */
+const refreshMs = 150
+/** The `replyTo` of a snapshot that a polling transport sends because the lot has changed. */
+export const unasked = 'poll'
+/** With more stores than this, those without a subscriber are forgotten. */
+const lotsKept = 2_000
 
 export class Subscriptions {
-  readonly #options: SubscriptionsOptions
+  readonly #options: Channel
+  /** Whether the server can send `refresh` frames. */
+  readonly #canRefresh: () => boolean
+  readonly #lots = new Map<AuctionId, LotWatch>()
+  /** Watches with a timer that will read their standing again. */
+  readonly #refreshing = new Set<Watch>()
   readonly #watches = new Map<AuctionId, Watch>()
-  /** Watches that are not yet subscribed on this socket. */
-  readonly #waiting = new Set<Watch>()
+  /** Watches whose `subscribe` frame waits for its turn. */
+  readonly #waiting = new Map<Watch, { readonly isQuiet: boolean }>()
   /** How many more frames may be sent in the current `turnMs` interval. */
   #left = subscribesMax
   /** Subscriptions that are waiting for a response on this socket, by frame id. */
@@ -52,31 +54,42 @@ export class Subscriptions {
   /** The `resume` frame in flight, with the ids of its entries. */
   #resuming: { readonly id: number; readonly entries: readonly number[] } | undefined
 
-  constructor(options: SubscriptionsOptions) {
+  constructor(options: Channel, canRefresh: () => boolean) {
     this.#options = options
+    this.#canRefresh = canRefresh
+  }
+
+  lot(auctionId: AuctionId): LotWatch {
+    const known = this.#lots.get(auctionId)
+    if (known !== undefined) return known
+
+    if (this.#lots.size >= lotsKept + this.#watches.size)
+      for (const [id, lot] of this.#lots) if (!lot.hasSubscribers) this.#lots.delete(id)
+    const lot = new LotWatch(
+      (watcher) => this.watch(auctionId, watcher),
+      () => this.#watches.get(auctionId)?.isCurrent === true,
+      this.#options.notify,
+    )
+    this.#lots.set(auctionId, lot)
+    return lot
   }
 
   /** Watches an auction until the returned function is called. */
-  watch(
-    auctionId: AuctionId,
-    listener: WatchListener,
-    onCurrent?: CurrentListener,
-    isFresh = false,
-  ): () => void {
+  watch(auctionId: AuctionId, watcher: Watcher, isFresh = false): () => void {
     let watch = this.#watches.get(auctionId)
     if (watch === undefined) {
-      watch = new Watch(auctionId)
+      watch = new Watch(auctionId, this.#options.notify)
       watch.setLive(this.#isLive)
       this.#watches.set(auctionId, watch)
-      watch.add(listener, onCurrent)
+      watch.add(watcher)
       this.#enqueue(watch)
     } else if (isFresh && watch.view !== undefined) {
-      watch.addAtNextSnapshot(listener, onCurrent)
+      watch.addAtNextSnapshot(watcher)
       this.#enqueue(watch)
-    } else watch.add(listener, onCurrent)
+    } else watch.add(watcher)
     const watched = watch
     return () => {
-      if (!watched.remove(listener) || this.#watches.get(auctionId) !== watched) return
+      if (!watched.remove(watcher) || this.#watches.get(auctionId) !== watched) return
       this.#watches.delete(auctionId)
       this.#options.send({ type: 'unsubscribe', id: this.#options.nextFrameId(), auctionId })
     }
@@ -112,7 +125,7 @@ export class Subscriptions {
     }))
     for (const { auctionId, id } of auctions) this.#unanswered.set(id, auctionId)
     this.#resuming = { id: nextFrameId(), entries: auctions.map(({ id }) => id) }
-    send({ type: 'resume', id: this.#resuming.id, auctions })
+    send({ type: 'resume', id: this.#resuming.id, auctions, ...this.#askForRefresh() })
   }
 
   /** Settles the entries of `resume` that got no response of their own. After a refusal, each is subscribed by itself. */
@@ -123,6 +136,7 @@ export class Subscriptions {
       const { hasGap, since } = watch
       if (isRefused || hasGap || since === undefined) this.#enqueue(watch)
       else watch.resumed(since)
+      this.#settle(watch)
     }
     this.#resuming = undefined
   }
@@ -131,6 +145,7 @@ export class Subscriptions {
   reset(): void {
     this.#unanswered.clear()
     this.#waiting.clear()
+    this.#refreshing.clear()
     this.#left = subscribesMax
     for (const watch of this.#watches.values()) watch.asked()
   }
@@ -150,8 +165,10 @@ export class Subscriptions {
   }
 
   onSubscribed(frame: ServerFrameOf<'subscribed'>): void {
-    const watch = this.#answered(frame.replyTo)
-    watch?.subscribed(frame)
+    const isUnasked = frame.replyTo === unasked
+    const watch = isUnasked ? this.#watches.get(frame.auction.id) : this.#answered(frame.replyTo)
+    watch?.subscribed(frame, isUnasked)
+    this.#settle(watch)
     if (watch === undefined || watch.unconfirmedCount === 0) return
 
     const { later, random } = this.#options
@@ -165,23 +182,55 @@ export class Subscriptions {
   }
 
   onResumed(frame: ServerFrameOf<'resumed'>): void {
-    this.#answered(frame.replyTo)?.resumed(frame)
+    const watch = this.#answered(frame.replyTo)
+    watch?.resumed(frame)
+    this.#settle(watch)
   }
 
-  /**
-   * Whether a private event is new. Only watched auctions need the check, because only their events are
-   * replayed.
-   */
-  isNewOwn(frame: PrivateEventFrame): boolean {
-    // The server never replays these types, and several of them may share a `seq`.
-    if (frame.type === 'ranked' || frame.type === 'offer_made' || frame.type === 'terms_corrected')
-      return true
-    return this.#watches.get(frame.auctionId)?.isNewOwn(frame) ?? true
+  /** Returns whether the event is new. Only the events of watched auctions are ever replayed. */
+  onPrivate(frame: PrivateEventFrame): boolean {
+    const watch = this.#watches.get(frame.auctionId)
+    const isNew = watch?.heard(frame) ?? true
+    this.#settle(watch)
+
+    // This event names only one of the sale's lots.
+    if (frame.type === 'terms_corrected' && frame.what === 'conditions')
+      for (const { auctionId, view } of this.#watches.values())
+        if (hasStake(view?.you)) this.onRefresh({ type: 'refresh', auctionId })
+    return isNew
+  }
+
+  onAccepted(frame: ServerFrameOf<'bid_accepted'>): void {
+    const watch = this.#watches.get(frame.auctionId)
+    watch?.accepted(frame)
+    this.#settle(watch)
+  }
+
+  onRefresh(frame: ServerFrameOf<'refresh'>): void {
+    const watch = this.#watches.get(frame.auctionId)
+    watch?.refresh(frame)
+    this.#settle(watch)
   }
 
   onEvent(frame: PublicEventFrame): void {
     const watch = this.#watches.get(frame.auctionId)
-    if (watch?.event(frame) === true) this.#subscribe(watch)
+    if (watch?.event(frame, this.#canRefresh()) === true) this.#subscribe(watch)
+    this.#settle(watch)
+  }
+
+  /** Reads a standing again, if it is still in doubt after a moment. Call after anything that may raise a doubt. */
+  #settle(watch: Watch | undefined): void {
+    if (!watch?.needsRefresh || this.#refreshing.has(watch)) return
+    const { later, random } = this.#options
+    this.#refreshing.add(watch)
+    later(refreshMs * (1 + random()), () => {
+      this.#refreshing.delete(watch)
+      if (watch.needsRefresh && !this.#waiting.has(watch)) this.#enqueue(watch, true)
+    })
+  }
+
+  #askForRefresh(): { readonly wantsRefresh?: true } {
+    return this.#canRefresh() ? { wantsRefresh: true } : {}
   }
 
   onResync(frame: ServerFrameOf<'resync'>): void {
@@ -198,6 +247,8 @@ export class Subscriptions {
     const watch = this.#answered(error.replyTo)
     if (watch === undefined) return false
     if (isRetried(error.code)) {
+      // The server has ended the earlier subscription, so even a quiet request leaves the view out of date.
+      watch.asked()
       const delayMs = error.retryAfterMs ?? Math.round(repeatMs * (1 + this.#options.random()))
       this.#options.later(delayMs, () => {
         if (this.#watches.get(watch.auctionId) === watch) this.#subscribe(watch)
@@ -209,9 +260,9 @@ export class Subscriptions {
     return true
   }
 
-  #enqueue(watch: Watch): void {
+  #enqueue(watch: Watch, isQuiet = false): void {
     if (!this.#options.isOpen()) return
-    this.#waiting.add(watch)
+    this.#waiting.set(watch, { isQuiet })
     this.#subscribeWaiting()
   }
 
@@ -220,12 +271,12 @@ export class Subscriptions {
    * for the next interval.
    */
   #subscribeWaiting(): void {
-    for (const watch of this.#waiting) {
+    for (const [watch, { isQuiet }] of this.#waiting) {
       if (this.#left === 0 || this.#unanswered.size >= unansweredMax) return
       this.#waiting.delete(watch)
-      if (this.#watches.get(watch.auctionId) !== watch) continue
+      if (this.#watches.get(watch.auctionId) !== watch || (isQuiet && !watch.needsRefresh)) continue
       this.#left -= 1
-      this.#subscribe(watch)
+      this.#subscribe(watch, isQuiet)
       if (this.#left !== subscribesMax - 1) continue
       this.#options.later(turnMs, () => {
         this.#left = subscribesMax
@@ -234,11 +285,11 @@ export class Subscriptions {
     }
   }
 
-  #subscribe(watch: Watch): void {
-    watch.asked()
+  #subscribe(watch: Watch, isQuiet = false): void {
+    watch.asked(isQuiet)
     const id = this.#options.nextFrameId()
     const { auctionId, since } = watch
-    const frame = { type: 'subscribe', id, auctionId } as const
+    const frame = { type: 'subscribe', id, auctionId, ...this.#askForRefresh() } as const
     if (this.#options.send(since === undefined ? frame : { ...frame, since }))
       this.#unanswered.set(id, auctionId)
   }

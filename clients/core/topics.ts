@@ -1,39 +1,34 @@
 /** A session's topics: values that the server pushes when they change. Source: docs/reference/protocol.md, "Topics". */
-import type { ClientFrame } from '../../protocol/client-frames.ts'
 import { isRetried } from '../../protocol/frame-errors.ts'
 import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { Channel } from './channel.ts'
+import { visitEach } from './listeners.ts'
 
 /** `value` is null if the thing does not exist for this reader, or if the server refuses the topic. */
 export type TopicListener<Value> = (value: Value | null) => void
 
 interface Topic {
-  readonly listeners: Set<TopicListener<never>>
+  readonly listeners: Set<{ readonly listener: TopicListener<never> }>
   frameId?: number
   value?: unknown
 }
 
-interface TopicsOptions {
-  readonly nextFrameId: () => number
-  readonly send: (frame: ClientFrame) => boolean
-  /** Starts a timer that is cancelled when the socket closes. */
-  readonly later: (delayMs: number, fire: () => void) => void
-}
-
 export class Topics {
-  readonly #options: TopicsOptions
+  readonly #options: Channel
   readonly #topics = new Map<string, Topic>()
 
-  constructor(options: TopicsOptions) {
+  constructor(options: Channel) {
     this.#options = options
   }
 
   listen(name: string, listener: TopicListener<never>): () => void {
     const topic: Topic = this.#topics.get(name) ?? { listeners: new Set() }
     this.#topics.set(name, topic)
-    if (topic.listeners.add(listener).size === 1) this.#request(name)
-    else if (topic.value !== undefined) listener(topic.value as never)
+    const entry = { listener }
+    if (topic.listeners.add(entry).size === 1) this.#request(name)
+    else if (topic.value !== undefined) this.#options.notify(listener, topic.value as never)
     return () => {
-      if (!topic.listeners.delete(listener) || topic.listeners.size > 0) return
+      if (!topic.listeners.delete(entry) || topic.listeners.size > 0) return
       this.#topics.delete(name)
       this.#options.send({ type: 'unlisten', id: this.#options.nextFrameId(), topic: name })
     }
@@ -48,7 +43,7 @@ export class Topics {
     const topic = this.#topics.get(name)
     if (topic === undefined) return
     topic.value = value
-    for (const listener of [...topic.listeners]) listener(value as never)
+    visitEach(topic.listeners, ({ listener }) => this.#options.notify(listener, value as never))
   }
 
   /** Returns false if the error belongs to another request. */

@@ -4,7 +4,8 @@
  * Listeners get a snapshot first, then events with consecutive `seq` numbers and no duplicates. After a gap,
  * a `resync` or a reconnect, the session subscribes again from the last event. If the server cannot resume
  * from there, it sends a new snapshot. A snapshot from another timeline (after a restore) replaces the view,
- * whatever its `seq`.
+ * whatever its `seq`. Every view has the reader's standing, which `own-standing.ts` keeps. To read that again, the session
+ * subscribes quietly: the view stays current meanwhile, and listeners hear only of a difference.
  *
  *   asking ──subscribed──▶ live ──gap, resync──▶ asking          (a new socket: asking)
  *          ──resumed────▶
@@ -12,16 +13,23 @@
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
 import { type AuctionId, timelineOf } from '../../protocol/ids.ts'
-import type { PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import { applyEvent } from './auction-state.ts'
+import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
+import { applyEvent, isEnded } from './auction-state.ts'
+import { type Notify, visitEach } from './listeners.ts'
+import { OwnStanding } from './own-standing.ts'
 
 /** The events that a watch listener receives. `auction` is the updated view. */
 export type WatchEvent =
   /**
    * The first event of a watch. It is sent again, with `missed` set, if the server did not replay missed
-   * events.
+   * events. With `isRefresh`, the reader's standing or the lot's result has changed without an event.
    */
-  | { readonly type: 'snapshot'; readonly auction: AuctionView; readonly missed: boolean }
+  | {
+      readonly type: 'snapshot'
+      readonly auction: AuctionView
+      readonly missed: boolean
+      readonly isRefresh?: true
+    }
   | { readonly type: 'event'; readonly auction: AuctionView; readonly event: PublicEventFrame }
   /** The server refused the watch. No more events follow. */
   | { readonly type: 'refused'; readonly code: FrameErrorCode; readonly message: string }
@@ -38,68 +46,93 @@ export type CurrentListener = (isCurrent: boolean) => void
 const replayMax = 500
 
 /** The server replays at most this many private events, so older ones need not be remembered. */
-const ownSeqsMax = 256
+const ownEventsMax = 256
 
 export interface Since {
   readonly epoch: number
   readonly seq: number
 }
 
+export interface Watcher {
+  readonly listener: WatchListener
+  readonly onCurrent: CurrentListener | undefined
+  /** Gets the standing from a bid's response at once, where others get it with the bid's event. */
+  readonly isEager?: true
+}
+
+/** Compares JSON values, whatever the order of their fields. */
+function isSame(a: unknown, b: unknown): boolean {
+  if (a === b) return true
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
+  const entries = Object.entries(a)
+  return (
+    entries.length === Object.keys(b).length &&
+    entries.every(([name, value]) => isSame(value, b[name as never]))
+  )
+}
+
 export class Watch {
   readonly auctionId: AuctionId
-  readonly #listeners = new Map<WatchListener, CurrentListener | undefined>()
-  /** Listeners that start with the next snapshot. */
-  readonly #joining = new Map<WatchListener, CurrentListener | undefined>()
+  readonly #notify: Notify
+  readonly #watchers = new Set<Watcher>()
+  /** Watchers that start with the next snapshot. */
+  readonly #joining = new Set<Watcher>()
   #view: AuctionView | undefined
+  #own = new OwnStanding()
   /** The last event that the listener saw. */
   #last: Since | undefined
   #isAsking = true
+  /** Whether the `subscribe` in flight serves only to read the standing. */
+  #isQuiet = false
   #isSnapshotDue = false
   /** Whether frames are arriving from the server. */
   #isLive = true
   /** The `seq` that the view must reach to be current, taken from the response to `subscribe`. */
   #dueSeq = 0
-  #isCurrent = true
+  /** What the watchers were last told. */
+  #wasCurrent = true
   /** How many snapshots in a row no leader has confirmed. */
   unconfirmedCount = 0
   /** Whether events were left out since the last `subscribe` was sent. */
   hasGap = false
-  /** The type of the last private event at each recent `seq`, for dropping duplicates. */
-  readonly #ownSeqs = new Map<number, string>()
+  /** The private events at each recent `seq`, for dropping duplicates. */
+  readonly #ownEvents = new Map<number, PrivateEventFrame[]>()
 
-  constructor(auctionId: AuctionId) {
+  constructor(auctionId: AuctionId, notify: Notify) {
     this.auctionId = auctionId
+    this.#notify = notify
   }
 
-  /** Adds a listener. If there is a view already, the listener immediately gets it as a snapshot. */
-  add(listener: WatchListener, onCurrent?: CurrentListener): void {
-    this.#listeners.set(listener, onCurrent)
+  /** Adds a watcher. If there is a view already, the watcher immediately gets it as a snapshot. */
+  add(watcher: Watcher): void {
+    this.#watchers.add(watcher)
     if (this.#view === undefined) return
-    listener({ type: 'snapshot', auction: this.#view, missed: false })
-    if (!this.#isCurrent) onCurrent?.(false)
+    this.#notify(watcher.listener, { type: 'snapshot', auction: this.#view, missed: false })
+    if (!this.#wasCurrent) this.#notify(watcher.onCurrent, false)
   }
 
-  /** Adds a listener that needs the bidder's current standing, which events do not keep up to date. */
-  addAtNextSnapshot(listener: WatchListener, onCurrent?: CurrentListener): void {
-    this.#joining.set(listener, onCurrent)
+  addAtNextSnapshot(watcher: Watcher): void {
+    this.#joining.add(watcher)
   }
 
   #admitJoining(): void {
-    for (const [listener, onCurrent] of this.#joining) {
-      this.#joining.delete(listener)
-      this.add(listener, onCurrent)
+    for (const watcher of this.#joining) {
+      this.#joining.delete(watcher)
+      this.add(watcher)
     }
   }
 
-  /** Removes a listener; `true` when none is left. */
-  remove(listener: WatchListener): boolean {
-    this.#listeners.delete(listener)
-    this.#joining.delete(listener)
-    return this.#listeners.size + this.#joining.size === 0
+  /** Removes a watcher; `true` when none is left. */
+  remove(watcher: Watcher): boolean {
+    this.#watchers.delete(watcher)
+    this.#joining.delete(watcher)
+    return this.#watchers.size + this.#joining.size === 0
   }
 
-  #tell(event: WatchEvent): void {
-    for (const listener of [...this.#listeners.keys()]) listener(event)
+  #tell(event: WatchEvent, isEarly = false): void {
+    visitEach(this.#watchers, ({ isEager, listener }) => {
+      if (isEager || !isEarly) this.#notify(listener, event)
+    })
   }
 
   /** The latest view. Undefined until the first snapshot. */
@@ -107,10 +140,16 @@ export class Watch {
     return this.#view
   }
 
+  get #hasEnded(): boolean {
+    return this.#view !== undefined && isEnded(this.#view)
+  }
+
   /** The position from which the next `subscribe` resumes. Undefined if a snapshot is needed. */
   get since(): Since | undefined {
+    // Only a snapshot has the result of an ended lot, which staff can correct without an event.
+    const needsResult = this.#isQuiet && this.#hasEnded
     const needsSnapshot = this.#isSnapshotDue || this.#joining.size > 0 || this.unconfirmedCount > 0
-    return needsSnapshot ? undefined : this.#last
+    return needsSnapshot || needsResult ? undefined : this.#last
   }
 
   /** Whether the watch is waiting for a response to `subscribe`. */
@@ -118,10 +157,23 @@ export class Watch {
     return this.#isAsking
   }
 
+  /** Whether a quiet `subscribe` should be sent, to read the standing or the result again. */
+  get needsRefresh(): boolean {
+    return this.#own.isInDoubt && !this.#isAsking && this.#view !== undefined
+  }
+
+  get isCurrent(): boolean {
+    const isAnswered = !this.#isAsking || (this.#isQuiet && !this.hasGap)
+    const reached = this.#last?.seq ?? -1
+    return this.#isLive && isAnswered && this.unconfirmedCount === 0 && reached >= this.#dueSeq
+  }
+
   /** Call when a `subscribe` is sent, or has to be sent on the next socket. */
-  asked(): void {
+  asked(isQuiet = false): void {
     this.hasGap = false
     this.#isAsking = true
+    this.#isQuiet = isQuiet
+    this.#own.needsRead = false
     this.#judge()
   }
 
@@ -132,31 +184,49 @@ export class Watch {
   }
 
   #judge(): void {
-    const reached = this.#last?.seq ?? -1
-    const isCurrent =
-      this.#isLive && !this.#isAsking && this.unconfirmedCount === 0 && reached >= this.#dueSeq
+    const { isCurrent } = this
     // Before the first view there is nothing that could be out of date.
-    if (this.#view === undefined || isCurrent === this.#isCurrent) return
-    this.#isCurrent = isCurrent
-    for (const onCurrent of [...this.#listeners.values()]) onCurrent?.(isCurrent)
+    if (this.#view === undefined || isCurrent === this.#wasCurrent) return
+    this.#wasCurrent = isCurrent
+    visitEach(this.#watchers, ({ onCurrent }) => this.#notify(onCurrent, isCurrent))
   }
 
-  subscribed(frame: ServerFrameOf<'subscribed'>): void {
-    const missed = this.#last !== undefined && (frame.seq > this.#last.seq || this.#isOther(frame))
+  /** `isUnasked`: a transport that polls has found a change. */
+  subscribed(frame: ServerFrameOf<'subscribed'>, isUnasked = false): void {
+    const isOther = this.#isOther(frame)
+    const missed = this.#last !== undefined && (frame.seq > this.#last.seq || isOther)
     const isRepeat = frame.possiblyStale && this.unconfirmedCount > 0 && !missed
-    const isNews = this.#last === undefined || frame.seq >= this.#last.seq || this.#isOther(frame)
+    const isNews = this.#last === undefined || frame.seq >= this.#last.seq || isOther
+    const isRefresh = (this.#isQuiet || isUnasked) && !missed
     this.unconfirmedCount = frame.possiblyStale ? this.unconfirmedCount + 1 : 0
     this.#isAsking = false
+    this.#isQuiet = false
     this.#isSnapshotDue = false
-    if (this.#isOther(frame)) this.#ownSeqs.clear()
-    if (isNews && !isRepeat) {
-      this.#view = frame.auction
-      this.#last = { epoch: frame.epoch, seq: frame.seq }
-      this.#tell({ type: 'snapshot', auction: frame.auction, missed })
-    }
     this.#dueSeq = 0
+    if (isOther) {
+      this.#ownEvents.clear()
+      this.#own = new OwnStanding()
+    }
+
+    if (isNews && !isRepeat) {
+      this.#own.onSnapshot(frame.auction)
+      this.#last = { epoch: frame.epoch, seq: frame.seq }
+      if (isRefresh) this.#refreshView(frame.auction)
+      else {
+        this.#view = this.#own.addTo(frame.auction)
+        this.#tell({ type: 'snapshot', auction: this.#view, missed })
+      }
+    }
     this.#judge()
     this.#admitJoining()
+  }
+
+  /** Adds the latest standing to a view that has no new event, and tells the watchers if that changes anything. */
+  #refreshView(view = this.#view, isEarly = false): void {
+    const auction = view && this.#own.addTo(view)
+    if (auction === undefined || isSame(auction, this.#view)) return
+    this.#view = auction
+    this.#tell({ type: 'snapshot', auction, missed: false, isRefresh: true }, isEarly)
   }
 
   /**
@@ -168,48 +238,79 @@ export class Watch {
   }
 
   /** The server is about to replay the missed events. They go up to at least `youSeq`. */
-  resumed({ seq, youSeq = seq }: Pick<ServerFrameOf<'resumed'>, 'seq' | 'youSeq'>): void {
+  resumed({ seq, you, youSeq = seq }: Pick<ServerFrameOf<'resumed'>, 'seq' | 'you' | 'youSeq'>): void {
+    const view = this.#view
+    if (!this.#isQuiet) this.#dueSeq = youSeq
     this.#isAsking = false
+    this.#isQuiet = false
     this.#isSnapshotDue = false
-    this.#dueSeq = youSeq
+
+    if (view !== undefined) {
+      // A server says nothing of a bidder who has no bid.
+      this.#own.onRead(you ?? (view.you && { status: 'none' }), youSeq, view)
+      this.#own.needsRead ||= this.#hasEnded
+      this.#showStanding(youSeq)
+    }
     this.#judge()
   }
 
-  /**
-   * Whether a private event is new. The server may replay some on resuming. A corrected result has the `seq`
-   * of the close, so its type tells it from the earlier one.
-   */
-  isNewOwn({ seq, type }: { readonly seq: number; readonly type: string }): boolean {
-    if (this.#ownSeqs.get(seq) === type) return false
-    this.#ownSeqs.set(seq, type)
-    if (this.#ownSeqs.size > ownSeqsMax) this.#ownSeqs.delete(Math.min(...this.#ownSeqs.keys()))
+  /** A standing from after the view waits for its event, which is on its way. */
+  #showStanding(seq: number): void {
+    if (seq <= (this.#last?.seq ?? -1)) this.#refreshView()
+  }
+
+  /** The bidder may read a store as soon as the bid's promise resolves, so this standing does not wait for its event. */
+  accepted(frame: ServerFrameOf<'bid_accepted'>): void {
+    if (this.#view === undefined) this.#own.onRefresh(undefined)
+    else this.#own.onAccepted(frame, this.#view)
+    this.#refreshView(this.#view, frame.seq > (this.#last?.seq ?? 0))
+  }
+
+  /** Takes a private event, and returns whether it is new. The server may replay some on resuming. */
+  heard(frame: PrivateEventFrame): boolean {
+    const { seq, serverTime, type } = frame
+    // The server never replays these types, and several of them may share a `seq`.
+    const isLiveOnly = type === 'ranked' || type === 'offer_made' || type === 'terms_corrected'
+    const earlier = isLiveOnly ? [] : (this.#ownEvents.get(seq) ?? [])
+    if (!earlier.some((one) => one.type === type && one.serverTime === serverTime)) {
+      this.#own.onPrivate(frame, this.#view)
+      this.#showStanding(seq)
+    }
+
+    // A corrected result has the `seq` of the close, so its type tells it from the one before.
+    if (earlier.at(-1)?.type === type) return false
+    if (!isLiveOnly) this.#ownEvents.set(seq, [...earlier, frame].slice(-ownEventsMax))
+    if (this.#ownEvents.size > ownEventsMax) this.#ownEvents.delete(Math.min(...this.#ownEvents.keys()))
     return true
   }
 
+  refresh({ seq }: ServerFrameOf<'refresh'>): void {
+    this.#own.onRefresh(seq)
+  }
+
   refused(code: FrameErrorCode, message: string): void {
-    for (const listener of this.#joining.keys()) listener({ type: 'refused', code, message })
+    for (const watcher of this.#joining) this.#watchers.add(watcher)
     this.#tell({ type: 'refused', code, message })
   }
 
   /**
    * Applies an event. Returns true if `subscribe` must be sent again, because events are missing or the
-   * bidder's standing is out of date.
+   * bidder's standing is out of date. `isTold`: the server sends `refresh` frames.
    */
-  event(frame: PublicEventFrame): boolean {
-    if (this.#last === undefined || this.#view === undefined) return false
-    if (frame.seq <= this.#last.seq) return false
-    if (frame.seq > this.#last.seq + 1) {
-      this.hasGap = true
-      this.#isSnapshotDue = frame.seq - this.#last.seq > replayMax
-      return !this.#isAsking
-    }
+  event(frame: PublicEventFrame, isTold: boolean): boolean {
+    const before = this.#view
+    if (this.#last === undefined || before === undefined || frame.seq <= this.#last.seq) return false
+    if (frame.seq > this.#last.seq + 1) return this.#noteGap(frame.seq - this.#last.seq)
+
+    const after = applyEvent(before, frame)
     this.#last = { epoch: frame.epoch, seq: frame.seq }
-    this.#view = applyEvent(this.#view, frame)
+    this.#own.onEvent(frame, before, after, isTold)
+    this.#view = this.#own.addTo(after)
     this.#tell({ type: 'event', auction: this.#view, event: frame })
     this.#judge()
-    // No private event announces who leads after a retraction, so a bidder needs a snapshot to learn their
-    // standing.
-    const mayLeadAgain = frame.type === 'bid_retracted' && (this.#view.you?.status ?? 'none') !== 'none'
+
+    // A retraction can give the lead back or remove the reader's bid, so the view is not current until a snapshot says which.
+    const mayLeadAgain = frame.type === 'bid_retracted' && (before.you?.status ?? 'none') !== 'none'
     if (mayLeadAgain) this.#isSnapshotDue = true
     return mayLeadAgain && !this.#isAsking
   }
@@ -217,8 +318,13 @@ export class Watch {
   /** Handles the server's notice that it skipped events. Returns true if `subscribe` must be sent again. */
   resync(frame: ServerFrameOf<'resync'>): boolean {
     if (this.#last === undefined || frame.current <= this.#last.seq) return false
+    return this.#noteGap(frame.current - this.#last.seq)
+  }
+
+  #noteGap(count: number): boolean {
     this.hasGap = true
-    this.#isSnapshotDue = frame.current - this.#last.seq > replayMax
+    this.#isSnapshotDue = count > replayMax
+    this.#judge()
     return !this.#isAsking
   }
 }

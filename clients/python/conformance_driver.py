@@ -22,6 +22,7 @@ from martillo import (
     Session,
     Snapshot,
     Watch,
+    find_standing,
     parse_amount,
 )
 
@@ -67,6 +68,7 @@ class Driver:
                 say("refused", auctionId=auction_id, code=heard.code)
                 continue
             fields = {"auctionId": auction_id, "seq": heard.auction["seq"], "auction": heard.auction}
+            fields["standing"] = find_standing(heard.auction)
             if isinstance(heard, Snapshot):
                 say("snapshot", missed=heard.missed, **fields)
             elif isinstance(heard, Event):

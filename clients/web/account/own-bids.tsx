@@ -11,7 +11,14 @@ import { lotOfId } from '../../../protocol/lots.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import type { PurchasesBody } from '../../../protocol/sale-answers.ts'
 import { LotTime } from '../auction/lot-card.tsx'
-import { markInWords, markOf, type OwnMark, type OwnResult, outdateMark } from '../auction/own-mark.ts'
+import {
+  markInWords,
+  markOf,
+  markOutcome,
+  type OwnMark,
+  type OwnResult,
+  outdateMark,
+} from '../auction/own-mark.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
@@ -101,10 +108,14 @@ function RunningLine({
 
 function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element {
   const { http } = useApp()
-  const { auctionId, price } = result
-  return (
-    <Line id={auctionId} auction={useLoad(() => http.auction(auctionId)).data} mark={result} price={price} />
-  )
+  const { auctionId, atMs, status } = result
+  const { data: auction, error } = useLoad(() => http.auction(auctionId), [status, atMs])
+  const outcome = status === 'cancelled' ? undefined : auction?.outcome
+  // Only the lot's outcome says whether anybody else has won it.
+  const isAwaited = status === 'lost' && auction === undefined && error === undefined
+  const mark: OwnMark = outcome ? markOutcome(outcome) : isAwaited ? { status: 'none' } : result
+  const price = outcome?.type === 'won' ? outcome.total : result.price
+  return <Line id={auctionId} auction={auction} mark={mark} price={price} />
 }
 
 /** `showsCosts` adds the cost of the wins in each sale, for a deployment that has no bills until its upgrade is finished. */

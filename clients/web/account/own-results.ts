@@ -5,7 +5,6 @@
  * Source: docs/reference/protocol.md, "Streams".
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { FollowListener, Session } from '../../core/index.ts'
 import { readAccountStart } from '../auction/account-start.ts'
 import { noteResult, type OwnResult } from '../auction/own-mark.ts'
 import { type App, sentenceFor } from '../base/app.ts'
@@ -18,26 +17,6 @@ export interface OwnResults {
   /** Ordered by the time of the last change, oldest first. */
   readonly results: ReadonlyMap<AuctionId, OwnResult>
   leave(): void
-}
-
-/** A session follows a stream for only one listener, so the panels of a page share one follower. */
-const followers = new WeakMap<
-  Session,
-  { readonly listeners: Set<FollowListener>; readonly stop: () => void }
->()
-
-function followAccount(session: Session, listener: FollowListener, since: string): () => void {
-  const listeners = followers.get(session)?.listeners ?? new Set()
-  listeners.add(listener)
-  if (listeners.size === 1) {
-    const tell: FollowListener = (heard) => {
-      for (const each of listeners) each(heard)
-    }
-    followers.set(session, { listeners, stop: session.follow('account', tell, since) })
-  }
-  return () => {
-    if (listeners.delete(listener) && listeners.size === 0) followers.get(session)?.stop()
-  }
 }
 
 /** Adds the results after a cursor to `results`, and returns the next cursor. */
@@ -78,8 +57,8 @@ export function ownResults(
     applyPurchases(results, await readOwnPurchases(app))
     if (hasLeft) return
     changed()
-    stop = followAccount(
-      session,
+    stop = session.follow(
+      'account',
       (heard) => {
         if (heard.type !== 'event') return
         noteResult(results, heard.event)

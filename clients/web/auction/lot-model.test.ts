@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { BidEntry } from '../../../protocol/http-answers.ts'
 import { type AuctionId, epochsPerTimeline, type RequestId, type SubjectId } from '../../../protocol/ids.ts'
-import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
+import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
 import { applyEvent } from '../../core/auction-state.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import { headline } from './auction-card.ts'
@@ -90,14 +90,6 @@ const accepted = (seq: number, you: Standing): BidOutcome => ({
   you,
 })
 
-const ended = (
-  type: 'auction_sold' | 'auction_passed' | 'auction_cancelled',
-  winner = '',
-): PublicEventFrame => {
-  const base = { auctionId, seq: 90, epoch: 1, serverTime: 90_000 }
-  return type === 'auction_sold' ? { type, ...base, hammerPrice: 2_000, winner } : { type, ...base }
-}
-
 /** Feeds public events as the session does, with the view after each. */
 function fed(state: LotState, ...happened: (LotAction | PublicEventFrame)[]): LotState {
   let next = state
@@ -161,7 +153,7 @@ describe('the model of one auction', () => {
       { type: 'bid_answered', outcome: accepted(2, { status: 'winning', maxBid: 3_000 }) },
       placed(2, 'bidder-7', 1_000),
     )
-    expect(state).toMatchObject({ alias: 'bidder-7', you: { status: 'winning', maxBid: 3_000 } })
+    expect(state).toMatchObject({ alias: 'bidder-7' })
     expect(state).not.toHaveProperty('pending')
   })
 
@@ -170,79 +162,15 @@ describe('the model of one auction', () => {
       type: 'bid_answered',
       outcome: accepted(2, { status: 'winning', maxBid: 3_000 }),
     })
-    expect(state).toMatchObject({ alias: 'bidder-7', you: { status: 'winning', maxBid: 3_000 } })
+    expect(state).toMatchObject({ alias: 'bidder-7' })
   })
 
-  it('does not say "you lead" for an answer that later bids have overtaken', () => {
-    const state = fed(opened, placed(2, 'bidder-7', 1_000), placed(3, 'bidder-8', 3_050), {
-      type: 'bid_answered',
-      outcome: accepted(2, { status: 'winning', maxBid: 3_000 }),
-    })
-    expect(state.you).toEqual({ status: 'outbid', maxBid: 3_000 })
-  })
-
-  it('follows the lead by public events alone once it knows its alias', () => {
-    const own = fed(opened, placed(2, 'bidder-1', 1_000), {
-      type: 'history',
-      bids: [entry(placed(2, 'bidder-1', 1_000), true)],
-    })
-    expect(own.you.status).toBe('winning')
-    const lost = fed(own, placed(3, 'bidder-2', 1_050))
-    expect(lost.you.status).toBe('outbid')
-    expect(fed(lost, placed(4, 'bidder-3', 1_100, 'bidder-1')).you.status).toBe('winning')
-    expect(fed(lost, ended('auction_sold', 'bidder-1')).you.status).toBe('won')
-    expect(fed(lost, ended('auction_sold', 'bidder-2')).you.status).toBe('lost')
-    expect(fed(lost, ended('auction_passed')).you.status).toBe('lost')
-    expect(fed(lost, ended('auction_cancelled')).you.status).toBe('none')
-  })
-
-  it('RANK3: keeps the later of two ranks, through answers and until the end', () => {
-    const ranked = (rank: number, rankAt: number): LotAction => ({
-      type: 'private',
-      event: {
-        type: 'ranked',
-        auctionId,
-        seq: 1,
-        epoch: 1,
-        serverTime: rankAt,
-        you: { status: 'none', rank, rankAt },
-      },
-    })
-    const answered: LotAction = {
-      type: 'bid_answered',
-      outcome: {
-        type: 'bid_accepted',
-        replyTo: 1,
-        requestId: 'r1' as RequestId,
-        auctionId,
-        seq: 1,
-        price: 1_000,
-        askingBid: 1_000,
-        you: { status: 'none', maxBid: 900 },
-      },
-    }
+  it('RANK3: puts a rank into words', () => {
     const auction = view({ format: 'reverse', formatTerms: { visibility: 'rank' } })
-    const bid = fed(fed(fed(emptyLot, { type: 'snapshot', auction }), ranked(1, 500)), answered)
-    expect(bid.you).toEqual({ status: 'none', maxBid: 900, rank: 1, rankAt: 500 })
-    expect(standingOf(bid)).toMatchObject({ tone: 'good', title: 'You are in the lead' })
-    const passed = fed(bid, ranked(3, 700))
-    expect(standingOf(passed)).toMatchObject({ tone: 'bad', title: 'You are ranked number 3' })
-    const late = { ...auction, you: { status: 'none', maxBid: 900, rank: 1, rankAt: 600 } } as const
-    expect(fed(passed, { type: 'snapshot', auction: late }).you.rank).toBe(3)
-  })
-
-  it('takes private news', () => {
-    const event: PrivateEventFrame = {
-      type: 'outbid',
-      auctionId,
-      seq: 3,
-      epoch: 1,
-      serverTime: 3_000,
-      price: 2_000,
-      askingBid: 2_050,
-      you: { status: 'outbid', maxBid: 1_500 },
-    }
-    expect(fed(opened, { type: 'private', event }).you).toEqual({ status: 'outbid', maxBid: 1_500 })
+    const lineAt = (rank: number) =>
+      standingOf({ ...emptyLot, auction, you: { status: 'none', maxBid: 900, rank, rankAt: 500 } })
+    expect(lineAt(1)).toMatchObject({ tone: 'good', title: 'You are in the lead' })
+    expect(lineAt(3)).toMatchObject({ tone: 'bad', title: 'You are ranked number 3' })
   })
 
   it('a bid is under way until it is answered or given up, and a new one takes the old outcome away', () => {
@@ -274,39 +202,6 @@ describe('the model of one auction', () => {
   })
 })
 
-describe('CLIENT22 what was missed', () => {
-  const led: LotState = {
-    ...emptyLot,
-    auction: view({ price: 1_000, highBidder: 'bidder-1', bidCount: 1, seq: 2 }),
-    you: { status: 'winning', maxBid: 2_000 },
-  }
-  const outbid = (seq: number): LotAction => ({
-    type: 'private',
-    event: {
-      ...placed(seq, 'bidder-2', 3_000),
-      type: 'outbid',
-      you: { status: 'outbid' },
-    } as PrivateEventFrame,
-  })
-
-  it('is shown as outbid after a new connection, though no event says who the reader is', () => {
-    const you = { status: 'outbid', maxBid: 2_000 } as const
-    const back = lotReducer(led, { type: 'standing', you, seq: 3 })
-    expect(standingOf(back)?.title).toBe('You have been outbid')
-    expect(standingOf(lotReducer(back, outbid(3)))?.title).toBe('You have been outbid')
-  })
-
-  it('does not take back a lead that another device of the bidder won since', () => {
-    const back = lotReducer(led, { type: 'standing', you: { status: 'winning', maxBid: 9_000 }, seq: 4 })
-    const missed = lotReducer({ ...back, alias: 'bidder-1' }, outbid(3))
-    expect(standingOf(missed)?.title).toBe('You are in the lead')
-    const auction = view({ price: 3_000, highBidder: 'bidder-2', seq: 3 })
-    const event = { type: 'event', auction, event: placed(3, 'bidder-2', 3_000) } as const
-    expect(standingOf(lotReducer(missed, event))?.title).toBe('You are in the lead')
-    expect(standingOf(lotReducer(missed, outbid(5)))?.title).toBe('You have been outbid')
-  })
-})
-
 describe('how the reader stands, in a line', () => {
   const titleOf = (auction: AuctionView, you: Standing) => standingOf({ ...emptyLot, auction, you })
 
@@ -315,7 +210,7 @@ describe('how the reader stands, in a line', () => {
     [{}, { status: 'winning', maxBid: 5_000 }, 'good'],
     [{}, { status: 'outbid' }, 'bad'],
     [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9 }, { status: 'won' }, 'good'],
-    [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9 }, { status: 'lost' }, 'bad'],
+    [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9, outcome: { type: 'outbid' } }, { status: 'lost' }, 'bad'],
     [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9 }, { status: 'none' }, 'plain'],
     [{ status: 'passed' }, { status: 'lost' }, 'plain'],
     [{ status: 'cancelled' }, { status: 'none' }, 'plain'],
@@ -323,6 +218,12 @@ describe('how the reader stands, in a line', () => {
     [{ status: 'scheduled' }, { status: 'none' }, 'plain'],
   ] as const)('%j and %j is %s', (auction, you, tone) => {
     expect(titleOf(view(auction), you)?.tone).toBe(tone)
+  })
+
+  it('tells a winner of several units their number and total', () => {
+    const outcome = { type: 'won', quantity: 13, total: 52_000 } as const
+    const line = titleOf(view({ status: 'sold', hammerPrice: 4_000, allocations: [], outcome }), { status: 'won' })
+    expect(line).toMatchObject({ title: 'You won 13 units', text: expect.stringMatching(/520[.,]00/) })
   })
 
   it('says what would be enough, and why leading may not be', () => {
@@ -341,9 +242,9 @@ describe('another timeline', () => {
       { type: 'snapshot', auction: view({ seq: 3, you: { status: 'winning', maxBid: 9_000 } }) },
       { type: 'history', bids: [entry(placed(2, 'bidder-1', 1_000), true)] },
       { type: 'event', auction: view({ seq: 9 }), event: placed(9, 'bidder-1', 7_000) },
-      { type: 'standing', you: { status: 'won' }, seq: 9 },
+      { type: 'standing', you: { status: 'won', maxBid: 9_000 } },
     ].reduce((state, action) => lotReducer(state, action as LotAction), emptyLot as LotState)
-    expect(known).toMatchObject({ you: { status: 'won', maxBid: 9_000 }, youSeq: 9 })
+    expect(known).toMatchObject({ you: { status: 'won', maxBid: 9_000 } })
     const auction = view({ seq: 4, epoch: 5 * epochsPerTimeline, you: { status: 'outbid', maxBid: 2_000 } })
     const restored = lotReducer(known as LotState, { type: 'snapshot', auction })
     expect(restored).toEqual({ ...emptyLot, auction, you: { status: 'outbid', maxBid: 2_000 } })
@@ -392,19 +293,11 @@ describe('COMMIT8 a bid that is hidden from the house', () => {
     const event = { type: 'reveal_started', auctionId, seq: 2, epoch: 1, serverTime: 1, closesAt: 9 } as const
     const revealing = { type: 'event', auction: applyEvent(hidden, event), event } as const
     expect(titleOf(snapshot, revealing)).toBe('Your bid has not been revealed yet')
-    const accepted = { type: 'bid_accepted', you: { status: 'none', maxBid: 2_000 } } as BidOutcome
-    expect(titleOf(snapshot, revealing, { type: 'bid_answered', outcome: accepted })).toBe(
+    const revealed = { type: 'standing', you: { status: 'none', maxBid: 2_000 } } as const
+    expect(titleOf(snapshot, revealing, revealed)).toBe(
       'Your bid has been revealed',
     )
   })
-})
-
-it('CLIENT8 a standing from before an answered bid does not replace that answer', () => {
-  const outcome = { type: 'bid_accepted', seq: 5, you: { status: 'winning', maxBid: 900 } } as never
-  const answered = lotReducer(emptyLot, { type: 'bid_answered', outcome })
-  const statusAt = (seq: number) =>
-    lotReducer(answered, { type: 'standing', seq, you: { status: 'outbid' } }).you.status
-  expect([statusAt(4), statusAt(6)]).toEqual(['winning', 'outbid'])
 })
 
 it('forgets the withdrawn lot’s bids when a snapshot shows that its number was used again', () => {

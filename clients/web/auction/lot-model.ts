@@ -2,8 +2,7 @@
  * The reducer for an auction's page. It holds the public view, the bid history and the reader's standing.
  *
  * Each snapshot, event, response or page of history produces the next state, which `lot-page.tsx` shows. The
- * history holds each bid once, ordered by `seq`. The page never says "you lead" after another bid has taken
- * the lead, or while that may have happened unnoticed.
+ * history holds each bid once, ordered by `seq`. The standing comes from the session's watch as it is.
  */
 
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
@@ -12,7 +11,7 @@ import type { BidEntry } from '../../../protocol/http-answers.ts'
 import { timelineOf } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { dropRetracted, explainRepricing } from '../../../protocol/retractions.ts'
-import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
+import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
 import { type BidOutcome, isEnded } from '../../core/index.ts'
 
 type BidPlaced = ServerFrameOf<'bid_placed'>
@@ -48,8 +47,6 @@ export interface LotState {
   /** The server has deleted the bid history since the page was opened. */
   readonly isRemoved?: true
   readonly you: Standing
-  /** The `seq` of the last event that `you` reflects. Older events do not change `you`. */
-  readonly youSeq: number
   /** The reader's own alias, once a bid of its own was seen. */
   readonly alias?: string
   /** The aliases on the reader's own bids. They outlast a link or a new paddle number. */
@@ -66,9 +63,8 @@ export interface LotState {
 export type LotAction =
   | { readonly type: 'snapshot'; readonly auction: AuctionView }
   | { readonly type: 'event'; readonly auction: AuctionView; readonly event: PublicEventFrame }
-  | { readonly type: 'private'; readonly event: PrivateEventFrame }
-  /** The current standing after a reconnect. It arrives before the missed events. */
-  | { readonly type: 'standing'; readonly you: Standing; readonly seq: number }
+  /** The watch has a new standing, which may be ahead of its event. */
+  | { readonly type: 'standing'; readonly you: Standing }
   | { readonly type: 'history'; readonly bids: readonly BidEntry[]; readonly hasEarlier?: boolean }
   | { readonly type: 'history_removed' }
   | { readonly type: 'bid_sent'; readonly bid: PendingBid }
@@ -79,7 +75,7 @@ export type LotAction =
   | { readonly type: 'stale'; readonly sinceMs: number }
   | { readonly type: 'current' }
 
-export const emptyLot: LotState = { history: [], hasEarlier: false, you: { status: 'none' }, youSeq: 0 }
+export const emptyLot: LotState = { history: [], hasEarlier: false, you: { status: 'none' } }
 
 export function lotReducer(state: LotState, action: LotAction): LotState {
   switch (action.type) {
@@ -87,19 +83,9 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
       return afterSnapshot(state, action.auction)
     case 'event':
       if (isRelisted(state.auction, action.auction)) return { ...emptyLot, auction: action.auction }
-      return afterEvent({ ...state, auction: action.auction }, action.event)
-    case 'private':
-      return afterPrivate(state, action.event)
+      return afterEvent(withView(state, action.auction), action.event)
     case 'standing':
-      // This standing is older than the one already known.
-      if (action.seq < state.youSeq) return state
-      return withStanding(
-        {
-          ...(action.seq === state.auction?.seq ? learnAlias(state, action.you) : state),
-          youSeq: action.seq,
-        },
-        action.you,
-      )
+      return { ...state, you: action.you }
     case 'history':
       return afterHistory(state, action.bids, action.hasEarlier)
     case 'history_removed':
@@ -119,30 +105,24 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
   }
 }
 
-function afterPrivate(state: LotState, event: PrivateEventFrame): LotState {
-  // Offers have their own panel, and the view reports corrections and the time to reveal.
-  if (!('you' in event) || event.seq < state.youSeq) return state
-  // A rank says nothing of how the auction ended.
-  if (event.type === 'ranked') return withStanding(state, { ...event.you, status: state.you.status })
-  return withStanding(event.seq === state.auction?.seq ? learnAlias(state, event.you) : state, event.you)
+/** Linked people bid under one alias, so the reader's alias can change without a bid of theirs. */
+function withView(state: LotState, auction: AuctionView): LotState {
+  const { allocations, highBidder, you = state.you } = auction
+  const isAhead = you.status === 'winning' || you.status === 'won'
+  return { ...state, auction, you, ...(isAhead && highBidder && !allocations && { alias: highBidder }) }
 }
 
-/** Linked people bid under one alias, so the reader's alias can change without a bid of theirs. */
-function learnAlias(state: LotState, you: Standing | undefined): LotState {
+/** If the reader's alias leads and the reader does not, somebody else has that alias now. */
+function dropTakenAlias(state: LotState): LotState {
   const { alias, ...rest } = state
-  const { allocations, highBidder, price } = state.auction ?? {}
-  if (you === undefined || highBidder == null || allocations) return state
-  if (you.status !== 'winning' && you.status !== 'won') {
-    if (alias !== highBidder) return state
-    const leading = state.history.findLast(({ bidder }) => bidder === alias)
-    return {
-      ...rest,
-      history: state.history.map((bid) => (bid === leading ? { ...bid, isNamesake: true } : bid)),
-    }
+  const { allocations, highBidder, you } = state.auction ?? {}
+  if (you === undefined || allocations || alias === undefined || alias !== highBidder) return state
+  if (you.status === 'winning' || you.status === 'won') return state
+  const leading = state.history.findLast(({ bidder }) => bidder === alias)
+  return {
+    ...rest,
+    history: state.history.map((bid) => (bid === leading ? { ...bid, isNamesake: true } : bid)),
   }
-  // A partner has raised the maximum that this page knew.
-  const isRaised = state.auction?.format === 'english' && (state.you.maxBid ?? 0) < (price ?? 0)
-  return { ...state, alias: highBidder, ...(isRaised && { you }) }
 }
 
 /** Whether a new lot has taken the number of the withdrawn lot that the page showed. */
@@ -158,7 +138,7 @@ function afterSnapshot(state: LotState, auction: AuctionView): LotState {
     isOther || isRelisted(before, auction)
       ? { ...emptyLot, ...(staleSinceMs !== undefined && { staleSinceMs }) }
       : state
-  return withStanding(learnAlias({ ...kept, auction }, auction.you), auction.you ?? kept.you)
+  return dropTakenAlias(withView(kept, auction))
 }
 
 type OptionalField = 'pending' | 'outcome' | 'staleSinceMs'
@@ -174,19 +154,18 @@ export function isStale({ staleSinceMs, auction }: LotState): boolean {
 }
 
 function afterEvent(state: LotState, event: PublicEventFrame): LotState {
-  if (event.type === 'auction_edited' && event.correction?.voidsBids) return { ...state, you: emptyLot.you }
   if (event.type === 'bid_placed') {
     const { bidder, seq } = event
     const history = merged(state.history, [historyBid(event)])
     const { outcome } = state
     const isOwn = outcome?.type === 'bid_accepted' && outcome.seq === seq
-    return inferred(isOwn ? withUsed({ ...state, history, alias: bidder }, [bidder]) : { ...state, history })
+    return isOwn ? withUsed({ ...state, history, alias: bidder }, [bidder]) : { ...state, history }
   }
-  if (event.type !== 'bid_retracted') return inferred(state)
+  if (event.type !== 'bid_retracted') return state
   // A page of history may already have brought later bids.
   const standing = state.history.filter(({ retracted, seq }) => !retracted && seq < event.seq)
   const struck = new Set(dropRetracted(standing, event))
-  return inferred({
+  return {
     ...state,
     history: state.history.map((bid) => {
       if (struck.has(bid)) return { ...bid, retracted: true }
@@ -194,21 +173,14 @@ function afterEvent(state: LotState, event: PublicEventFrame): LotState {
         ? { ...bid, repricedBy: explainRepricing(event) }
         : bid
     }),
-  })
+  }
 }
 
 function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
-  if (outcome.type !== 'bid_accepted') return state
-  // A sealed bid causes no public event. A standing without an amount means that the bid was withdrawn.
-  if (outcome.you.status === 'none')
-    return { ...state, you: { ...outcome.you, ...latestRank(state.you, {}) } }
+  // A sealed bid or a withdrawal causes no public event.
+  if (outcome.type !== 'bid_accepted' || outcome.you.status === 'none') return state
   const own = state.history.find(({ seq }) => seq === outcome.seq)
-  const named = own === undefined ? state : withUsed({ ...state, alias: own.bidder }, [own.bidder])
-  // Later events can arrive before the response. They then decide who leads.
-  const isOvertaken = (state.auction?.seq ?? 0) > outcome.seq
-  return isOvertaken
-    ? inferred(withStanding(named, { ...outcome.you, status: named.you.status }))
-    : withStanding({ ...named, youSeq: Math.max(named.youSeq, outcome.seq) }, outcome.you)
+  return own === undefined ? state : withUsed({ ...state, alias: own.bidder }, [own.bidder])
 }
 
 function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = state.hasEarlier): LotState {
@@ -226,7 +198,7 @@ function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = s
   )
   const history = merged(state.history, marked)
   const next = { ...withUsed(state, used), history, hasEarlier: hasEarlier && history.length < historyMax }
-  return alias === undefined ? next : inferred({ ...next, alias })
+  return alias === undefined ? next : { ...next, alias }
 }
 
 function withUsed(state: LotState, aliases: readonly string[]): LotState {
@@ -242,48 +214,6 @@ export function isOwnAlias(
 ): boolean {
   if (bidder !== alias && !usedAliases.includes(bidder)) return false
   return history.findLast((bid) => bid.seq <= seq && bid.bidder === bidder)?.isNamesake !== true
-}
-
-/** Whether a link, a partner or another phone may have changed the maximum, which events do not carry. */
-export function outdatesMaximum({ alias, outcome, pending, you }: LotState, action: LotAction): boolean {
-  if (action.type !== 'event' && action.type !== 'private') return false
-  const { event } = action
-  if (event.type === 'bid_retracted') return you.status !== 'none'
-  if (event.type !== 'leading' && !(event.type === 'bid_placed' && event.bidder === alias)) return false
-  return pending === undefined && !(outcome?.type === 'bid_accepted' && outcome.seq === event.seq)
-}
-
-/** The standing that public events imply, once the reader's alias is known. */
-function inferred(state: LotState): LotState {
-  const { auction, alias, you, youSeq } = state
-  if (auction === undefined || alias === undefined || auction.seq < youSeq) return state
-  const own = state.history.filter(({ bidder }) => bidder === alias)
-  if (own.length > 0 && own.every(({ retracted }) => retracted) && auction.highBidder !== alias)
-    return { ...state, you: emptyLot.you }
-  if (auction.status === 'sold') return withStanding(state, { ...you, status: isWinner(auction, alias) })
-  if (auction.status === 'cancelled') return withStanding(state, { ...you, status: 'none' })
-  if (isEnded(auction)) return withStanding(state, { ...you, status: 'lost' })
-  return withStanding(state, { ...you, status: auction.highBidder === alias ? 'winning' : 'outbid' })
-}
-
-function isWinner(auction: AuctionView, alias: string): 'won' | 'lost' {
-  return auction.winner === alias ? 'won' : 'lost'
-}
-
-function withStanding(state: LotState, you: Standing): LotState {
-  const { commitment, status } = you
-  if (commitment !== undefined) return { ...state, you: { status, commitment } }
-  const maxBid = you.maxBid ?? state.you.maxBid
-  const known = maxBid === undefined ? { status } : { status, maxBid }
-  return { ...state, you: { ...known, ...latestRank(state.you, you) } }
-}
-
-type Rank = Pick<Standing, 'rank' | 'rankAt'>
-
-/** Returns the newer rank, because a requested view can arrive after an event that it does not include. */
-function latestRank(known: Rank, heard: Rank): Rank {
-  const { rank, rankAt } = (heard.rankAt ?? -1) >= (known.rankAt ?? 0) ? heard : known
-  return rank === undefined || rankAt === undefined ? {} : { rank, rankAt }
 }
 
 function historyBid(bid: BidEntry | BidPlaced): HistoryBid {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { StreamEventBody } from '../../../protocol/server-frames.ts'
-import { markOf, markOn, noteResult, type OwnResult } from './own-mark.ts'
+import { markInWords, markOf, markOn, noteResult, type OwnResult } from './own-mark.ts'
 
 const view = (fields: Partial<AuctionView>) => fields as AuctionView
 
@@ -18,6 +18,13 @@ it('never says that the reader leads an ended lot, or has won an open one', () =
   expect(markOn(view({ status: 'open' }), { status: 'won' }).status).toBe('none')
   expect(markOn(view({ status: 'sold' }), { status: 'won' }).status).toBe('won')
   expect(markOn(view({ status: 'open' }), { status: 'winning' }).status).toBe('winning')
+})
+
+it('says that another bidder won only of a lot that was sold', () => {
+  expect(markInWords(markOn(view({ status: 'sold' }), { status: 'lost' }))).toBe('Another bidder won')
+  expect(markInWords(markOn(view({ status: 'passed' }), { status: 'lost' }))).toBe('Unsold')
+  const outcome = { type: 'won', quantity: 13, total: 52_000 } as const
+  expect(markInWords(markOn(view({ status: 'sold', outcome }), { status: 'won' }))).toBe('You won 13 units')
 })
 
 it('of each auction the last result counts, and comes last', () => {

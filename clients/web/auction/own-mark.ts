@@ -1,7 +1,8 @@
 /** Pure functions that give the reader's standing in each auction of a list. */
 
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView, LotOutcome } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { findOutcome } from '../../../protocol/lot-outcome.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { StreamEventBody } from '../../../protocol/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
@@ -9,7 +10,19 @@ import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
 export interface OwnMark {
-  readonly status: 'none' | 'bid' | 'winning' | 'was_winning' | 'outbid' | 'won' | 'lost' | 'cancelled'
+  readonly status:
+    | 'none'
+    | 'bid'
+    | 'winning'
+    | 'was_winning'
+    | 'outbid'
+    | 'won'
+    | 'lost'
+    | 'unsold'
+    | 'withdrawn'
+    | 'cancelled'
+  /** The number of units won, where it is known. */
+  readonly quantity?: number
 }
 
 const noMark: OwnMark = { status: 'none' }
@@ -25,9 +38,20 @@ export function markOf({ you }: AuctionView): OwnMark {
     : you
 }
 
-/** Drops a mark that the lot has overtaken: a lead in a lot that has ended, or a result of a lot that is open again. */
+/** Returns the mark for how a lot has ended. */
+export function markOutcome(outcome: LotOutcome): OwnMark {
+  if (outcome.type === 'won') return { status: 'won', quantity: outcome.quantity }
+  return { status: outcome.type === 'outbid' ? 'lost' : outcome.type }
+}
+
+/**
+ * Fits a mark from a list to the lot as it is now. A mark that the lot has overtaken is dropped: a lead in a lot that has
+ * ended, or a result of a lot that is open again.
+ */
 export function markOn(lot: AuctionView, mark = noMark): OwnMark {
-  return isEnded(lot) === ['won', 'lost', 'cancelled'].includes(mark.status) ? mark : noMark
+  if (isEnded(lot) !== ['won', 'lost', 'cancelled'].includes(mark.status)) return noMark
+  const outcome = mark.status === 'cancelled' ? undefined : (lot.outcome ?? findOutcome(lot, mark))
+  return outcome === undefined || mark.status === 'none' ? mark : markOutcome(outcome)
 }
 
 /** A view that may be out of date never claims the lead. */
@@ -43,10 +67,16 @@ const words: Readonly<Record<OwnMark['status'], string>> = {
   outbid: t`You have been outbid`,
   won: t`You won`,
   lost: t`Another bidder won`,
+  unsold: t`Unsold`,
+  withdrawn: t`Withdrawn`,
   cancelled: t`Purchase cancelled`,
 }
 
-export const markInWords = ({ status }: OwnMark): string => words[status]
+export const winInWords = (quantity: number): string =>
+  quantity === 1 ? t`You won 1 unit` : t`You won ${quantity} units`
+
+export const markInWords = ({ quantity = 1, status }: OwnMark): string =>
+  quantity > 1 ? winInWords(quantity) : words[status]
 
 export interface OwnResult {
   readonly auctionId: AuctionId

@@ -1,8 +1,8 @@
 /**
  * Describes the reader's standing in an auction in one line.
  *
- * The line is a pure function of the state. `lot-model.ts` keeps that state from claiming a lead that has
- * been lost.
+ * The line is a pure function of the state. The session's watch decides the standing and the outcome, and this
+ * file only puts them into words.
  */
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
@@ -11,6 +11,7 @@ import { t } from '../base/text.ts'
 import { aliasInWords, isAwaited, isHidden, isSecret, momentInWords, wayInWords } from '../base/words.ts'
 import { statusInWords } from './auction-card.ts'
 import { isStale, type LotState } from './lot-model.ts'
+import { winInWords } from './own-mark.ts'
 
 export interface StandingLine {
   readonly tone: 'good' | 'bad' | 'plain' | 'stale'
@@ -25,17 +26,13 @@ export function standingOf(state: LotState): StandingLine | undefined {
   const amount = (minor: number): string => money(minor, auction.currency)
   const { limit, orBetter } = wayInWords(auction)
   const mine = you.maxBid === undefined ? '' : t`Your ${limit} is ${amount(you.maxBid)}.`
+  const isOutbid = auction.outcome?.type === 'outbid'
   switch (auction.status) {
     case 'sold':
-      if (you.status === 'won')
-        return {
-          tone: 'good',
-          title: t`You won this lot`,
-          text: t`The winning bid was ${amount(auction.hammerPrice ?? 0)}.`,
-        }
+      if (you.status === 'won') return wonLine(auction)
       return {
-        tone: you.status === 'lost' ? 'bad' : 'plain',
-        title: you.status === 'lost' ? t`Another bidder won` : t`Sold`,
+        tone: isOutbid ? 'bad' : 'plain',
+        title: isOutbid ? t`Another bidder won` : t`Sold`,
         text: t`Sold to ${aliasInWords(auction.winner ?? '')} for ${amount(auction.hammerPrice ?? 0)}.`,
       }
     case 'passed':
@@ -101,6 +98,15 @@ export function standingOf(state: LotState): StandingLine | undefined {
         }
       return undefined
   }
+}
+
+function wonLine({ allocations, currency, outcome }: AuctionView): StandingLine {
+  const line = { tone: 'good', title: t`You won this lot`, text: '' } as const
+  if (outcome?.type !== 'won') return line
+  const total = money(outcome.total, currency)
+  return allocations === undefined
+    ? { ...line, text: t`The winning bid was ${total}.` }
+    : { ...line, title: winInWords(outcome.quantity), text: t`Your total is ${total}.` }
 }
 
 function whyUnsold({ atClose, bidCount }: AuctionView): string {

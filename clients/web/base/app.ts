@@ -3,17 +3,17 @@
  *
  * A new identity gets a new session. The views of the old session are removed first.
  */
+import { callRoute } from '../../core/api/call.ts'
 import {
   ClientError,
-  connect as connectTo,
-  type HouseHttp,
+  HouseHttp,
   type Keep,
   ProblemError,
-  platformClock,
-  randomBytes,
   SealedBids,
-  type Session,
+  Session,
+  type Transport,
 } from '../../core/index.ts'
+import { platform, platformClock, platformTransport, randomBytes } from '../../core/platform.ts'
 import type { Identity } from './identity.ts'
 import { StorageBlockedError } from './storage.ts'
 import { t } from './text.ts'
@@ -84,6 +84,13 @@ export function watchForStaleReads(): () => boolean {
   return () => unconfirmedCount > count
 }
 
+/** Few readers need this code, so it loads on demand. A browser remembers a failed import, so the server must answer first. */
+async function loadFallback(url: string): Promise<Transport> {
+  await callRoute(new HouseHttp({ ...platform, url, repeatsMax: 0 }), 'GET /readyz', {})
+  const { createPollingTransport } = await import('../../core/polling.ts')
+  return createPollingTransport(platform, url)
+}
+
 /** The parts of an `App` that belong to one identity. */
 export function connect({ before, currentToken, identity, keep, renewToken, url }: HouseOptions) {
   let token = identity?.token
@@ -93,14 +100,18 @@ export function connect({ before, currentToken, identity, keep, renewToken, url 
     token = next
     return true
   }
-  const { http, session } = connectTo(before?.url ?? url, {
+  const common = { ...platform, url: before?.url ?? url, token: () => currentToken?.() ?? token }
+  const session = new Session({
+    ...common,
+    transport: platformTransport(),
     otherUrls: [...(before?.otherUrls ?? []), url],
-    token: () => currentToken?.() ?? token,
     renewToken: renew,
-    onPossiblyStale: () => {
-      unconfirmedCount += 1
-    },
+    fallback: loadFallback,
   })
+  const onPossiblyStale = (): void => {
+    unconfirmedCount += 1
+  }
+  const http = new HouseHttp({ ...common, session, onPossiblyStale })
   const ticker = new Ticker(
     platformClock,
     () => session.serverNowMs(),

@@ -15,6 +15,9 @@ export type TokenSource = (isRenewal: boolean) => string | undefined | Promise<s
 
 export type HouseUser = (house: Connected) => void
 
+const retryMs = 1_000
+const retryMsMax = 15_000
+
 class SharedHouse {
   readonly #url: string
   readonly #tokens: () => TokenSource | undefined
@@ -47,18 +50,29 @@ class SharedHouse {
     this.#connected?.session.close()
   }
 
-  /** Gets a token from the host page and connects with it. */
-  async connect(): Promise<void> {
+  /** Gets a token from the host page and connects with it. If that fails, it tries again with backoff. */
+  async connect(failures = 0): Promise<void> {
     const attempt = ++this.#attempt
-    const token = await this.#token(false)
+    let token: string | undefined
+    try {
+      token = await this.#tokens()?.(false)
+    } catch (error) {
+      console.error('martillo-auction: the page has no token for its reader', error)
+      const retry = (): void => void (attempt === this.#attempt && this.connect(failures + 1))
+      setTimeout(retry, Math.min(retryMsMax, retryMs * 2 ** failures))
+      // The reader can watch anonymously meanwhile.
+      if (failures > 0) return
+    }
     if (attempt !== this.#attempt) return
+
     const before = this.#connected
     const connected = connect({
       url: this.#url,
       before: before?.session,
       identity: token === undefined ? undefined : identityOf(token),
       keep: durableStore,
-      renewToken: () => this.#token(true),
+      // The session retries a renewal that fails.
+      renewToken: async () => await this.#tokens()?.(true),
     })
     this.#connected = connected
     connected.session.on('state', ({ name, reason }) => {
@@ -67,16 +81,6 @@ class SharedHouse {
     })
     for (const user of [...this.#users]) user(connected)
     before?.session.close()
-  }
-
-  /** If there is no token, the reader can still watch anonymously. */
-  async #token(isRenewal: boolean): Promise<string | undefined> {
-    try {
-      return await this.#tokens()?.(isRenewal)
-    } catch (error) {
-      console.error('martillo-auction: the page has no token for its reader', error)
-      return undefined
-    }
   }
 }
 

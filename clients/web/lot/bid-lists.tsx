@@ -1,4 +1,4 @@
-/** Lists of bids that no public event carries, and that are therefore read over HTTP. */
+/** Lists of bids that no public event carries: the reader's own, and a ranking that is read over HTTP. */
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
@@ -23,20 +23,14 @@ export function BidLists({ feed, auction }: ListProps): JSX.Element | false {
 }
 
 /** The reader's bids in a multi-unit auction. Source: docs/reference/spec.md UNITS5. */
-function UnitBids({ feed, auction: { currency, id, status } }: ListProps): JSX.Element | null {
-  const { data, error } = useLoad(() => feed.app.http.auction(id), [status, feed.state.value.outcome])
-  if (error !== undefined)
-    return (
-      <p class="fault" role="alert">
-        {error}
-      </p>
-    )
-  if (!data?.you?.bids?.length) return null
+function UnitBids({ feed, auction: { currency, status } }: ListProps): JSX.Element | null {
+  const { bids } = feed.state.value.you
+  if (!bids?.length) return null
   return (
     <section class="lot-section" aria-label={t`Your bids`}>
       <h2>{t`Your bids`}</h2>
       <ul>
-        {data.you.bids.map(({ amount, quantity }) => (
+        {bids.map(({ amount, quantity }) => (
           <li key={amount} class="bid-row history-row">
             {`${quantity} × ${money(amount, currency)} = ${money(quantity * amount, currency)}`}
             {status === 'open' && (

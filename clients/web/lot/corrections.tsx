@@ -129,20 +129,9 @@ function Before({
 }
 
 /** Tells a bidder that their bid is older than a correction. */
-export function EarlierBid({
-  conditionsVersion,
-  feed,
-}: {
-  readonly conditionsVersion: number
-  readonly feed: LotFeed
-}): JSX.Element | null {
-  const { http } = useApp()
-  const { auction, outcome, pending, you } = feed.state.value
-  const own = useLoad(
-    async () => auction && (await http.auction(auction.id)).you,
-    [auction?.version, auction?.status, conditionsVersion, you.status, you.maxBid, outcome],
-  )
-  const corrected = own.data?.corrected
+export function EarlierBid({ feed }: { readonly feed: LotFeed }): JSX.Element | null {
+  const { auction, pending, you } = feed.state.value
+  const { corrected } = you
   if (auction === undefined || corrected === undefined) return null
   const { currency, id, price } = auction
   const saleId = lotOfId(id)?.saleId

@@ -7,14 +7,7 @@ import { signal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { viewAt, type WatchEvent } from '../../core/index.ts'
-import {
-  emptyLot,
-  isStale,
-  type LotAction,
-  type LotState,
-  lotReducer,
-  outdatesMaximum,
-} from '../auction/lot-model.ts'
+import { emptyLot, isStale, type LotAction, type LotState, lotReducer } from '../auction/lot-model.ts'
 import type { LotApp } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { throttled } from '../base/throttle.ts'
@@ -51,6 +44,7 @@ export class LotFeed {
   /** Starts watching the auction. Returns a function that stops it. */
   start(): () => void {
     const { session, ticker } = this.app
+    const lot = session.lot(this.auctionId)
     let heardMs = session.serverNowMs()
     const mark = staleMark({
       stale: () => this.#dispatch({ type: 'stale', sinceMs: heardMs }),
@@ -67,11 +61,9 @@ export class LotFeed {
         },
         { fresh: true },
       ),
-      session.on('private', (event) => {
-        if (event.auctionId === this.auctionId) this.#dispatch({ type: 'private', event })
-      }),
-      session.on('standing', ({ auctionId, you, seq }) => {
-        if (auctionId === this.auctionId) this.#dispatch({ type: 'standing', you, seq })
+      lot.subscribe(() => {
+        const you = lot.getSnapshot().auction?.you
+        if (you !== undefined && you !== this.#latest.you) this.#dispatch({ type: 'standing', you })
       }),
       session.on('state', ({ name }) => {
         this.#isOpen.value = name === 'open'
@@ -91,12 +83,11 @@ export class LotFeed {
       this.#dispatch({ type: 'event', auction: event.auction, event: event.event })
     else {
       this.#dispatch({ type: 'snapshot', auction: event.auction })
-      void this.requests.loadHistory(event.auction)
+      if (!event.isRefresh) void this.requests.loadHistory(event.auction)
     }
   }
 
   #dispatch(action: LotAction): void {
-    if (outdatesMaximum(this.#latest, action)) void this.requests.loadStanding()
     this.#latest = lotReducer(this.#latest, action)
     // Bids can arrive by the hundred, so they are throttled. A change in the reader's standing is not.
     const isBid = action.type === 'event' && action.event.type === 'bid_placed'

@@ -72,7 +72,7 @@ function Lot({
     <>
       {!isEnded(auction) && <Video url={sale?.videoUrl} isExpected={auction.status !== 'scheduled'} />}
       {corrections && identity?.roles.includes('bidder') && (
-        <corrections.EarlierBid feed={feed} conditionsVersion={conditionsVersion} />
+        <corrections.EarlierBid feed={feed} />
       )}
       <BidPanel
         feed={feed}
@@ -90,7 +90,6 @@ function Lot({
           auction={auction}
           you={you}
           identity={identity}
-          onChanged={() => void feed.requests.loadResult()}
           onStanding={(line) => {
             standing.value = line
           }}

@@ -32,8 +32,6 @@ interface LotPurchaseProps {
   readonly identity: Identity
   /** Replaces the line with the reader's standing. `undefined` keeps the auction's own. */
   readonly onStanding: (line: StandingLine | undefined) => void
-  /** Called when the purchases show that the result on the page may be out of date. */
-  readonly onChanged: () => void
 }
 
 export function LotPurchase(props: LotPurchaseProps): JSX.Element {
@@ -48,14 +46,7 @@ export function LotPurchase(props: LotPurchaseProps): JSX.Element {
   )
 }
 
-function useChanges(purchases: readonly PurchaseRecord[] | undefined, onChanged: () => void): void {
-  const key = purchases?.map(({ id, status }) => `${id} ${status}`).join()
-  useLayoutEffect(() => {
-    if (key) onChanged()
-  }, [key])
-}
-
-function OwnPurchase({ auction, you, identity, onChanged, onStanding }: LotPurchaseProps): JSX.Element {
+function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): JSX.Element {
   const app = useApp()
   const { data, reload } = useReloaded('account', identity.id, async () => {
     if (!(await hasInvoices(app))) return undefined
@@ -75,8 +66,10 @@ function OwnPurchase({ auction, you, identity, onChanged, onStanding }: LotPurch
       offers: offers.filter((one) => one.auctionId === auction.id && one.status === 'open'),
     }
   })
-  useLayoutEffect(() => onStanding(data && describePurchase(data.purchases, you, auction)), [data])
-  useChanges(data?.purchases, onChanged)
+  useLayoutEffect(
+    () => onStanding(data && describePurchase(data.purchases, you, auction)),
+    [data, you.status],
+  )
   const toPay =
     data?.purchases.filter(
       ({ payerId, sharedWith = [], status }) =>
@@ -113,7 +106,7 @@ async function listChangeable({ http }: App, auctionId: string): Promise<readonl
 }
 
 /** A standalone auction has no office page that lists its invoices and purchases. */
-function SellerInvoices({ auction, onChanged }: LotPurchaseProps): JSX.Element {
+function SellerInvoices({ auction }: LotPurchaseProps): JSX.Element {
   const app = useApp()
   const dialog = useSignal<JSX.Element | undefined>(undefined)
   const { data, reload } = useReloaded('purchases', auction.id, async () => {
@@ -121,7 +114,6 @@ function SellerInvoices({ auction, onChanged }: LotPurchaseProps): JSX.Element {
     const listed = await listInvoices(app.http, { auctionId: auction.id }).catch(ifMissing)
     return listed && { ...listed, purchases: await listChangeable(app, auction.id) }
   })
-  useChanges(data?.purchases, onChanged)
   function close(): void {
     dialog.value = undefined
     void reload()

@@ -58,7 +58,6 @@ export class LotRequests {
   readonly #app: LotApp
   readonly #auctionId: AuctionId
   readonly #store: LotStore
-  #standingsDue = 0
 
   constructor(app: LotApp, auctionId: AuctionId, store: LotStore) {
     this.#app = app
@@ -83,29 +82,6 @@ export class LotRequests {
       if (page.next === undefined) return
       from = page.next
     }
-  }
-
-  /** Reads the reader's standing again. Calls during a read share one further read. */
-  async loadStanding(): Promise<void> {
-    this.#standingsDue += 1
-    if (this.#standingsDue > 1) return
-    while (this.#standingsDue > 0 && !this.#store.hasLeft()) {
-      const due = this.#standingsDue
-      const view = await this.#answered(this.#app.http.auction(this.#auctionId))
-      this.#standingsDue -= due
-      if (view?.you === undefined) continue
-      const { auction, you } = this.#store.state()
-      // Events that overtook the response decide who leads.
-      const { status } = (auction?.seq ?? 0) > view.seq ? you : view.you
-      this.#store.dispatch({ type: 'standing', you: { ...view.you, status }, seq: view.seq })
-    }
-  }
-
-  /** Reads the result again, because a changed purchase publishes no event of the auction. */
-  async loadResult(): Promise<void> {
-    const auction = await this.#answered(this.#app.http.auction(this.#auctionId))
-    if (auction && auction.seq === this.#store.state().auction?.seq)
-      this.#store.dispatch({ type: 'snapshot', auction })
   }
 
   /** Loads one page of bids older than those that are known. */

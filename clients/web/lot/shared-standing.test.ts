@@ -1,17 +1,7 @@
 import { expect, it } from 'vitest'
-import { emptyLot, isOwnAlias, type LotAction, lotReducer, outdatesMaximum } from '../auction/lot-model.ts'
+import { emptyLot, isOwnAlias, type LotAction, lotReducer } from '../auction/lot-model.ts'
 
 const state = { ...emptyLot, alias: 'new', you: { status: 'winning', maxBid: 120 } } as const
-const heard = (event: object): LotAction => ({ type: 'event', event }) as LotAction
-
-it('reads the maximum again after a link or an own bid from another phone', () => {
-  const own = heard({ type: 'bid_placed', bidder: 'new', seq: 4 })
-  expect(outdatesMaximum(state, own)).toBe(true)
-  expect(outdatesMaximum({ ...state, pending: { kind: 'exact' } }, own)).toBe(false)
-  expect(outdatesMaximum(state, heard({ type: 'bid_placed', bidder: 'rival' }))).toBe(false)
-  expect(outdatesMaximum(state, heard({ type: 'bid_retracted' }))).toBe(true)
-  expect(outdatesMaximum(emptyLot, heard({ type: 'bid_retracted' }))).toBe(false)
-})
 
 it('recognises own bids under an earlier paddle number', () => {
   const bids: unknown = [

@@ -15,7 +15,6 @@ import type { App } from '../base/app.ts'
 import { Rereading } from '../base/rereading.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
-import { findPurchasePrice, readOwnPurchases } from '../invoices/own-purchases.ts'
 
 /** How far back a page that has just loaded looks for wins. */
 const recentWinMs = 7 * 86_400_000
@@ -154,13 +153,10 @@ export class BidNotices {
     }
     const ids = [...this.#winsToCheck].slice(-winsPerRead)
     const auctions = await Promise.all(ids.map((id) => http.auction(id).catch(ignoreRemoved)))
-    const purchases = ids.length > 0 ? await readOwnPurchases(this.#app) : []
     for (const [at, id] of ids.entries()) {
       const auction = auctions[at]
       this.#winsToCheck.delete(id)
-      const price = findPurchasePrice(purchases, id)
-      if (auction?.you?.status === 'won' && price !== null)
-        this.#wins.set(id, price === undefined ? auction : { ...auction, hammerPrice: price })
+      if (auction?.you?.status === 'won') this.#wins.set(id, auction)
       else this.#wins.delete(id)
     }
   }

@@ -1,8 +1,10 @@
 /** Shows the newest notice at the bottom of the screen, and the others on request. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { winInWords } from '../auction/own-mark.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -22,10 +24,11 @@ function headline({ kind, auction }: BidNotice): string {
   if (kind === 'outbid') return t`You have been outbid`
   if (kind === 'corrected') return t`A lot was corrected after you bid`
   if (kind === 'conditions') return t`The conditions of sale changed after you bid.`
-  const { hammerPrice, currency } = auction
-  return hammerPrice == null || unitsOf(auction) !== undefined
-    ? t`You won`
-    : t`You won at ${money(hammerPrice, currency)}`
+  const { currency, outcome } = auction
+  if (outcome?.type !== 'won') return t`You won`
+  return unitsOf(auction) === undefined
+    ? t`You won at ${money(outcome.total, currency)}`
+    : winInWords(outcome.quantity)
 }
 
 interface NoticeListProps {

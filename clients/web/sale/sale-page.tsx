@@ -7,13 +7,14 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo, useRef } from 'preact/hooks'
+import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { JoinSale, useJoinDialog } from '../account/join-sale.tsx'
 import { shareMarks } from '../account/own-marks.ts'
 import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
-import type { OwnMarks } from '../auction/own-mark.ts'
+import type { OwnMark, OwnMarks } from '../auction/own-mark.ts'
 import type { SaleEvent, SaleVisit } from '../auction/sale-visit.ts'
 import { hasLiveLots, isSilent } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
@@ -90,7 +91,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const { paddle } = visit
   const marks = useMemo(
     (): OwnMarks =>
-      new Map([...(paddle?.openLots ?? []).map((id) => [id, { status: 'bid' }] as const), ...own]),
+      new Map<AuctionId, OwnMark>([...(paddle?.openLots ?? []).map((id) => [id, { status: 'bid' }] as const), ...own]),
     [own, paddle],
   )
   const featured = useFrontLot(lots)

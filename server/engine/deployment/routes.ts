@@ -13,22 +13,35 @@ export interface DeploymentContext {
   readonly registry: Metrics
   readonly beforeUpgrade?: (() => Promise<void>) | undefined
   readonly isDraining: () => boolean
+  readonly readAuctionTime: () => number
 }
 
 /** Health checks and metrics. */
-export function processHandlers({ cluster, drill, isDraining, registry }: DeploymentContext) {
+export function processHandlers({
+  cluster,
+  drill,
+  isDraining,
+  readAuctionTime,
+  registry,
+}: DeploymentContext) {
   const alive = (): HttpAnswer => jsonAnswer(200, { status: 'up' })
   return {
     isUp: alive,
     isAlive: alive,
     // The transport handles valid WebSocket upgrades, so only other requests get here.
     openSocket: () => problemAnswer('upgrade_required', {}, { Upgrade: 'websocket' }),
-    isReady: () => {
+    isReady: ({ identity }) => {
       if (isDraining()) return problemAnswer('draining')
       if (drill?.reason === 'replaced')
         return problemAnswer('unavailable', { detail: faultMessage('replaced') })
+
+      // A client without WebSockets learns from these headers what `hello` tells the others.
+      const headers = {
+        'Server-Time': String(Math.round(readAuctionTime())),
+        ...(identity && { 'Token-Subject': identity.subject, 'Token-Roles': [...identity.roles].join() }),
+      }
       return cluster.status().ready
-        ? jsonAnswer(200, { status: 'ready' })
+        ? jsonAnswer(200, { status: 'ready' }, headers)
         : problemAnswer('unavailable', { detail: 'no leader of the state nodes is reachable' })
     },
     readMetrics: async () => {

@@ -17,6 +17,7 @@ import type {
 import type { FrameId } from '../../../protocol/client-frames.ts'
 import type { BidEntry } from '../../../protocol/http-answers.ts'
 import type { AuctionId, RequestId, SubjectId } from '../../../protocol/ids.ts'
+import { findOutcome } from '../../../protocol/lot-outcome.ts'
 import type { PriceSchedule } from '../../../protocol/price-schedule.ts'
 import type {
   PrivateEventFrame,
@@ -323,6 +324,7 @@ type Ranking = readonly NonNullable<WireView['ranking']>[number][]
  */
 export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): WireView {
   const hasEnded = view.status === 'sold' || view.status === 'passed' || view.status === 'cancelled'
+  const outcome = you && findOutcome(view, you)
   return {
     id: view.id,
     title: view.title,
@@ -368,6 +370,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...allocationsOf(view),
     ...(ranking === undefined ? {} : { ranking: ranking.map(({ amount, bidder }) => ({ bidder, amount })) }),
     ...(you === undefined ? {} : { you: wireStanding(you) }),
+    ...(outcome && { outcome }),
   }
 }
 

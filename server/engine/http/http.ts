@@ -353,7 +353,8 @@ export class Http {
     if (isForAll ? origin !== '' || isCacheable : this.#isAllowedOrigin(origin)) {
       headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
       headers['Access-Control-Expose-Headers'] =
-        'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs, Possibly-Stale'
+        'ETag, Location, Retry-After, Ignored-Fields, Content-Disposition, Missing-Glyphs, Possibly-Stale, ' +
+        'Server-Time, Token-Subject, Token-Roles'
     }
     return { ...answer, headers, isLast }
   }

@@ -39,6 +39,7 @@ import type { Holder } from '../limits/budget.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
 import { buildPrompt } from './older-clients.ts'
 import { OwnReads } from './own-reads.ts'
+import { Refreshes } from './refreshes.ts'
 import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { Audience, Snapshot, SubscriptionOf, TopicOf } from './subscription.ts'
@@ -74,6 +75,10 @@ export class FanOut {
   readonly #dropped = new Map<SocketSession, Published>()
   readonly #sections: Sections
   readonly #ownReads: OwnReads
+  readonly refreshes = new Refreshes({
+    ofBidder: (subject) => this.#sessionsOf.get(subject),
+    ofAuction: (auctionId) => this.#topics.get(auctionId)?.subscriptions,
+  })
   #subscriptionCount = 0
 
   constructor(context: FanOutContext) {
@@ -301,6 +306,8 @@ export class FanOut {
 
   /** Delivers the events of one applied entry to the sessions concerned. */
   deliver(batch: FeedBatch): void {
+    // A direct send flushes the socket's section, which is cheapest before this batch's events are in it.
+    this.refreshes.deliver(batch)
     for (const event of batch.events) {
       if (isPublic(event)) {
         this.#publish(event)

@@ -76,9 +76,13 @@ export function frameHandlers(
 ): ClientFrameHandlers<SocketSession, void | Promise<void>> {
   const { clock, fanOut, streams } = context
   return {
-    subscribe: (session, frame) => subscribe(context, session, frame, false),
+    subscribe(session, frame) {
+      session.wantsRefresh ||= frame.wantsRefresh === true
+      return subscribe(context, session, frame, false)
+    },
 
-    async resume(session, { auctions, id }) {
+    async resume(session, { auctions, id, wantsRefresh = false }) {
+      session.wantsRefresh ||= wantsRefresh
       await Promise.all(auctions.map((one) => subscribe(context, session, one, true)))
       session.send(encodeServerFrame({ type: 'all_resumed', replyTo: id }))
     },
@@ -154,7 +158,13 @@ function subscribe(
 function bidHandlers(
   context: FrameContext,
 ): Pick<ClientFrameHandlers<SocketSession, void>, BidFrame['type']> {
-  const answer = bidAnswer(context)
+  const respond = bidAnswer(context)
+  const answer: Answer<BidFrame> = (asked, outcome) => {
+    respond(asked, outcome)
+    const { frame, session } = asked
+    if (typeof outcome !== 'string' && outcome.ok && session.identity !== undefined)
+      context.fanOut.refreshes.afterBid(session.identity.subject, frame.auctionId, session)
+  }
   const handle = (session: SocketSession, frame: BidFrame): void => bid(context, answer, session, frame)
   return { place_bid: handle, buy_now: handle, withdraw_bid: handle, commit_bid: handle, reveal_bid: handle }
 }

@@ -409,6 +409,7 @@ export class Gateway {
         serverTime: clock.nowMs(),
         heartbeatMs: config.heartbeatMs,
         canResume: true,
+        canRefresh: true,
         ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
         ...(cutOff && { cutOff }),
         ...(otherUrls.length > 0 && { otherUrls }),

@@ -65,6 +65,8 @@ export class SocketSession {
   readonly frames: TokenBucket
   /** Limits how many frames over the rate limit still get an error response. */
   readonly strikes: TokenBucket
+  /** Whether the client has asked for `refresh` frames. */
+  wantsRefresh = false
   readonly subscriptions = new Map<AuctionId, SubscriptionOf<SocketSession>>()
   /**
    * Its shard, from the first live subscription on. Flushed before any direct send, to keep frames in order.

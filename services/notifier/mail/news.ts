@@ -5,6 +5,7 @@
 
 import { billOf } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { findOutcome } from '../../../protocol/lot-outcome.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
 import { isLinkMail } from '../../../protocol/mail-kinds.ts'
@@ -24,6 +25,8 @@ export type News =
       readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'
       readonly lot: Lot
       readonly price: number
+      /** Present for a lot of several units. `price` is for all of them. */
+      readonly quantity?: number
       readonly hasCharges: boolean
     }
   | StandingNews
@@ -51,13 +54,15 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   if (kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
     if (own?.you.status !== 'won') return undefined
-    // A reopened lot may have been won again at another price. With several buyers, the notice has the recipient's total.
-    const { auction: lot } = own
-    const hasOneBuyer = lot.allocations === undefined && lot.hammerTotal === undefined
-    const price = (hasOneBuyer ? lot.price : undefined) ?? notice.price ?? 0
+    const { auction: lot, you } = own
+    const outcome = findOutcome(lot, you)
+    const won = outcome?.type === 'won' ? outcome : undefined
+    // Until the feature `one_answer` is on, only the notice has the price of one of several buyers.
+    const price = won?.total ?? notice.price ?? 0
+    const units = won && lot.allocations && { quantity: won.quantity }
     // One message covers all of a section's lots, when the last of them has ended.
     if (kind === 'WON_AUCTION' && lot.section !== undefined) return undefined
-    return { news: { kind, lot, price, hasCharges: await addsCharges(source, lot, price, notice) } }
+    return { news: { kind, lot, price, ...units, hasCharges: await addsCharges(source, lot, price, notice) } }
   }
   if (kind === 'LOT_CORRECTED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)

@@ -42,6 +42,7 @@ export interface Lot {
   readonly live?: true
   readonly section?: string
   readonly lotFee?: number
+  readonly hammerPrice?: number
   readonly allocations?: readonly unknown[]
   /** The sum of all prices, if staff also sold the lot to a second buyer. */
   readonly hammerTotal?: number
@@ -58,6 +59,7 @@ export interface OwnBid {
   readonly you: {
     readonly status: string
     readonly maxBid?: number
+    readonly held?: { readonly quantity: number; readonly total: number }
     readonly corrected?: { readonly version?: number; readonly mayWithdraw?: true; readonly isVoid?: true }
   }
 }

@@ -4,6 +4,7 @@
  * Source: docs/reference/spec.md NOTICE1 to NOTICE3.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { findOutcome } from '../../../protocol/lot-outcome.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, ToldStanding } from './source.ts'
 
@@ -28,10 +29,12 @@ export function addTold({ standings = [] }: MailHistory, added: readonly ToldSta
 }
 
 function findStanding({ auction, you }: OwnBid, { seq = 0 }: MailNotice): Told | 'won' {
-  if (auction.status === 'cancelled' || (auction.relistedSeq ?? 0) > seq) return 'withdrawn'
+  const outcome = findOutcome(auction, you)
+  if (outcome?.type === 'withdrawn' || (auction.relistedSeq ?? 0) > seq) return 'withdrawn'
   if (you.status === 'winning') return 'leading'
   if (you.status === 'won' || you.status === 'outbid') return you.status
-  return auction.status === 'sold' || auction.status === 'passed' ? 'lost' : 'none'
+  // A reader whose bids were all removed has no outcome of a sold lot, but has not won it either.
+  return outcome !== undefined || auction.status === 'sold' ? 'lost' : 'none'
 }
 
 /** Releases that recorded no standings still listed the lots of the latest outbid message. */

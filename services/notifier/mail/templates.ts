@@ -59,6 +59,8 @@ const english = {
   won: (lot: string) => `You won ${lot}`,
   congratulations: 'Congratulations, your bid won.',
   winningBid: (amount: string) => `Winning bid: ${amount}`,
+  unitsWon: (count: number) => `Units won: ${count}`,
+  unitsTotal: (amount: string) => `Total for these units: ${amount}`,
   charges: "The sale's charges and any tax are added to this amount.",
   undone: (lot: string) => `Correction: you are not the buyer of ${lot}`,
   readUndone:
@@ -145,6 +147,8 @@ const spanish: typeof english = {
   won: (lot) => `Has ganado ${lot}`,
   congratulations: 'Enhorabuena, tu puja ha ganado.',
   winningBid: (amount) => `Puja ganadora: ${amount}`,
+  unitsWon: (count) => `Unidades ganadas: ${count}`,
+  unitsTotal: (amount) => `Total por estas unidades: ${amount}`,
   charges: 'A este importe se añaden los cargos de la venta y los impuestos, si los hay.',
   undone: (lot) => `Corrección: no se te ha adjudicado ${lot}`,
   readUndone:
@@ -367,8 +371,14 @@ function writeAboutLots(
   if ('price' in news) {
     const [subject, lead] =
       news.kind === 'WON_AUCTION' ? [words.won, words.congratulations] : [words.repriced, words.readRepriced]
-    const { hasCharges, lot, price } = news
-    const entry = listLot(lot, [words.winningBid(formatMoney(price, lot.currency, language))])
+    const { hasCharges, lot, price, quantity } = news
+    const amount = formatMoney(price, lot.currency, language)
+    const entry = listLot(
+      lot,
+      quantity === undefined
+        ? [words.winningBid(amount)]
+        : [words.unitsWon(quantity), words.unitsTotal(amount)],
+    )
     return about(lot, subject, [lead, entry, ...(hasCharges ? [words.charges] : [])])
   }
   if ('lot' in news) {

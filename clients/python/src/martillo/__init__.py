@@ -5,6 +5,7 @@ from .api import Api
 from .bids import ClientError
 from .http import House, ProblemError, pages, path_of
 from .session import Session, State
+from .standing import find_standing
 from .watches import Event, Refused, Snapshot, Watch
 
 __all__ = [
@@ -18,6 +19,7 @@ __all__ = [
     "Snapshot",
     "State",
     "Watch",
+    "find_standing",
     "format_amount",
     "pages",
     "parse_amount",

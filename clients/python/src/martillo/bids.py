@@ -59,7 +59,8 @@ class _Bid:
 
 
 class PendingBids:
-    def __init__(self, send: Callable[[Frame], bool], patience_s: float) -> None:
+    def __init__(self, send: Callable[[Frame], bool], patience_s: float, on_accepted: Callable[[Frame], None]) -> None:
+        self._on_accepted = on_accepted
         self._send = send
         self._patience_s = patience_s
         self._pending: dict[Any, _Bid] = {}
@@ -132,6 +133,8 @@ class PendingBids:
     def answered(self, frame: Frame) -> bool:
         """Returns False if the bid has been answered before."""
         bid = self._take(frame["replyTo"])
+        if bid is not None and frame["type"] == "bid_accepted":
+            self._on_accepted(frame)
         if bid is not None and not bid.outcome.done():
             bid.outcome.set_result(frame)
         return bid is not None

@@ -72,6 +72,16 @@ _AuctionView_you = TypedDict("_AuctionView_you", {
     "corrected": "NotRequired[_AuctionView_you_corrected]",
 })
 
+_AuctionView_outcome1 = TypedDict("_AuctionView_outcome1", {
+    "type": "Literal['won']",
+    "quantity": "int",
+    "total": "int",
+})
+
+_AuctionView_outcome2 = TypedDict("_AuctionView_outcome2", {
+    "type": "Literal['outbid', 'unsold', 'withdrawn']",
+})
+
 AuctionView = TypedDict("AuctionView", {
     "id": "str",
     "title": "str",
@@ -117,6 +127,7 @@ AuctionView = TypedDict("AuctionView", {
     "ranking": "NotRequired[list[_AuctionView_ranking]]",
     "draft": "NotRequired[Literal[True]]",
     "you": "NotRequired[_AuctionView_you]",
+    "outcome": "NotRequired[_AuctionView_outcome1 | _AuctionView_outcome2]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -2890,6 +2901,7 @@ _ListLotPricesResponse_lots = TypedDict("_ListLotPricesResponse_lots", {
     "ranking": "NotRequired[list[_AuctionView_ranking]]",
     "draft": "NotRequired[Literal[True]]",
     "you": "NotRequired[_AuctionView_you]",
+    "outcome": "NotRequired[_AuctionView_outcome1 | _AuctionView_outcome2]",
 })
 
 ListLotPricesResponse = TypedDict("ListLotPricesResponse", {

@@ -10,6 +10,7 @@ tries a second one. Source: docs/reference/spec.md CLIENT1 to CLIENT23, CLIENT45
 from __future__ import annotations
 
 import asyncio
+import logging
 import random
 import re
 import time
@@ -23,8 +24,9 @@ from .bids import ClientError, PendingBids
 from .codes import PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
 from .line import Line
 from .spare import Spare
+from .standing import has_stake
 from .timing import TOP_S, Backoff, HouseClock, monotonic_ms
-from .watches import Frame, Watch
+from .watches import Frame, Subscription, Watch, notify
 
 HELLO_S = 10.0
 # The time for a socket to open, if there are other servers or no time to lose. It grows after every third failure.
@@ -38,6 +40,8 @@ UNANSWERED_MAX = 48
 TURN_S = 0.04
 REPEAT_S = 0.5
 CONFIRM_S_MAX = 4.0
+# The base delay before a standing in doubt is read again. A private event or a bid's response usually settles it first.
+REFRESH_S = 0.15
 # How often the session checks its server. The next three limits count these intervals.
 CHECK_S = 0.5
 QUIET_CHECKS_MAX = 3
@@ -77,15 +81,19 @@ class Session:
         # Whether frames are arriving from a server that is not cut off.
         self.is_live = False
         self._token = token
-        self._on_state = on_state or (lambda _state: None)
-        self._on_private = on_private or (lambda _frame: None)
+        self._on_state = on_state
+        self._on_private = on_private
         self.state = State("connecting", "first")
         self._clock = HouseClock()
         self._backoff = Backoff()
-        self._bids = PendingBids(self._send, bid_patience_s)
-        self._watches: dict[str, Watch] = {}
-        self._asked: dict[int, Watch] = {}
-        self._waiting: dict[str, Watch] = {}
+        self._bids = PendingBids(self._send, bid_patience_s, self._on_accepted)
+        self._watches: dict[str, Subscription] = {}
+        self._asked: dict[int, Subscription] = {}
+        # The subscriptions that wait for their turn, and whether each is quiet.
+        self._waiting: dict[str, tuple[Subscription, bool]] = {}
+        self._refreshing: set[Subscription] = set()
+        self._can_refresh = False
+        self._last_token: str | None = None
         self._left = SUBSCRIBES_MAX
         self._line: Line | None = None
         self._spare = Spare(self._bids, self._dial_spare, lambda: self._is_silent or self._is_cut_off, self._move)
@@ -139,20 +147,26 @@ class Session:
         `on_current` is called with False when the view may be out of date, and with True when it has caught up.
         """
         watch = Watch(auction_id, on_current)
-        watch.set_live(self.is_live)
-        before = self._watches.get(auction_id)
-        if before is not None:
-            before.end()
-        self._watches[auction_id] = watch
-        if self.state.name == "open":
-            self._enqueue(watch)
+        known = self._watches.get(auction_id)
+        subscription = self._watches[auction_id] = known or Subscription(auction_id)
+        subscription.set_live(self.is_live)
+        subscription.add(watch)
+        if known is None and self.state.name == "open":
+            self._enqueue(subscription)
         return watch
 
-    def unwatch(self, auction_id: str) -> None:
-        watch = self._watches.pop(auction_id, None)
-        if watch is not None:
-            watch.end()
-            self._send({"type": "unsubscribe", "id": self._next_id(), "auctionId": auction_id})
+    def unwatch(self, auction_id: str | Watch) -> None:
+        """Ends one watch, or all the watches of an auction."""
+        watch = auction_id if isinstance(auction_id, Watch) else None
+        subscription = self._watches.get(watch.auction_id if watch else str(auction_id))
+        if subscription is None:
+            return
+        for ended in [one for one in subscription.watches if watch in (None, one)]:
+            subscription.watches.remove(ended)
+            ended.end()
+        if not subscription.watches:
+            del self._watches[subscription.auction_id]
+            self._send({"type": "unsubscribe", "id": self._next_id(), "auctionId": subscription.auction_id})
 
     async def place_bid(
         self, auction_id: str, amount: int, *, kind: str | None = None, request_id: str | None = None
@@ -181,7 +195,10 @@ class Session:
 
     def _connect(self) -> None:
         self._is_spread = False
-        token = self._read_token()
+        if not self._read_token():
+            self._lose("token_unavailable")
+            return
+        token = self._last_token
         if token is not None and not re.fullmatch(r"[\w.~+-]*", token, re.ASCII):
             # No handshake could carry it.
             self._later(0, lambda: self._end("token"))
@@ -189,13 +206,20 @@ class Session:
         self._received_ms = monotonic_ms()
         self._line = self._dial(self._attempt_url, token, self._failures)
 
-    def _read_token(self) -> str | None:
-        return self._token() if callable(self._token) else self._token
+    def _read_token(self) -> bool:
+        """Updates `_last_token`. Returns False if the application's function has failed."""
+        try:
+            self._last_token = self._token() if callable(self._token) else self._token
+        except Exception:
+            logging.getLogger("martillo").exception("the token could not be read")
+            return False
+        return True
 
     def _dial_spare(self, failures: int) -> Line:
         if failures == 0:
             self._addresses.postpone(self.url)
-        return self._dial(self._addresses.take(), self._read_token(), failures)
+        self._read_token()
+        return self._dial(self._addresses.take(), self._last_token, failures)
 
     def _dial(self, url: str, token: str | None, failures: int) -> Line:
         """Opens a socket, for the session itself or as its spare."""
@@ -299,6 +323,7 @@ class Session:
         self._probe = None
         self._asked.clear()
         self._waiting.clear()
+        self._refreshing.clear()
         self._left = SUBSCRIBES_MAX
         for watch in list(self._watches.values()):
             watch.asked()
@@ -325,7 +350,7 @@ class Session:
         self.state = state
         if state.name in ("open", "closed"):
             self._is_first.set()
-        self._on_state(state)
+        notify(self._on_state, state)
 
     def _closed(self) -> ClientError:
         return ClientError("closed", f"the session is closed ({self.state.reason})")
@@ -360,14 +385,18 @@ class Session:
             self._on_own(frame)
         elif kind in PUBLIC_EVENTS or kind == "resync":
             watch = self._watches.get(frame["auctionId"])
-            if watch is not None and (watch.resync(frame) if kind == "resync" else watch.event(frame)):
+            if watch is not None and (watch.resync(frame) if kind == "resync" else watch.event(frame, self._can_refresh)):
                 self._subscribe(watch)
+            self._settle(watch)
+        elif kind == "refresh":
+            self._refresh(self._watches.get(frame["auctionId"]), frame.get("seq"))
         elif kind in ("bid_accepted", "bid_rejected"):
             self._bids.answered(frame)
         elif kind in ("subscribed", "resumed"):
             watch = self._answered(frame["replyTo"])
             if watch is not None and self._watches.get(watch.auction_id) is watch:
                 self._on_subscribed(watch, frame) if kind == "subscribed" else watch.resumed(frame)
+                self._settle(watch)
         elif kind == "time":
             self._on_time(frame)
         elif kind == "error":
@@ -393,6 +422,7 @@ class Session:
         self._opened_ms = monotonic_ms()
         self._clock.greeted(hello["serverTime"])
         self._failures = 0
+        self._can_refresh = hello.get("canRefresh", False)
         self.url = self._attempt_url
         self._take_status(hello)
         self._enter(State("open", "hello"))
@@ -409,10 +439,21 @@ class Session:
 
     def _on_own(self, frame: Frame) -> None:
         watch = self._watches.get(frame["auctionId"])
-        # The server never replays these types, and several of them may share a `seq`.
-        is_live_only = frame["type"] in ("ranked", "offer_made", "terms_corrected")
-        if is_live_only or watch is None or watch.is_new_own(frame["seq"], frame["type"]):
-            self._on_private(frame)
+        is_new = watch is None or watch.heard(frame)
+        self._settle(watch)
+        # This event names only one of the sale's lots.
+        if frame.get("what") == "conditions":
+            for other in self._watches.values():
+                if has_stake((other.auction or {}).get("you")):
+                    self._refresh(other, None)
+        if is_new:
+            notify(self._on_private, frame)
+
+    def _on_accepted(self, frame: Frame) -> None:
+        watch = self._watches.get(frame["auctionId"])
+        if watch is not None:
+            watch.accepted(frame)
+            self._settle(watch)
 
     def _on_error(self, error: Frame) -> None:
         if self._bids.failed(error):
@@ -421,6 +462,7 @@ class Session:
         if watch is None or self._watches.get(watch.auction_id) is not watch:
             return
         if error["code"] in RETRIED_ERRORS:
+            watch.asked()
             pause_s = error.get("retryAfterMs", REPEAT_S * 1000 * (1 + random.random())) / 1000
             self._later(pause_s, lambda: self._subscribe(watch))
         else:
@@ -429,35 +471,53 @@ class Session:
 
     # Watches: at most SUBSCRIBES_MAX `subscribe` frames are sent every TURN_S seconds.
 
-    def _on_subscribed(self, watch: Watch, frame: Frame) -> None:
+    def _on_subscribed(self, watch: Subscription, frame: Frame) -> None:
         watch.subscribed(frame)
         if watch.unconfirmed_count > 0:
             step_s = min(CONFIRM_S_MAX, REPEAT_S * watch.unconfirmed_count)
             self._later(step_s * (1 + random.random()), lambda: self._confirm(watch))
 
-    def _confirm(self, watch: Watch) -> None:
+    def _confirm(self, watch: Subscription) -> None:
         """Requests another snapshot if no leader confirmed the last one. A server that is cut off is not asked."""
         is_watched = self._watches.get(watch.auction_id) is watch
         if self.is_live and is_watched and watch.unconfirmed_count > 0 and not watch.is_asking:
             self._enqueue(watch)
 
-    def _enqueue(self, watch: Watch) -> None:
-        self._waiting[watch.auction_id] = watch
+    def _refresh(self, watch: Subscription | None, seq: int | None) -> None:
+        if watch is not None:
+            watch.own.on_refresh(seq)
+            self._settle(watch)
+
+    def _settle(self, watch: Subscription | None) -> None:
+        """Reads a standing again, if it is still in doubt after a moment."""
+        if watch is None or not watch.needs_refresh or watch in self._refreshing:
+            return
+        self._refreshing.add(watch)
+
+        def read() -> None:
+            self._refreshing.discard(watch)
+            if watch.needs_refresh and watch.auction_id not in self._waiting:
+                self._enqueue(watch, True)
+
+        self._later(REFRESH_S * (1 + random.random()), read)
+
+    def _enqueue(self, watch: Subscription, is_quiet: bool = False) -> None:
+        self._waiting[watch.auction_id] = (watch, is_quiet)
         self._subscribe_waiting()
 
     def _subscribe_waiting(self) -> None:
-        for auction_id, watch in list(self._waiting.items()):
+        for auction_id, (watch, is_quiet) in list(self._waiting.items()):
             if self._left == 0 or len(self._asked) >= UNANSWERED_MAX:
                 return
             del self._waiting[auction_id]
-            if self._watches.get(auction_id) is not watch:
+            if self._watches.get(auction_id) is not watch or (is_quiet and not watch.needs_refresh):
                 continue
             self._left -= 1
-            self._subscribe(watch)
+            self._subscribe(watch, is_quiet)
             if self._left == SUBSCRIBES_MAX - 1:
                 self._later(TURN_S, self._next_turn)
 
-    def _answered(self, frame_id: Any) -> Watch | None:
+    def _answered(self, frame_id: Any) -> Subscription | None:
         watch = self._asked.pop(frame_id, None)
         self._subscribe_waiting()
         return watch
@@ -466,12 +526,14 @@ class Session:
         self._left = SUBSCRIBES_MAX
         self._subscribe_waiting()
 
-    def _subscribe(self, watch: Watch) -> None:
+    def _subscribe(self, watch: Subscription, is_quiet: bool = False) -> None:
         if self._watches.get(watch.auction_id) is not watch:
             return
-        watch.asked()
+        watch.asked(is_quiet)
         frame_id = self._next_id()
         frame: Frame = {"type": "subscribe", "id": frame_id, "auctionId": watch.auction_id}
+        if self._can_refresh:
+            frame["wantsRefresh"] = True
         if self._send(frame if watch.since is None else {**frame, "since": watch.since}):
             self._asked[frame_id] = watch
 

@@ -8,10 +8,13 @@ Source: docs/reference/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT2
 from __future__ import annotations
 
 import asyncio
+import logging
 from collections import deque
 from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass
 from typing import Any
+
+from .standing import OwnStanding, find_standing, is_ended
 
 Frame = dict[str, Any]
 
@@ -24,10 +27,14 @@ EPOCHS_PER_TIMELINE = 2**24
 
 @dataclass(frozen=True)
 class Snapshot:
-    """The auction's whole view. `missed` is true if events before this snapshot were skipped."""
+    """The auction's whole view. `missed` is true if events before this snapshot were skipped.
+
+    With `is_refresh`, the reader's standing or the lot's result has changed without an event.
+    """
 
     auction: Frame
     missed: bool
+    is_refresh: bool = False
 
 
 @dataclass(frozen=True)
@@ -81,7 +88,8 @@ def apply_event(view: Frame, event: Frame) -> Frame:
     elif kind == "lot_reopened":
         after.pop("hammerPrice", None)
         after.pop("winner", None)
-        after.update(status="open", buyNow=event.get("buyNow"))
+        after.pop("onPaper", None)
+        after.update(event.get("restored", {}), status="open", buyNow=event.get("buyNow"))
     elif kind in ("auction_opened", "auction_resumed", "reveal_started"):
         after["status"] = "open"
         if kind == "reveal_started":
@@ -116,7 +124,7 @@ def _edited(view: Frame, event: Frame) -> Frame:
 def _ended(view: Frame, event: Frame) -> Frame:
     if event["type"] == "auction_sold":
         price, winner = event["hammerPrice"], event["winner"]
-        units = {"allocations": event["allocations"]} if "allocations" in event else {}
+        units = {name: event[name] for name in ("allocations", "onPaper") if name in event}
         sold = {"status": "sold", "price": price, "highBidder": winner, "buyNow": None}
         return {**sold, "hammerPrice": price, "winner": winner, **units}
     status = "passed" if event["type"] == "auction_passed" else "cancelled"
@@ -126,8 +134,17 @@ def _ended(view: Frame, event: Frame) -> Frame:
     return {"status": status, "askingBid": asking, "buyNow": None, "hammerPrice": None, "winner": None}
 
 
+def notify(callback: Callable[[Any], None] | None, value: Any) -> None:
+    """Calls the application, and logs what it raises, so that the session and other callbacks go on."""
+    try:
+        if callback is not None:
+            callback(value)
+    except Exception:
+        logging.getLogger("martillo").exception("a callback failed")
+
+
 class Watch:
-    """One auction. Iterate over it, or read `auction`, the latest view.
+    """One reader of an auction. Iterate over it, or read `auction`, the latest view, and `standing`.
 
     `is_current` is false while that view may be out of date: the server is silent or cut off, or events are missing.
     """
@@ -135,16 +152,8 @@ class Watch:
     def __init__(self, auction_id: str, on_current: Callable[[bool], None] | None = None) -> None:
         self.auction_id = auction_id
         self.auction: Frame | None = None
-        self.is_asking = True
         self.is_current = True
-        # How many snapshots in a row no leader has confirmed.
-        self.unconfirmed_count = 0
         self._on_current = on_current
-        self._is_live = False
-        self._due_seq = 0
-        self._last: Frame | None = None
-        self._is_snapshot_due = False
-        self._own_seqs: dict[int, str] = {}
         self._unread: deque[Watched] = deque()
         self._news = asyncio.Event()
         self._has_ended = False
@@ -159,9 +168,69 @@ class Watch:
             await self._news.wait()
 
     @property
+    def standing(self) -> str:
+        """Where the reader stands: none, bid (sealed or absentee), leading, outbid, won, unsold or withdrawn."""
+        return "none" if self.auction is None else find_standing(self.auction)
+
+    def set_current(self, is_current: bool) -> None:
+        if is_current != self.is_current:
+            self.is_current = is_current
+            notify(self._on_current, is_current)
+
+    def tell(self, watched: Watched) -> None:
+        if not isinstance(watched, Refused):
+            self.auction = watched.auction
+            if len(self._unread) >= UNREAD_MAX:
+                # The reader is too far behind, so replace its backlog with a current snapshot.
+                self._unread.clear()
+                watched = Snapshot(watched.auction, True)
+        self._unread.append(watched)
+        self._news.set()
+
+    def end(self) -> None:
+        self._has_ended = True
+        self._news.set()
+
+
+class Subscription:
+    """The state of one auction, which all its watches share.
+
+    To read the standing again, the session subscribes quietly: the view stays current, and only a difference is told.
+    """
+
+    def __init__(self, auction_id: str) -> None:
+        self.auction_id = auction_id
+        self.auction: Frame | None = None
+        self.watches: list[Watch] = []
+        self.own = OwnStanding()
+        self.is_asking = True
+        # How many snapshots in a row no leader has confirmed.
+        self.unconfirmed_count = 0
+        self._is_quiet = False
+        self._has_gap = False
+        self._is_live = False
+        self._due_seq = 0
+        self._last: Frame | None = None
+        self._is_snapshot_due = False
+        # The type and time of the private events at each recent `seq`.
+        self._own_events: dict[int, list[tuple[str, int]]] = {}
+
+    def add(self, watch: Watch) -> None:
+        self.watches.append(watch)
+        if self.auction is not None:
+            watch.tell(Snapshot(self.auction, False))
+            self._judge()
+
+    @property
     def since(self) -> Frame | None:
         """The position from which the next `subscribe` resumes, or None if a snapshot is needed."""
-        return None if self._is_snapshot_due or self.unconfirmed_count > 0 else self._last
+        # Only a snapshot has the result of an ended lot, which staff can correct without an event.
+        needs_result = self._is_quiet and self.auction is not None and is_ended(self.auction)
+        return None if needs_result or self._is_snapshot_due or self.unconfirmed_count > 0 else self._last
+
+    @property
+    def needs_refresh(self) -> bool:
+        return self.own.is_in_doubt and not self.is_asking and self.auction is not None
 
     def is_near_close(self, server_now_ms: float) -> bool:
         """Whether the lot is about to close, or is on the block in a live sale, where it can close at any moment."""
@@ -170,9 +239,10 @@ class Watch:
             return False
         return bool(view.get("live") or view["closesAt"] - server_now_ms <= NEAR_CLOSE_MS)
 
-    def asked(self) -> None:
+    def asked(self, is_quiet: bool = False) -> None:
         """Call when a `subscribe` is sent, or has to be sent on the next socket."""
-        self.is_asking = True
+        self.is_asking, self._is_quiet = True, is_quiet
+        self._has_gap = self.own.needs_read = False
         self._judge()
 
     def set_live(self, is_live: bool) -> None:
@@ -183,63 +253,94 @@ class Watch:
         # Before the first view there is nothing that could be out of date.
         if self._last is None:
             return
-        is_complete = not self.is_asking and self._last["seq"] >= self._due_seq
-        is_current = self._is_live and is_complete and self.unconfirmed_count == 0
-        if is_current != self.is_current:
-            self.is_current = is_current
-            if self._on_current is not None:
-                self._on_current(is_current)
+        is_answered = not self.is_asking or (self._is_quiet and not self._has_gap)
+        is_complete = is_answered and self._last["seq"] >= self._due_seq
+        for watch in list(self.watches):
+            watch.set_current(self._is_live and is_complete and self.unconfirmed_count == 0)
 
     def end(self) -> None:
-        self._has_ended = True
-        self._news.set()
+        for watch in self.watches:
+            watch.end()
 
     def _tell(self, watched: Watched) -> None:
-        if len(self._unread) >= UNREAD_MAX and self.auction is not None:
-            # The reader is too far behind, so replace its backlog with a current snapshot.
-            self._unread.clear()
-            watched = Snapshot(self.auction, True)
-        self._unread.append(watched)
-        self._news.set()
+        for watch in self.watches:
+            watch.tell(watched)
+
+    def _refresh_view(self, view: Frame) -> None:
+        """Adds the latest standing to a view that has no new event, and tells the watches if that changes anything."""
+        auction = self.own.add_to(view)
+        if auction != self.auction:
+            self.auction = auction
+            self._tell(Snapshot(auction, False, True))
+
+    def _show_standing(self, seq: int) -> None:
+        """A standing from after the view waits for its event, which is on its way."""
+        if self.auction is not None and seq <= self.auction["seq"]:
+            self._refresh_view(self.auction)
 
     def refused(self, code: str, message: str) -> None:
         self._tell(Refused(code, message))
         self.end()
 
     def resumed(self, frame: Frame) -> None:
-        self.is_asking = self._is_snapshot_due = False
-        self._due_seq = int(frame["youSeq"] if "youSeq" in frame else frame["seq"])
+        seq = int(frame.get("youSeq", frame["seq"]))
+        if not self._is_quiet:
+            self._due_seq = seq
+        self.is_asking = self._is_quiet = self._is_snapshot_due = False
+        if self.auction is not None:
+            self.own.on_read(frame.get("you", self.auction.get("you")), seq, self.auction)
+            self.own.needs_read |= is_ended(self.auction)
+            self._show_standing(seq)
         self._judge()
 
     def subscribed(self, frame: Frame) -> None:
         place = {"epoch": frame["epoch"], "seq": frame["seq"]}
         last = self._last
         is_other = last is not None and _timeline(last) != _timeline(place)
-        self.is_asking = self._is_snapshot_due = False
-        if is_other:
-            self._own_seqs.clear()
-
         missed = last is not None and (place["seq"] > last["seq"] or is_other)
+        is_refresh = self._is_quiet and not missed
+        self.is_asking = self._is_quiet = self._is_snapshot_due = False
+        if is_other:
+            self._own_events.clear()
+            self.own = OwnStanding()
+
         self.unconfirmed_count = self.unconfirmed_count + 1 if frame.get("possiblyStale") else 0
         is_repeat = self.unconfirmed_count > 1 and not missed
         if not is_repeat and (last is None or place["seq"] >= last["seq"] or is_other):
-            self.auction, self._last = frame["auction"], place
-            self._tell(Snapshot(frame["auction"], missed))
+            self.own.on_snapshot(frame["auction"])
+            self._last = place
+            if is_refresh:
+                self._refresh_view(frame["auction"])
+            else:
+                self.auction = self.own.add_to(frame["auction"])
+                self._tell(Snapshot(self.auction, missed))
         self._due_seq = 0
         self._judge()
 
-    def event(self, frame: Frame) -> bool:
-        """Applies an event. Returns True if `subscribe` must be sent again."""
-        if self._last is None or self.auction is None or frame["seq"] <= self._last["seq"]:
+    def accepted(self, frame: Frame) -> None:
+        if self.auction is None:
+            self.own.on_refresh(None)
+            return
+        self.own.on_accepted(frame, self.auction)
+        self._show_standing(frame["seq"])
+
+    def event(self, frame: Frame, is_told: bool) -> bool:
+        """Applies an event. Returns True if `subscribe` must be sent again. `is_told`: the server sends `refresh`."""
+        before = self.auction
+        if self._last is None or before is None or frame["seq"] <= self._last["seq"]:
             return False
         if frame["seq"] > self._last["seq"] + 1:
             return self._gap(frame["seq"])
+
+        after = apply_event(before, frame)
         self._last = {"epoch": frame["epoch"], "seq": frame["seq"]}
-        self.auction = apply_event(self.auction, frame)
+        self.own.on_event(frame, before, after, is_told)
+        self.auction = self.own.add_to(after)
         self._tell(Event(self.auction, frame))
         self._judge()
-        # No private event announces who leads after a retraction, so a bidder needs a new snapshot.
-        is_bidder = self.auction.get("you", {}).get("status", "none") != "none"
+
+        # A retraction can give the lead back or remove the reader's bid, and a snapshot says which.
+        is_bidder = before.get("you", {}).get("status", "none") != "none"
         if frame["type"] != "bid_retracted" or not is_bidder:
             return False
         self._is_snapshot_due = True
@@ -253,16 +354,27 @@ class Watch:
 
     def _gap(self, seq: int) -> bool:
         assert self._last is not None
+        self._has_gap = True
         self._is_snapshot_due = seq - self._last["seq"] > REPLAY_MAX
+        self._judge()
         return not self.is_asking
 
-    def is_new_own(self, seq: int, kind: str = "") -> bool:
-        """Whether a private event is new, and not replayed. A corrected result has the `seq` of the close."""
-        if self._own_seqs.get(seq) == kind:
+    def heard(self, frame: Frame) -> bool:
+        """Takes a private event, and returns whether it is new. The server may replay some on resuming."""
+        seq, key = frame["seq"], (frame["type"], frame["serverTime"])
+        # The server never replays these types, and several of them may share a `seq`.
+        is_live_only = frame["type"] in ("ranked", "offer_made", "terms_corrected")
+        earlier = [] if is_live_only else self._own_events.setdefault(seq, [])
+        if key not in earlier:
+            self.own.on_private(frame, self.auction)
+            self._show_standing(seq)
+
+        # A corrected result has the `seq` of the close, so its type tells it from the one before.
+        if earlier and earlier[-1][0] == frame["type"]:
             return False
-        self._own_seqs[seq] = kind
-        if len(self._own_seqs) > OWN_SEQS_MAX:
-            del self._own_seqs[min(self._own_seqs)]
+        earlier.append(key)
+        if len(self._own_events) > OWN_SEQS_MAX:
+            del self._own_events[min(self._own_events)]
         return True
 
 

@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
-import { isEnded, type Session, viewAt, type WatchEvent } from '../../../core/index.ts'
+import { isEnded, type Session, viewAt } from '../../../core/index.ts'
 import { staleMark } from '../stale-mark.ts'
 import { throttled } from '../throttle.ts'
 import { useLotApp } from './app-context.ts'
@@ -44,15 +44,16 @@ export function useWatchedLot(id: AuctionId | undefined, first?: AuctionView): W
       initial.isStale,
     )
 
-    // The watch judges only the views that it has delivered. Until the first, `first` is as old as the interruption.
-    const stopJudging = session.on('live', (isLive) => isLive || mark.setCurrent(false))
-    let hasView = false
-    const onEvent = (event: WatchEvent): void => {
-      change(event.type === 'refused' ? { refusal: event.code } : { auction: event.auction })
-      if (!hasView && session.isLive) mark.setCurrent(true)
-      hasView = true
+    const lot = session.lot(id)
+    const show = (): void => {
+      const { auction, isLive, refusal } = lot.getSnapshot()
+      change({ ...(auction && { auction }), ...(refusal && { refusal: refusal.code }) })
+      mark.setCurrent(isLive || refusal !== undefined)
     }
-    const stop = session.watch(id, onEvent, mark.setCurrent)
+    // Until the watch has a view, `first` is as old as the interruption.
+    const stopJudging = session.on('live', (isLive) => isLive || mark.setCurrent(false))
+    const stop = lot.subscribe(show)
+    if (lot.getSnapshot().auction !== undefined) show()
     return () => {
       hasLeft = true
       mark.leave()

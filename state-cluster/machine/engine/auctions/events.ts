@@ -66,6 +66,8 @@ export const standing = record('standing', {
   rankAtMs: added(count),
   /** Set if the lot or the conditions of sale were corrected after the bid. Replies to a bid omit it. */
   corrected: added(corrected),
+  /** A winner's units and their price in all, unless that is one unit at the hammer price. Replies to a bid omit it. */
+  held: added(record('held', { quantity: count, total: count })),
 })
 export type Standing = ValueOf<typeof standing>
 

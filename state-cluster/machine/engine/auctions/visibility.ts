@@ -54,6 +54,14 @@ export function standingIn(auction: Auction, bidder: Bidder): Standing {
   return { status: auction.highBidder === bidder ? 'winning' : 'outbid', maxBid }
 }
 
+/** Adds the units that a winner got at the close. A server that lacks the feature could not read them. */
+function withUnits({ group }: DomainState, bidder: Bidder): Standing {
+  const standing = standingIn(bidder.auction, bidder)
+  if (standing.status !== 'won' || !group.has('one_answer')) return standing
+  const own = bidder.auction.allocations?.find((allocation) => allocation.bidder === aliasOf(bidder))
+  return own === undefined ? standing : { ...standing, held: { quantity: own.quantity, total: own.total } }
+}
+
 /**
  * Like `standingIn`, plus later corrections and purchases and, in a rank-only auction, the bidder's rank. Other commands change
  * these, so the reply to a bid does not include them.
@@ -62,7 +70,7 @@ export function standingAt(state: DomainState, bidder: Bidder): Standing {
   const { auction } = bidder
   const corrected = findCorrected(state, bidder)
   const standing = {
-    ...state.office.correctStanding(state, auction, bidder.id, standingIn(auction, bidder)),
+    ...state.office.correctStanding(state, auction, bidder.id, withUnits(state, bidder)),
     ...(corrected && { corrected }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)

@@ -8,6 +8,7 @@
  */
 
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { Holding } from '../../../../../protocol/lot-outcome.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
@@ -106,9 +107,16 @@ export function withPurchases(
 ): Standing {
   const held = auction.hasEnded ? findChanged(state, auction, personId) : undefined
   if (held === undefined) return standing
-  if (held.length > 0) return { ...standing, status: 'won' }
-  return standing.status === 'won' ? { ...standing, status: 'lost' } : standing
+
+  const { held: _, ...rest } = standing
+  if (held.length === 0) return rest.status === 'won' ? { ...rest, status: 'lost' } : rest
+  return { ...rest, status: 'won', ...(state.group.has('one_answer') && { held: sumPurchases(held) }) }
 }
+
+const sumPurchases = (purchases: readonly Purchase[]): Holding => ({
+  quantity: purchases.reduce((sum, { quantity }) => sum + quantity, 0),
+  total: purchases.reduce((sum, { price }) => sum + price, 0),
+})
 
 /** What a person owes for a lot in hammer prices, or `undefined` if the result of the bidding still says that. */
 export const findChangedPrice = (
@@ -154,11 +162,10 @@ function tellPerson(
     epoch: Math.max(auction.epoch, state.house.timelineEpoch),
   }
   const held = listHeld(book, auctionId, bidderId)
-  const sum = (name: 'price' | 'quantity'): number => held.reduce((total, one) => total + one[name], 0)
+  const { quantity, total } = sumPurchases(held)
   if (held.length === 0) context.publish({ type: 'lost', ...at, price })
-  else if (auction.format.hasUnits !== true) context.publish({ type: 'won', ...at, price: sum('price') })
+  else if (auction.format.hasUnits !== true) context.publish({ type: 'won', ...at, price: total })
   else {
-    const [quantity, total] = [sum('quantity'), sum('price')]
     context.publish({
       type: 'won',
       ...at,

@@ -1,0 +1,179 @@
+/**
+ * Probes the server of an open connection. The responses show whether it is alive, and what time it has.
+ *
+ * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT49.
+ */
+import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { Channel } from './channel.ts'
+import type { Clock } from './ports.ts'
+import { TimeSync } from './time-sync.ts'
+
+const syncBurst = 4
+const syncEveryMsMin = 1_000
+const syncEveryMsMax = 15_000
+/** How often the server is checked. The next three limits count these intervals. */
+export const checkMs = 500
+/** Near a close, a server that has sent nothing for this long is probed. */
+const quietChecksMax = 3
+/** A server that has not answered a probe for this long is silent. */
+const unansweredChecksMax = 4
+/** The same, while a bid is pending and another server is known. */
+const unansweredChecksWithBidMax = 2
+/** After a network change, the connection counts as lost if a probe gets no response within this time. */
+const promptMs = 2_000
+
+export interface HeartbeatOptions extends Pick<Channel, 'later' | 'nextFrameId' | 'send'> {
+  readonly clock: Clock
+  /** Whether a bid or an order is pending. */
+  readonly isWaiting: () => boolean
+  readonly isUrgent: () => boolean
+  readonly knowsOtherServers: () => boolean
+  /** A probe is unanswered. With `shouldLeave`, it is time to look for another server. */
+  readonly onSilent: (shouldLeave: boolean) => void
+  readonly onLost: () => void
+  /** Called every `checkMs`. */
+  readonly onCheck: () => void
+}
+
+export class Heartbeat {
+  readonly #options: HeartbeatOptions
+  readonly #time = new TimeSync()
+  /** Incremented whenever a socket is abandoned, so that the checks for it stop. */
+  #generation = 0
+  #receivedMs = 0
+  #receivedCount = 0
+  #probe: { readonly id: number; readonly sentMs: number } | undefined
+  #samplesLeft = 0
+  #keepsTime = false
+  /** The period over which the server has asked its clients to spread their reconnects. */
+  spreadMs: number | undefined
+
+  constructor(options: HeartbeatOptions) {
+    this.#options = options
+  }
+
+  get silentMs(): number {
+    return this.#options.clock.monotonicMs() - this.#receivedMs
+  }
+
+  serverNowMs(): number {
+    const { clock } = this.#options
+    return this.#time.serverMs(clock.monotonicMs(), clock.nowMs())
+  }
+
+  /** Call when a frame arrives or a connection attempt starts. */
+  noteActivity(): void {
+    this.#receivedMs = this.#options.clock.monotonicMs()
+    this.#receivedCount += 1
+  }
+
+  /** Takes a first estimate of a new server's time from its `hello`. */
+  estimateTime(serverTime: number): void {
+    const nowMs = this.#options.clock.monotonicMs()
+    // When a crowd reconnects, its round trips would slow the server down and measure little but the queue.
+    this.#keepsTime = this.spreadMs !== undefined && this.#time.agreesWith(serverTime, nowMs)
+    this.#time.restart()
+    if (!this.#keepsTime) this.#time.hint(serverTime, nowMs)
+  }
+
+  start(heartbeatMs: number): void {
+    this.#samplesLeft = syncBurst
+    if (!this.#keepsTime) this.#syncTime()
+    this.#keepAlive(heartbeatMs)
+    this.#watchServer()
+  }
+
+  stop(): void {
+    this.#generation += 1
+    this.#probe = undefined
+  }
+
+  probeNow(): void {
+    const { clock, later, onLost } = this.#options
+    const sentMs = clock.monotonicMs()
+    this.#syncTime()
+    later(promptMs, () => {
+      if (this.#receivedMs < sentMs) onLost()
+    })
+  }
+
+  onTime(frame: ServerFrameOf<'time'>): void {
+    this.spreadMs = frame.spreadMs
+    if (this.#probe?.id !== frame.replyTo) return
+    this.#time.add(this.#probe.sentMs, this.#options.clock.monotonicMs(), frame.t1, frame.t2)
+    this.#probe = undefined
+    this.#samplesLeft -= 1
+    if (this.#samplesLeft > 0) this.#syncTime()
+  }
+
+  #syncTime(): void {
+    const { clock, nextFrameId, send } = this.#options
+    const id = nextFrameId()
+    this.#probe = { id, sentMs: clock.monotonicMs() }
+    send({ type: 'sync_time', id, t0: clock.nowMs() })
+  }
+
+  /**
+   * Calls `look` every `everyMs` with the number of consecutive intervals in which no frame arrived. Elapsed
+   * time alone is not reliable: on a busy machine or in a background tab, timers fire late and before queued
+   * frames are read, which would make a healthy server look silent.
+   */
+  #countSilence(everyMs: number, look: (turns: number) => void): void {
+    const { later } = this.#options
+    const generation = this.#generation
+    let turns = 0
+    let count = this.#receivedCount
+    const next = (): void => {
+      turns = this.#receivedCount === count ? turns + 1 : 0
+      count = this.#receivedCount
+      look(turns)
+      if (generation === this.#generation) later(everyMs, next)
+    }
+    later(everyMs, next)
+  }
+
+  /**
+   * Probes the server about three times per heartbeat period. If nothing arrives within half a probe
+   * interval, the server is silent. If nothing arrives for a whole heartbeat period, the connection is lost.
+   */
+  #keepAlive(heartbeatMs: number): void {
+    const { clock, knowsOtherServers, later, onLost, onSilent } = this.#options
+    const everyMs = Math.min(syncEveryMsMax, Math.max(syncEveryMsMin, Math.floor(heartbeatMs / 3)))
+    const silenceMsMax = Math.max(heartbeatMs, 3 * everyMs)
+    this.#countSilence(everyMs, (turns) => {
+      if (turns > 1 && this.silentMs >= silenceMsMax) {
+        onLost()
+        return
+      }
+
+      const sentMs = clock.monotonicMs()
+      this.#syncTime()
+      later(everyMs / 2, () => {
+        // Another server can take over now. With one address, the fault is more likely in the client's own network.
+        if (this.#receivedMs < sentMs) onSilent(knowsOtherServers())
+      })
+    })
+  }
+
+  /**
+   * Probes the server while a request is pending or a lot is about to close, so that the spare connection can look for
+   * another server long before the heartbeat would time out.
+   */
+  #watchServer(): void {
+    const { isUrgent, isWaiting, knowsOtherServers, onCheck, onSilent } = this.#options
+    /** Intervals since the first probe after which nothing has arrived, or -1 without such a probe. */
+    let unanswered = -1
+    this.#countSilence(checkMs, (turns) => {
+      if (turns === 0) unanswered = -1
+      if (unanswered >= 0) unanswered += 1
+      else if (isWaiting() || (turns >= quietChecksMax && isUrgent())) {
+        unanswered = 0
+        this.#syncTime()
+      }
+
+      const canHurry = isWaiting() && knowsOtherServers()
+      if (unanswered >= (canHurry ? unansweredChecksWithBidMax : unansweredChecksMax)) onSilent(true)
+      onCheck()
+    })
+  }
+}

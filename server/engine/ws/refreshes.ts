@@ -1,0 +1,49 @@
+/**
+ * Tells watchers to read an auction again, when their standing or its result has changed in a way that its events do not show.
+ *
+ * A public event does not say whose bid it is, a sealed bid or a raised maximum has none, and nor has a corrected purchase.
+ * A frame about a bid goes only to that bidder's own sockets. Source: docs/reference/websocket.md, "Standing"; spec CLIENT51.
+ */
+import { encodeServerFrame } from '../../../protocol/encode.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { type FeedBatch, isPublic } from '../../../state-cluster/index.ts'
+import type { SocketSession } from './socket-session.ts'
+
+interface Sockets {
+  ofBidder(subject: string): Iterable<SocketSession> | undefined
+  ofAuction(auctionId: AuctionId): Iterable<{ readonly session: SocketSession }> | undefined
+}
+
+function sendRefresh(session: SocketSession, auctionId: AuctionId, seq?: number): void {
+  if (session.wantsRefresh && session.subscriptions.has(auctionId))
+    session.send(encodeServerFrame({ type: 'refresh', auctionId, ...(seq !== undefined && { seq }) }))
+}
+
+export class Refreshes {
+  readonly #sockets: Sockets
+
+  constructor(sockets: Sockets) {
+    this.#sockets = sockets
+  }
+
+  /** Call when this server has accepted a bid. `from` has its response. No other server learns of a bid that has no event. */
+  afterBid(subject: string, auctionId: AuctionId, from?: SocketSession): void {
+    for (const session of this.#sockets.ofBidder(subject) ?? [])
+      if (session !== from) sendRefresh(session, auctionId)
+  }
+
+  deliver({ events }: FeedBatch): void {
+    let lastPublicId: AuctionId | undefined
+    for (const event of events) {
+      if (isPublic(event)) lastPublicId = event.auctionId
+      if (event.type === 'bid_placed')
+        for (const session of this.#sockets.ofBidder(event.secret.bidderId) ?? [])
+          sendRefresh(session, event.auctionId, event.seq)
+
+      // The purchases of a close or a reopening follow its public event, which shows the result.
+      if ((event.type === 'sale_made' || event.type === 'sale_undone') && event.auctionId !== lastPublicId)
+        for (const { session } of this.#sockets.ofAuction(event.auctionId) ?? [])
+          sendRefresh(session, event.auctionId)
+    }
+  }
+}
