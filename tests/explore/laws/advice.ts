@@ -36,7 +36,9 @@ function* checkResolution({ acts, after, before, refusals, saleId, unexplained }
   const { action } = acts.find(isAdvice)?.body ?? {}
   if (action === undefined) return
   const described = `"${action}" for ${problem.kind} ${problem.id}`
-  if (after.findSale(saleId)?.problems.some(({ id, kind }) => id === problem.id && kind === problem.kind))
+  const left = after.findSale(saleId)?.problems.find(({ id, kind }) => id === problem.id && kind === problem.kind)
+  // One action returns one payment, so an overpayment that came from several may take several.
+  if (left !== undefined && !(left.kind === 'overpaid' && left.amount < problem.amount))
     yield ['a suggested action ends its problem', `the list still has the problem after ${described}`]
   const payer = { saleId, payerId: problem.bidderId }
   const earlier = findBill(before, payer)?.net ?? 0

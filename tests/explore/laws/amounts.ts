@@ -198,7 +198,7 @@ export async function* amountsAreTrue(scene: Scene): AsyncGenerator<Breach> {
   }
   for (const message of scene.mail) {
     // Between two requests, a message may describe a state that the observer never saw.
-    if (scene.acts.length === 1) yield* checkMessage(scene, message)
+    if (scene.acts.length + scene.refusals.length === 1) yield* checkMessage(scene, message)
     yield* checkAttachments(message)
   }
   yield* checkRefundWords(scene)

@@ -146,9 +146,11 @@ export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
     const charges = invoice && listReal(listOwn(before, invoice)).filter(({ kind }) => kind === 'payment')
     const isHeld = isDue && charges.length === 1 && body.amount <= sumAtStripe(scene, invoice.bidderId)
     const isWellFormed = !code.startsWith('field_invalid')
+    const isDisputed = code.endsWith('This charge is disputed.')
     if (
       isHeld &&
       isWellFormed &&
+      !isDisputed &&
       actor === 'olga' &&
       body.method === 'card' &&
       hasOnlyCardMoney(before, invoice)

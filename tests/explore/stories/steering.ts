@@ -171,6 +171,7 @@ export class Steering {
       followAdvice: problems.length > 0,
       remind: isOwed && (theme === 'dashboard' || theme === 'gala'),
       payOwnBill: isOwed && (theme === 'dashboard' || theme === 'couples'),
+      payAtDesk: isOwed && (theme === 'gala' || theme === 'corrections'),
       thank: theme === 'gala' && invoices.some(({ writtenOff }) => writtenOff > 0),
       checkIn: theme === 'gala' && !hasArrived,
       undoCheckIn: hasArrived,
