@@ -100,6 +100,17 @@ function createPresence({ logger, parent, settings, timing }: ReplicaContext, fi
   return { ...parts, greetings, report }
 }
 
+/**
+ * Brings `member.json` up to date before the member stops. The file otherwise lags the log by a moment, and the last
+ * member could not start alone right after it had removed the others.
+ */
+export async function saveRoster({ directory, record }: ReplicaParts): Promise<void> {
+  await record.readApplied()
+  const roster = record.part(rosterPart, rosterSchema).value
+  if (roster !== undefined) directory.follow(roster, record.version)
+  await directory.save()
+}
+
 /** Follows the roster, and writes into it what only this member knows: its addresses, and which key it has stored. */
 export async function keepRoster({
   directory,

@@ -24,7 +24,7 @@ import { catchUp, leaveEarlierAttempt } from './catch-up.ts'
 import { connectMembers, loopService } from './link.ts'
 import { nameInRaft, nameMember } from './member-file.ts'
 import type { ParentLink } from './parent-link.ts'
-import { keepRoster, startPresence } from './presence.ts'
+import { keepRoster, saveRoster, startPresence } from './presence.ts'
 import type { ReplicaSettings } from './replica-messages.ts'
 import type { Presence, ReplicaContext, ReplicaParts } from './replica-parts.ts'
 import { MemberError } from './settings.ts'
@@ -45,6 +45,7 @@ export function startReplica(
 
   return startServices({ clock, logger }, async (start) => {
     const parts = await startState(start, context, await startPresence(start, context))
+    await start({ ...deadlines, name: 'member file', start: async () => parts, stop: saveRoster })
     await start(loopService('roster', parts, pulseMs, () => keepRoster(parts)))
     await start({
       ...deadlines,

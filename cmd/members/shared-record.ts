@@ -59,9 +59,7 @@ export class SharedRecord {
     const { clock, logger } = options
     const record = new SharedRecord(options)
     const turn = async (): Promise<boolean> => {
-      await record.#look().catch((error: unknown) => {
-        if (!(error instanceof ClusterError)) throw error
-      })
+      await record.readApplied()
       return false
     }
     await turn()
@@ -82,6 +80,13 @@ export class SharedRecord {
 
   async close(): Promise<void> {
     await this.#loop?.stop()
+  }
+
+  /** Reads what the replica has applied, if it responds. Needs no majority. */
+  async readApplied(): Promise<void> {
+    await this.#look().catch((error: unknown) => {
+      if (!(error instanceof ClusterError)) throw error
+    })
   }
 
   /** Reads everything that was committed before the call. Rejects with ClusterError. */
