@@ -8,7 +8,8 @@
  */
 
 declare const brand: unique symbol
-type Branded<Base, Name extends string> = Base & { readonly [brand]: Name }
+/** The brand is optional, so a plain string fits any id, but an id of one kind does not fit another. */
+type Branded<Base, Name extends string> = Base & { readonly [brand]?: Name }
 
 export type AuctionId = Branded<string, 'AuctionId'>
 /**
@@ -23,7 +24,7 @@ export type RequestId = Branded<string, 'RequestId'>
 /** A server process that conducts auctions. */
 export type ServerId = Branded<string, 'ServerId'>
 /** A Raft group, 0 to 65535. */
-export type GroupId = Branded<number, 'GroupId'>
+export type GroupId = number & { readonly [brand]: 'GroupId' }
 
 export const idLengthMax = 128
 
