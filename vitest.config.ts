@@ -6,7 +6,9 @@
  *
  * Test files run in parallel, so each must use its own ports, folders and processes.
  */
-import { relative } from 'node:path'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { covers, longestFirst, unitFolders } from './scripts/test-suites.mjs'
@@ -19,6 +21,11 @@ if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) {
   process.env['TEST_EXTRA_CA_CERTS'] = process.env['NODE_EXTRA_CA_CERTS']
   delete process.env['NODE_EXTRA_CA_CERTS']
 }
+
+// The command line stores its bidders in the user's configuration folder, which tests must leave alone.
+const configHome = mkdtempSync(join(tmpdir(), 'martillo-config-'))
+process.env['XDG_CONFIG_HOME'] = configHome
+process.on('exit', () => rmSync(configHome, { recursive: true, force: true }))
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -14,7 +14,6 @@ import { rejections } from '../../protocol/rejection-codes.ts'
 import {
   amountText,
   type BidOutcome,
-  ClientError,
   formatAmount,
   type HouseHttp,
   isEnded,
@@ -54,9 +53,7 @@ interface BidOptions extends KeepOptions {
 }
 
 const withBidder = (command: Command): Command =>
-  withTargetOptions(
-    command.option('--as <name>', 'bid as this named bidder, whose token is stored in the data folder'),
-  )
+  withTargetOptions(command.option('--as <name>', 'bid as this named bidder, who is registered on first use'))
 
 const withKeep = (command: Command): Command =>
   command.option(
@@ -277,16 +274,7 @@ async function asBidder(
 
 async function openAsBidder(target: Target, name: string | undefined): Promise<Bidder> {
   const given = name === undefined ? target.givenToken : undefined
-  if (given !== undefined) return await openSession(target, given)
-  const kept = await target.bidder(name)
-  try {
-    return await openSession(target, kept.token)
-  } catch (error) {
-    // The stored token may be from before the server was reinstalled. In that case, register again.
-    const isStale = error instanceof ClientError && error.code === 'closed' && !kept.isNew
-    if (!isStale) throw error
-    return await openSession(target, (await target.bidder(name, true)).token)
-  }
+  return await openSession(target, given ?? (await target.bidder(name)).token)
 }
 
 async function openSession(target: Target, token: string): Promise<Bidder> {

@@ -42,7 +42,7 @@ export function registerBidsVerb(program: Command, io: Io): void {
 async function listBids(target: Target, options: BidsOptions, io: Io): Promise<void> {
   const limit = readInteger('--limit', options.limit, 1, 1_000_000)
   const token = options.as === undefined ? target.givenToken : undefined
-  const known = token ?? target.keptToken(options.as)
+  const known = token ?? (await target.keptToken(options.as))
   if (known === undefined)
     throw usageFailure(
       'no bidder with that name is stored here: place a bid with that name first, or use --token',

@@ -44,7 +44,7 @@ const advice: Readonly<Partial<Record<ProblemCode | RejectionCode, string>>> = {
   role_missing: 'get a token with that role: martillo token --role ROLE --subject NAME',
   not_the_seller: "use the seller's token, or --data with the server's data folder",
   not_a_bidder: 'get a bidder token: martillo buyer add --name NAME',
-  registration_closed: "use the operator token: pass --data with the server's data folder",
+  registration_closed: "pass your bidder token with --token, or the server's data folder with --data",
   rate_limited: 'wait a moment and try again',
 }
 

@@ -161,7 +161,7 @@ async function proveGrowth(http: HouseHttp, group: number, old: Checkpoint, head
 async function showReceipt(id: string, options: Options, io: Io): Promise<void> {
   const { disclose, seq, why } = options
   const target = new Target(options, io)
-  const token = target.givenToken ?? target.keptToken(options.as)
+  const token = target.givenToken ?? (await target.keptToken(options.as))
   if (token === undefined && seq === undefined)
     throw usageFailure('specify the bidder with --token or --as, or the event with --seq')
   const http = target.http(token)

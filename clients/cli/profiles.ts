@@ -26,6 +26,8 @@ function fileOf(name: string, io: Io): string {
   return join(homeOf(io), name, 'profile.json')
 }
 
+export const locateProfile = (name: string, io: Io): string => dirname(fileOf(name, io))
+
 export function profileNames(io: Io): readonly string[] {
   const names = existsSync(homeOf(io)) ? readdirSync(homeOf(io)) : []
   return names.filter((name) => nameShape.test(name) && existsSync(fileOf(name, io))).sort()
@@ -42,9 +44,9 @@ export function readProfile(name: string, io: Io): Profile {
   } catch {
     throw damaged
   }
-  const { data = dirname(file), token, url } = fields
-  if (typeof url !== 'string' || typeof data !== 'string') throw damaged
-  return { url, data, ...(typeof token === 'string' && { token }) }
+  const { data, token, url } = fields
+  if (typeof url !== 'string' || (data !== undefined && typeof data !== 'string')) throw damaged
+  return { url, ...(data !== undefined && { data }), ...(typeof token === 'string' && { token }) }
 }
 
 export function writeProfile(name: string, profile: Profile, io: Io): void {

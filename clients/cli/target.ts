@@ -1,20 +1,26 @@
 /**
  * The server that a command talks to: its URL, tokens, HTTP client and sessions.
  *
- * A token is taken from the command line first, then the environment, then the data folder. Token files
- * written here are readable only by their owner (0600). Source: docs/reference/protocol.md, "Command line".
+ * A token is taken from the command line first, then the environment, then a file.
+ * Source: docs/reference/protocol.md, "Command line".
  */
 
 import { randomUUID } from 'node:crypto'
-import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import { HouseHttp, type HouseHttpOptions, Session, type SessionOptions } from '../core/index.ts'
+import {
+  HouseHttp,
+  type HouseHttpOptions,
+  ProblemError,
+  Session,
+  type SessionOptions,
+} from '../core/index.ts'
+import { type BidderPlace, BidderTokens, readToken } from './bidder-tokens.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'
 import { nodeTransport } from './node-transport.ts'
-import { readProfile } from './profiles.ts'
+import { locateProfile, readProfile } from './profiles.ts'
 import { readDuration } from './values.ts'
 
 /** The options that every client command accepts. */
@@ -84,23 +90,10 @@ export function readUrl(text: string): string {
   return `${protocol}//${url.host}${url.pathname}`.replace(/\/+$/, '')
 }
 
-/** A bidder whose token is stored in the data folder. */
-export interface KeptBidder {
-  readonly token: string
-  /** Whether the bidder was registered just now. */
-  readonly isNew: boolean
-}
-
-function tokenFileOf(name: string | undefined): string {
-  if (name === undefined) return 'bidder.token'
-  if (!/^[A-Za-z0-9._-]{1,64}$/.test(name))
-    throw usageFailure(`not a name: ${name} (1 to 64 letters, digits, . _ -)`)
-  return `bidder-${name}.token`
-}
-
 export class Target {
   readonly url: string
   readonly #dataDir: string
+  readonly #bidderPlace: BidderPlace
   readonly #options: TargetOptions
   readonly #io: Io
   #hasWarnedOfStale = false
@@ -111,8 +104,12 @@ export class Target {
     const options = given.house === undefined ? given : { ...readProfile(given.house, io), ...given }
     this.#options = options
     this.#io = io
-    this.#dataDir = options.data ?? (io.env['MARTILLO_DATA_DIR'] || './data')
     this.url = readUrl(options.url ?? io.env['MARTILLO_URL'] ?? urlDefault)
+
+    const named =
+      options.data ?? (given.house === undefined ? io.env['MARTILLO_DATA_DIR'] || undefined : undefined)
+    this.#dataDir = named ?? (given.house === undefined ? './data' : locateProfile(given.house, io))
+    this.#bidderPlace = { url: this.url, dataDir: this.#dataDir, isDataDirGiven: named !== undefined }
   }
 
   get isJson(): boolean {
@@ -128,7 +125,7 @@ export class Target {
 
   /** The given token, or else the operator's token from the data folder. */
   get managingToken(): string | undefined {
-    return this.givenToken ?? this.#readToken('operator.token')
+    return this.givenToken ?? readToken(join(this.#dataDir, 'operator.token'))
   }
 
   /**
@@ -180,45 +177,30 @@ export class Target {
     })
   }
 
-  /**
-   * Returns this machine's default bidder, or the one called `name`. The token is stored in the data folder.
-   * A buyer is registered on first use, and again if `isStale` says that the server has rejected the stored
-   * token.
-   */
-  async bidder(name: string | undefined, isStale = false): Promise<KeptBidder> {
-    const file = tokenFileOf(name)
-    const kept = isStale ? undefined : this.#readToken(file)
-    if (kept !== undefined) return { token: kept, isNew: false }
+  /** Returns the token of the user's default bidder, or of the one called `name`. Registers a buyer if there is none. */
+  async bidder(name: string | undefined): Promise<{ readonly token: string }> {
+    const kept = await this.keptToken(name)
+    if (kept !== undefined) return { token: kept }
+
     const { id, token } = await this.http(this.managingToken).registerBuyer({ name: name ?? 'command line' })
-    const path = this.#writeToken(file, token)
-    note(this.#io, `registered a bidder for this machine: ${id}, its token is in ${path}`)
-    return { token, isNew: true }
+    const path = new BidderTokens(this.#bidderPlace, name, this.#io).save(token)
+    note(this.#io, `registered a bidder for you: ${id}, its token is in ${path}`)
+    return { token }
   }
 
-  /** Returns a bidder's stored token, if there is one. Unlike `bidder`, it never registers a buyer. */
-  keptToken(name: string | undefined): string | undefined {
-    return this.#readToken(tokenFileOf(name))
+  /** Returns a bidder's stored token, if the server accepts one. Unlike `bidder`, it never registers a buyer. */
+  keptToken(name: string | undefined): Promise<string | undefined> {
+    return new BidderTokens(this.#bidderPlace, name, this.#io).find((token) => this.#accepts(token))
   }
 
-  #readToken(file: string): string | undefined {
+  /** A stored token may have expired, or be from before the server was reinstalled. */
+  async #accepts(token: string): Promise<boolean> {
     try {
-      return readFileSync(join(this.#dataDir, file), 'utf8').trim() || undefined
-    } catch {
-      return undefined
+      await this.http(token).auctions({ limit: 1 })
+      return true
+    } catch (error) {
+      if (error instanceof ProblemError && error.problem.status === 401) return false
+      throw error
     }
-  }
-
-  #writeToken(file: string, token: string): string {
-    const path = join(this.#dataDir, file)
-    try {
-      mkdirSync(this.#dataDir, { recursive: true })
-      writeFileSync(`${path}.new`, `${token}\n`, { mode: 0o600 })
-      chmodSync(`${path}.new`, 0o600)
-      renameSync(`${path}.new`, path)
-    } catch (cause) {
-      const why = cause instanceof Error ? cause.message : String(cause)
-      throw usageFailure(`cannot save a token in ${path}: ${why} (use --token, or another --data folder)`)
-    }
-    return path
   }
 }

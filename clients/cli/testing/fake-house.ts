@@ -374,6 +374,7 @@ export class FakeHouse {
         return { status: 201, body: this.create(await this.#body('createAuction', request), seller).view }
       }
       case 'GET /auctions': {
+        if (request.headers.authorization !== undefined) this.#subject(request)
         const from = Number(searchParams.get('after') ?? 0)
         const limit = Number(searchParams.get('limit') ?? 100)
         const status = searchParams.get('status')

@@ -29,7 +29,7 @@ export function startVerb(argv: readonly string[], env: Readonly<Record<string, 
   const io = {
     stdout: { write: (text: string) => (stdout += text) },
     stderr: { write: (text: string) => (stderr += text) },
-    env,
+    env: { XDG_CONFIG_HOME: process.env['XDG_CONFIG_HOME'], ...env },
     signal: stopping.signal,
   }
   return {
