@@ -11,6 +11,7 @@ import {
   type ConfigOf,
   choice,
   configSection,
+  flag,
   integer,
   isHttpUrl,
   list,
@@ -50,6 +51,10 @@ export const notifierConfig = configSection(
     sqsCreateQueues: {
       is: choice(['auto', 'always', 'never']).default('auto'),
       doc: 'Whether to create the queue and its dead-letter queue if they are missing. auto creates them only if AWS_ENDPOINT_URL_SQS is set.',
+    },
+    notifierReadsQueue: {
+      is: flag().default(true),
+      doc: "Whether to deliver the queue's messages. With false, they stay there for a program of your own, and buyers get no webhooks, web push or e-mail notices.",
     },
     notifierPollers: {
       is: integer(1, 256).default(8),

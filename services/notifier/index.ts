@@ -282,6 +282,7 @@ async function startOverQueue(
   let consumer: ReturnType<typeof consume> | undefined
   const { drill = noDrill } = parts
   void queue.opened.then((opened) => {
+    if (!config.notifierReadsQueue) return
     const delivery = deliveryTo((message, reason) => opened.deadLetter(message, reason), counters, parts)
     drill.whenOff(() => {
       if (!stopping.aborted) consumer = consume(opened, delivery, config, parts)

@@ -405,6 +405,23 @@ describe('notifiers over a queue', () => {
     expect(stuck.received).toEqual([])
   })
 
+  it('NOTE31 a notifier that does not read the queue leaves each message to another program', async () => {
+    const outside = await queueOutside()
+    const house = await starting({ ...outside.settings, notifierReadsQueue: false })
+    const receiver = await receiving()
+    await house.sink.publish([bidNotification(1, 'ana', receiver.endpoint('ana'))])
+    const { Messages } = await outside.client.send(
+      new ReceiveMessageCommand({
+        QueueUrl: await outside.urlOf('notification-events.fifo'),
+        WaitTimeSeconds: 20,
+        MessageSystemAttributeNames: ['All'],
+      }),
+    )
+    expect(JSON.parse(Messages?.[0]?.Body ?? '').data).toMatchObject({ kind: 'NEW_BID', recipient: 'ana' })
+    expect(Messages?.[0]?.Attributes).toMatchObject({ MessageGroupId: 'ana', ApproximateReceiveCount: '1' })
+    expect(receiver.received).toEqual([])
+  })
+
   it('NOTE9 dead letters go to the dead-letter queue, with the reason', async () => {
     const outside = await queueOutside()
     const receiver = await receiving((got, response) => {
