@@ -15,7 +15,7 @@ import { givingBodies } from './billing/giving.ts'
 import { invoiceBodies } from './billing/invoices.ts'
 import { letterBodies } from './billing/letters.ts'
 import { linkBodies } from './billing/links.ts'
-import { platformFeeBody } from './billing/marketplace.ts'
+import { platformFeeBody, siteEventKinds } from './billing/marketplace.ts'
 import { paymentProblemBodies } from './billing/payment-problems.ts'
 import { resaleBodies } from './billing/resale.ts'
 import { buyerChanges } from './buyers.ts'
@@ -63,10 +63,15 @@ import { signInBodies } from './sign-in.ts'
 import { isVisibleText, withoutLayout } from './visible-text.ts'
 
 const endpointError = `must be an http or https address of up to ${limits.endpointLengthMax} characters`
+const endpointPasswordError =
+  'must not contain a user name or password: check the signature of each delivery instead'
 const endpoint = z
   .string({ error: endpointError })
   .max(limits.endpointLengthMax, { error: endpointError })
-  .regex(/^https?:\/\/[^\s/?#@]+(?:[/?][^\s#]*)?$/i, { error: endpointError })
+  .regex(/^https?:\/\/[^\s/?#@]+(?:[/?][^\s#]*)?$/i, {
+    error: ({ input }) =>
+      /^https?:\/\/[^/?#]*@/i.test(String(input)) ? endpointPasswordError : endpointError,
+  })
   .refine((url) => isVisibleText(url) && withoutLayout(url) === url, { error: endpointError })
 
 const houseMs = z.number({ error: 'must be a number of milliseconds' }).exactOptional()
@@ -107,7 +112,7 @@ export const httpBodies = {
     name: line(limits.nameLengthMax),
   }),
   /** POST /marketplace/webhooks */
-  addSiteWebhook: z.object({ url: endpoint }),
+  addSiteWebhook: z.object({ url: endpoint, kinds: siteEventKinds.exactOptional() }),
   /** POST /buyers/ID/endpoints/ID */
   setEndpoint: z.object({
     url: endpoint,
@@ -277,6 +282,9 @@ export const httpBodies = {
       })
       .min(1, { error: 'must name at least one role' })
       .max(roles.length, { error: `must name at most ${roles.length} roles` }),
+    name: line(limits.nameLengthMax)
+      .exactOptional()
+      .describe('Registers the subject as a buyer with this name, or changes their name'),
     ttlSeconds: integer(1, limits.tokenTtlSecondsMax, 'seconds').exactOptional(),
     reason,
   }),

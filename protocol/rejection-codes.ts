@@ -54,7 +54,7 @@ export const rejections = {
   sale_not_over: { status: 409, title: 'A lot of this sale has not ended' },
   not_admitted: { status: 403, title: 'The bidder has no approved paddle in this sale' },
   paddle_taken: { status: 409, title: 'Another bidder in this sale has that paddle number' },
-  bidder_blocked: { status: 403, title: 'The bidder is blocked from bidding in sales' },
+  bidder_blocked: { status: 403, title: 'The bidder is blocked from bidding' },
   consignor_exists: { status: 409, title: 'Another consignor has this name or code' },
   related_account: { status: 403, title: 'The bidder is related to the consignor of this lot' },
   deposit_short: { status: 409, title: "The bidder's deposit is too small" },

@@ -1,7 +1,5 @@
 /**
- * `martillo buyer block
- *  unblock
- *  blocked`: manages the bidders who are blocked from all sales.
+ * `martillo buyer block`, `unblock` and `blocked`: manages the bidders who may not bid in any sale or auction.
  *
  * Requires an operator token. The reason is stored with the block.
  * Source: docs/reference/spec.md PADDLE5.
@@ -21,12 +19,8 @@ interface BlockOptions extends TargetOptions {
 /** Registers subcommands of `martillo buyer`. */
 export function registerBlockVerbs(buyer: Command, io: Io): void {
   const verbs = [
-    [
-      'block',
-      true,
-      'block a bidder from all sales, but not from standalone auctions; existing bids remain valid',
-    ],
-    ['unblock', false, 'allow a blocked bidder to bid in sales again'],
+    ['block', true, 'block a bidder from all sales and auctions; existing bids remain valid'],
+    ['unblock', false, 'allow a blocked bidder to bid again'],
   ] as const
   for (const [verb, blocked, description] of verbs)
     withTargetOptions(

@@ -38,6 +38,7 @@ interface AddOptions extends ContactOptions, TargetOptions {
 interface TokenOptions extends TargetOptions {
   readonly role: readonly string[]
   readonly subject: string
+  readonly name?: string
   readonly ttl: string
 }
 
@@ -86,6 +87,7 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
       .description('issue a token (operator only)')
       .requiredOption('--role <role>', `${roles.join(', ')}; repeatable`, collect)
       .requiredOption('--subject <name>', 'id of the user that the token identifies')
+      .option('--name <name>', 'register the user as a buyer with this name')
       .option('--ttl <duration>', 'how long the token is valid', '30d'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo token --role seller --subject gallery-1 --ttl 7d')
@@ -168,7 +170,7 @@ async function issueToken(target: Target, options: TokenOptions, io: Io): Promis
     if (known === undefined) throw usageFailure(`not a role: ${role} (one of ${roles.join(', ')})`)
     return known
   })
-  const { subject } = options
+  const { name, subject } = options
   if (!isId(subject))
     throw usageFailure(`not a subject: ${subject} (1 to 128 characters of A-Z a-z 0-9 . _ : @ -)`)
   const ttlSeconds = Math.ceil(readDuration(options.ttl) / 1000)
@@ -176,7 +178,7 @@ async function issueToken(target: Target, options: TokenOptions, io: Io): Promis
   const token = await target.requireManagingToken()
   const issued = await target
     .http(token)
-    .issueToken({ subject: subject as SubjectId, roles: wanted, ttlSeconds })
+    .issueToken({ subject, roles: wanted, ttlSeconds, ...(name !== undefined && { name }) })
   // The token exists already, so it is printed even if this request fails.
   const methods = await target
     .http(token)

@@ -279,7 +279,7 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'GET /sales/:id/deposits', { id: saleId, query })
   }
 
-  /** Blocks a bidder from all sales, or lifts the block. */
+  /** Blocks a bidder from all sales and auctions, or lifts the block. */
   blockBidder(wanted: HttpRequestOf<'blockBidder'>): Promise<object> {
     return callRoute(this, 'POST /blocks', { body: wanted })
   }

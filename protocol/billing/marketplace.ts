@@ -1,6 +1,8 @@
-/** Requests and responses of a marketplace: its fee, its sellers, and events of money. Source: docs/guides/marketplace.md. */
+/** Requests and responses of a marketplace: its fee, its sellers, and the events that its site gets. Source: docs/guides/marketplace.md. */
 import { z } from 'zod'
 import { amount, auctionId, count, currency, instantMs, subjectId } from '../fields.ts'
+import type { AuctionId, SubjectId } from '../ids.ts'
+import type { Amount } from '../money.ts'
 import { consignorBody, statementBody } from './consignors.ts'
 
 const fee = consignorBody.shape.commission
@@ -22,22 +24,24 @@ export type SellerStatementsBody = z.output<typeof sellerStatementsBody>
 
 const recordId = z.string().exactOptional()
 
+export const moneyEventKinds = [
+  'purchase_recorded',
+  'purchase_voided',
+  'invoice_issued',
+  'invoice_credited',
+  'payment_recorded',
+  'payment_undone',
+  'refund_recorded',
+  'refund_undone',
+  'payout_recorded',
+  'payout_undone',
+  'repayment_recorded',
+  'repayment_undone',
+] as const
+
 const moneyEvent = z.object({
   id: z.string().describe('The same in the stream and in every delivery'),
-  kind: z.enum([
-    'purchase_recorded',
-    'purchase_voided',
-    'invoice_issued',
-    'invoice_credited',
-    'payment_recorded',
-    'payment_undone',
-    'refund_recorded',
-    'refund_undone',
-    'payout_recorded',
-    'payout_undone',
-    'repayment_recorded',
-    'repayment_undone',
-  ]),
+  kind: z.enum(moneyEventKinds),
   at: instantMs,
   bookId: z.string().describe('The id of the sale, or of the standalone auction'),
   sellerId: subjectId,
@@ -55,12 +59,53 @@ const moneyEvent = z.object({
 })
 export type MoneyEvent = z.output<typeof moneyEvent>
 
+export const lotEventKinds = ['sold', 'unsold', 'outbid'] as const
+
+interface LotFacts {
+  /** The same in every delivery. */
+  readonly id: string
+  /** Epoch ms. */
+  readonly at: number
+  readonly auctionId: AuctionId
+}
+
+interface SaleFacts {
+  /** The subject of the buyer's token. */
+  readonly bidderId: SubjectId
+  /** The hammer price of all the buyer's units, without charges. */
+  readonly price: Amount
+  readonly purchaseId?: string
+}
+
+/** What a site's webhook learns about a lot. A correction undoes one sale and makes another. */
+export type LotEvent = LotFacts &
+  (
+    | ({ readonly kind: 'sold'; readonly quantity: number } & SaleFacts)
+    | { readonly kind: 'unsold'; readonly reason: 'passed' | 'cancelled' }
+    | ({ readonly kind: 'unsold'; readonly reason: 'undone' } & SaleFacts)
+    | { readonly kind: 'outbid'; readonly bidderId: SubjectId; readonly price: Amount }
+  )
+
+/** The `data` of a delivery to a site's webhook. */
+export type SiteEvent = LotEvent | MoneyEvent
+
+const allKinds = [...lotEventKinds, ...moneyEventKinds] as const
+
+export const siteEventKinds = z
+  .array(z.enum(allKinds, { error: `must be one of ${allKinds.join(', ')}` }), {
+    error: 'must be an array of event kinds',
+  })
+  .min(1, { error: 'must name at least one kind' })
+  .max(allKinds.length, { error: `must name at most ${allKinds.length} kinds` })
+  .describe('The kinds of events that the webhook gets. Without it, the webhook gets all events of money')
+
 export const moneyEventsBody = z.object({ events: z.array(moneyEvent), next: z.string(), isEnd: z.boolean() })
 export type MoneyEventsBody = z.output<typeof moneyEventsBody>
 
 export const siteWebhookBody = z.object({
   id: z.string(),
   url: z.string(),
+  kinds: siteEventKinds.exactOptional(),
   secret: z
     .string()
     .exactOptional()

@@ -178,7 +178,7 @@ export const houseOperations = {
   issueToken: {
     method: 'POST',
     path: '/tokens',
-    summary: 'Issues a token for a subject and its roles',
+    summary: 'Issues a token for a subject and its roles, and registers the subject if it has a name',
     allow: operator,
     resource: 'none',
     permission: 'staff.manage',

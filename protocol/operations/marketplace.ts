@@ -84,7 +84,7 @@ export const marketplaceOperations = {
   addSiteWebhook: {
     ...changing,
     path: '/marketplace/webhooks',
-    summary: 'Adds a webhook that receives every later event of money, signed and in order',
+    summary: 'Adds a webhook that receives later events of money or of lots, signed and in order',
     body: 'addSiteWebhook',
     status: 201,
     answer: siteWebhookBody,

@@ -347,7 +347,7 @@ export const saleOperations = {
   blockBidder: {
     method: 'POST',
     path: '/blocks',
-    summary: 'Blocks a bidder from all sales, or unblocks them',
+    summary: 'Blocks a bidder from all sales and auctions, or unblocks them',
     allow: ['operator'],
     resource: 'none',
     permission: 'people.manage',

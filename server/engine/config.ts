@@ -138,7 +138,10 @@ export const serverSection = configSection(
       is: integer(60, tokenTtlSecondsMax).default(12 * 60 * 60),
       doc: 'How long a single sign-on lasts',
     },
-    registrationOpen: { is: flag().default(true), doc: 'Whether anyone may register as a buyer' },
+    registrationOpen: {
+      is: flag().default(true),
+      doc: "Whether anyone may register as a buyer. If not, only operators and the holders of a bidder's token may",
+    },
     defaultCurrency: {
       is: text().refine(isCurrency, 'must be three capital letters').default('USD'),
       doc: 'Default currency of auctions (ISO 4217)',

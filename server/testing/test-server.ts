@@ -30,6 +30,8 @@ export const carrierOfTests = process.env['MARTILLO_TEST_CARRIER'] ?? 'auto'
 /** A disk that always has 100 GiB free. */
 export const readAmpleFreeBytes: ReadFreeBytes = () => 100 * 2 ** 30
 
+import type { SitePoster } from '../office/marketplace/site-webhooks.ts'
+
 export interface HouseOptions {
   /** Settings that differ from the defaults. */
   readonly settings?: Readonly<Record<string, unknown>>
@@ -45,6 +47,7 @@ export interface HouseOptions {
   readonly mailer?: Mailer | undefined
   readonly webhookSecretOf?: (signer: string) => string
   readonly webDir?: string
+  readonly sitePoster?: SitePoster
 }
 
 export interface Answer {
@@ -117,6 +120,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
       logger,
       metrics: createMetrics({ withProcess: false }),
       mailer: options.mailer,
+      sitePoster: options.sitePoster,
       readFreeBytes: options.readFreeBytes ?? readAmpleFreeBytes,
       ...(options.sink === undefined ? {} : { sink: options.sink }),
       ...(options.webhookSecretOf === undefined ? {} : { webhookSecretOf: options.webhookSecretOf }),

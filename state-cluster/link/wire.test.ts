@@ -375,6 +375,7 @@ describe('the link on the wire', () => {
       linkPreview: { bookId: 'spring', bidderId: 'ann' as SubjectId, intoId: 'bob' as SubjectId },
       swapPreview: { bookId: 'spring', paddle: 1, withPaddle: 2 },
       siteWebhooks: {},
+      lotFeed: { groupId: group(1), after: 5 },
       arrivals: { bookId: 'spring' },
       waitingPledges: { bookId: 'spring' },
       ownBill: { bookId: 'spring', guestId: 'bob' as SubjectId },

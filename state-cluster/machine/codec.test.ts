@@ -68,7 +68,10 @@ function entries(count = 1_500, seed = 1) {
   const note: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: [{ type: 'note_act', act: 'issue_token', object: 'bob', role: 'operator', reason: 'lost' }],
+    commands: [
+      { type: 'note_act', act: 'issue_token', object: 'bob', role: 'operator', reason: 'lost' },
+      { type: 'record_lot_events', kinds: ['sold', 'outbid'] },
+    ],
   }
   const request = { subject: 'bob' as SubjectId, requestId: 'r1' as RequestId, digestA: -7, digestB: 9 }
   const refusals: MachineEntry = {
@@ -418,6 +421,7 @@ describe('entries', () => {
       swap_paddles: 546,
       unlink_paddle: 545,
       save_site_webhook: 560,
+      record_lot_events: 561,
       record_attempt: 305,
       record_provider_payment: 306,
       begin_refund: 307,
@@ -535,6 +539,7 @@ describe('events and replies', () => {
       'lot_changed',
       'lot_edited',
       'lot_reopened',
+      'lot_reported',
       'offer_made',
       'outbid',
       'purchase_recorded',

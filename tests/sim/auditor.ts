@@ -156,6 +156,7 @@ const unsimulated = [
   'pass_lot',
   'remove_sale_bids',
   'save_site_webhook',
+  'record_lot_events',
   'restart_lot',
   'execute_written_bid',
   'enter_written_bid',

@@ -837,8 +837,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Ya vas en cabeza con un {0} de {1}. Una nueva puja debe mejorarlo.',
   'You are already in the lead. A new bid must improve on your current one.':
     'Ya vas en cabeza. Una nueva puja debe mejorar la actual.',
-  'You are blocked from bidding in sales. Please contact the auction house.':
-    'Tu cuenta está bloqueada para pujar en los remates. Contacta con la casa de subastas.',
+  'You are blocked from bidding. Please contact the auction house.':
+    'Tu cuenta está bloqueada para pujar. Contacta con la casa de subastas.',
   'You are in the lead': 'Vas en cabeza',
   'You are in the lead with a {0} of {1}.': 'Vas en cabeza con un {0} de {1}.',
   'You are in the lead.': 'Vas en cabeza.',

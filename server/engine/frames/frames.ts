@@ -309,6 +309,7 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
     case 'bidders_archived':
     case 'book_joined':
     case 'books_changed':
+    case 'lot_reported':
       throw new InvariantError(`${event.type} is in no stream for clients`)
     default:
       return assertNever(event, 'an event of an unknown type')

@@ -5,7 +5,8 @@ import type { MoneyEvent } from '../../../protocol/billing/marketplace.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { ann, bob, house, openOneHouse } from '../../testing/one-house.ts'
 import { refuseMoneyMark } from './policy.ts'
-import { readSiteWebhooks, SiteWebhookJob } from './site-webhooks.ts'
+import { readSiteWebhooks } from './site-events.ts'
+import { SiteWebhookJob } from './site-webhooks.ts'
 
 openOneHouse()
 

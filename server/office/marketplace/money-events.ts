@@ -73,6 +73,10 @@ async function describe(cluster: Cluster, event: BookEvent): Promise<Details | u
   }
 }
 
+/** After a restore, another event can have the same position, but not the same time. */
+export const nameEvent = (groupId: GroupId, position: number, atMs: number): string =>
+  `${groupId}-${position}-${atMs}`
+
 interface MoneyPage {
   readonly events: readonly { readonly position: number; readonly event: MoneyEvent }[]
   readonly place: Place
@@ -99,11 +103,10 @@ export async function readMoneyPage(
     if (book === undefined || (only ?? book.sellerId) !== book.sellerId) continue
     const details = await describe(cluster, event)
     const { currency, sellerId } = book
-    // After a restore, another event can have the same position, but not the same time.
     if (details)
       events.push({
         position,
-        event: { id: `${groupId}-${position}-${at}`, at, bookId, sellerId, currency, ...details },
+        event: { id: nameEvent(groupId, position, at), at, bookId, sellerId, currency, ...details },
       })
     if (event.type !== 'purchase_recorded' || book.kind !== 'auction') continue
     // A standalone auction is invoiced when somebody asks, and a listener must not have to.

@@ -1,8 +1,15 @@
 /** HTTP handlers of a marketplace. Source: docs/reference/spec.md SELLER1 to SELLER4. */
+import { xor } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { StatementBody } from '../../../protocol/billing/consignors.ts'
-import type { MoneyEvent, MoneyEventsBody, SiteWebhookBody } from '../../../protocol/billing/marketplace.ts'
+import type {
+  MoneyEvent,
+  MoneyEventsBody,
+  SiteEvent,
+  SiteWebhookBody,
+} from '../../../protocol/billing/marketplace.ts'
 import { platformId, siteWebhooksMax } from '../../../protocol/billing/marketplace-terms.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/practice.ts'
@@ -23,10 +30,13 @@ import type { Issuer } from '../billing/issue-invoices.ts'
 import { readStatement } from '../billing/statements.ts'
 import { readMoneyPage } from './money-events.ts'
 import { readFee, saveFee, saveSeller } from './sellers.ts'
-import { readSiteWebhooks, type SitePoster, type SiteWebhook } from './site-webhooks.ts'
+import { alignLotFeeds, readSiteWebhooks, type SiteWebhook } from './site-events.ts'
+import type { SitePoster } from './site-webhooks.ts'
 
 const booksPerPage = 25
 const recheckMs = 500
+/** Each delivery changes a webhook's record too, so a change of its kinds can lose a race. */
+const saveAttempts = 10
 
 interface Context extends Pick<Issuer, 'config'> {
   readonly clock: Clock
@@ -36,17 +46,17 @@ interface Context extends Pick<Issuer, 'config'> {
 /** Every stream that spans all groups has the same positions. */
 const spanGroups = ({ groups }: Cluster): Stream => ({ kind: 'sales', key: '', groups })
 
-const describeWebhook = ({ failures, id, lastError, url }: SiteWebhook): SiteWebhookBody => ({
+const describeWebhook = ({ failures, id, kinds, lastError, url }: SiteWebhook): SiteWebhookBody => ({
   id,
   url,
+  ...(kinds && { kinds: [...kinds] as SiteEvent['kind'][] }),
   failures,
   ...(lastError && { lastError }),
 })
 
-const featureOff = (): HttpAnswer =>
+const featureOff = (feature = 'customer_accounts'): HttpAnswer =>
   problemAnswer('not_found', {
-    detail:
-      'this needs the feature "customer_accounts": the operator switches it on with `martillo house configure --upgrade`',
+    detail: `this needs the feature "${feature}": the operator switches it on with \`martillo house configure --upgrade\``,
   })
 
 async function change({ cluster }: Call, save: () => Promise<Reply>, body: object): Promise<HttpAnswer> {
@@ -78,12 +88,13 @@ export function marketplaceHandlers(context: Context) {
     listSellerStatements,
     readMoneyEvents: (call) => readMoneyEvents(context, call),
     listSiteWebhooks,
-    addSiteWebhook: (call, { url }) => addWebhook(context, call, url),
+    addSiteWebhook: (call, body) => addWebhook(context, call, body),
     async removeSiteWebhook(call) {
       const { cluster, params } = call
       const webhook = (await readSiteWebhooks(cluster)).find(({ id }) => id === params['webhookId'])
       if (webhook)
         await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook, isRemoved: true })
+      await alignLotFeeds(cluster)
       return listSiteWebhooks(call)
     },
   } satisfies Partial<Handlers>
@@ -135,29 +146,40 @@ async function readMoneyEvents(
   }
 }
 
-async function addWebhook({ sitePoster }: Context, call: Call, url: string): Promise<HttpAnswer> {
-  const { cluster, requestId } = call
+async function addWebhook(
+  { sitePoster }: Context,
+  call: Call,
+  wanted: HttpBodyOf<'addSiteWebhook'>,
+): Promise<HttpAnswer> {
+  const { cluster } = call
   if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
+  if (wanted.kinds && !(await isFeatureOn(cluster, 'site_users'))) return featureOff('site_users')
   if (sitePoster === undefined) return problemAnswer('not_found', { detail: 'this server sends no webhooks' })
-  const fault = sitePoster.findFault(url)
+  const fault = sitePoster.findFault(wanted.url)
   if (fault !== undefined) return invalid(`url cannot be used: ${fault}`)
-  // A site may add its webhook at every start, and must not get each event several times.
-  let webhook = (await readSiteWebhooks(cluster)).find((one) => one.url === url)
-  if (webhook === undefined) {
-    const positions = (await endOf(cluster, spanGroups(cluster))).map(({ position }) => position)
-    webhook = {
-      id: derive('site webhook', url, requestId),
-      url,
-      version: 1,
-      positions,
-      notBeforeMs: 0,
-      failures: 0,
+
+  for (let attempt = 0; attempt < saveAttempts; attempt++) {
+    // A site may add its webhook at every start, and must not get each event several times.
+    const known = (await readSiteWebhooks(cluster)).find(({ url }) => url === wanted.url)
+    if (known !== undefined && xor(known.kinds ?? [], wanted.kinds ?? []).length === 0) {
+      await alignLotFeeds(cluster)
+      return jsonAnswer(201, { ...describeWebhook(known), secret: sitePoster.deriveSecret(known.id) })
     }
+
+    const { kinds: _, ...old } = known ?? (await createWebhook(call, wanted.url))
+    const webhook = { ...old, ...wanted, version: old.version + 1 }
     const reply = await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook })
     if (!reply.ok && reply.code !== 'state_changed')
       return rejectionAnswer(reply, {
         details: { limit_exceeded: `a site can have ${siteWebhooksMax} webhooks` },
       })
   }
-  return jsonAnswer(201, { ...describeWebhook(webhook), secret: sitePoster.deriveSecret(webhook.id) })
+  return problemAnswer('overloaded', { detail: 'another request is changing this webhook: try again' })
+}
+
+/** The webhook starts after the latest event of each group. */
+async function createWebhook({ cluster, requestId }: Call, url: string): Promise<SiteWebhook> {
+  const positions = (await endOf(cluster, spanGroups(cluster))).map(({ position }) => position)
+  const id = derive('site webhook', url, requestId)
+  return { id, url, version: 0, positions, notBeforeMs: 0, failures: 0 }
 }

@@ -1,25 +1,22 @@
 /**
- * Posts the events of money to the site's webhooks, in order and at least once.
+ * Posts events to the site's webhooks, in order and at least once.
  *
- * The books are the queue, so a receiver can be down for any length of time. Every server runs this job, and takes a lease on a
+ * The history is the queue, so a receiver can be down for any length of time. Every server runs this job, and takes a lease on a
  * webhook before it posts. Source: docs/reference/spec.md SELLER4.
  */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
-import type { MoneyEvent } from '../../../protocol/billing/marketplace.ts'
-import { type Cluster, ClusterError, type Command, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
+import type { SiteEvent } from '../../../protocol/billing/marketplace.ts'
+import { ClusterError } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'
-import { readMoneyPage } from './money-events.ts'
+import { readSitePage, readSiteWebhooks, type SitePage, type SiteWebhook } from './site-events.ts'
 
 const checkEveryMs = 1_000
 /** No post starts later than this into a lease. */
 const batchMs = 3_000
 /** The longest wait before a failed delivery to a site's webhook is retried. */
 const backoffMsMax = 300_000
-
-export type SiteWebhook = Extract<Command, { readonly type: 'save_site_webhook' }>['webhook']
 
 export interface SitePoster {
   readonly timeoutMs: number
@@ -43,10 +40,7 @@ interface Context extends Issuer {
   readonly fault: (error: unknown, where: string) => void
 }
 
-export const readSiteWebhooks = async (cluster: Cluster): Promise<readonly SiteWebhook[]> =>
-  (await isFeatureOn(cluster, 'customer_accounts')) ? cluster.read(reads.siteWebhooks, {}) : []
-
-const formatCloudEvent = (data: MoneyEvent): string =>
+const formatCloudEvent = (data: SiteEvent): string =>
   JSON.stringify({
     specversion: '1.0',
     id: data.id,
@@ -111,7 +105,7 @@ export class SiteWebhookJob {
     for (let version = 0; version !== webhook.version && !this.#stop.signal.aborted; ) {
       version = webhook.version
       for (const [at, groupId] of this.#context.cluster.groups.entries()) {
-        const page = await readMoneyPage(this.#context, groupId, webhook.positions[at] ?? 0).catch(
+        const page = await readSitePage(this.#context, webhook, groupId, webhook.positions[at] ?? 0).catch(
           this.#report,
         )
         if (page === undefined || (page.events.length === 0 && page.isEnd)) continue
@@ -126,7 +120,7 @@ export class SiteWebhookJob {
     poster: SitePoster,
     old: SiteWebhook,
     groupAt: number,
-    page: Awaited<ReturnType<typeof readMoneyPage>>,
+    page: SitePage,
   ): Promise<SiteWebhook | undefined> {
     const { clock, cluster } = this.#context
     const untilMs = clock.nowMs() + batchMs
@@ -145,7 +139,7 @@ export class SiteWebhookJob {
       }
       positions[groupAt] = position
     }
-    positions[groupAt] = page.place.position
+    positions[groupAt] = page.next
     return this.#save(webhook, { positions, failures: 0, notBeforeMs: 0 })
   }
 }

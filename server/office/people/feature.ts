@@ -1,10 +1,12 @@
 /** The routes, rules and background jobs of registration, sign-in, check-in, merges and erasure. */
 
+import type { Policy } from '../../engine/access/rules.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { blockHandlers } from './buyers/block-routes.ts'
 import { endpointHandlers } from './buyers/endpoint-routes.ts'
 import { ErasureSweeper } from './buyers/erasure.ts'
+import { registerNamedUser } from './buyers/named-token.ts'
 import { personalDataHandlers } from './buyers/personal-data-routes.ts'
 import { profileHandlers } from './buyers/profile-routes.ts'
 import { buyerHandlers } from './buyers/routes.ts'
@@ -29,7 +31,9 @@ export const people = {
     identityHandlers,
     doorHandlers,
   ],
-  policy: () => peoplePolicy,
+  policy: (engine: Engine): Policy => ({
+    rules: { ...peoplePolicy.rules, issueToken: (call, body) => registerNamedUser(engine, call, body) },
+  }),
   jobs: (context: Engine & Pick<DebtSources, 'orderDesk'> & { readonly emailSignIn: EmailSignIn }): Job[] => [
     new ErasureSweeper({ ...context, cluster: context.directCluster, fault: context.faults.report }),
     { stop: () => context.emailSignIn.close() },

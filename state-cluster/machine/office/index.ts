@@ -52,7 +52,7 @@ import { links } from './links/index.ts'
 import { linkReads } from './links/reads.ts'
 import { regroupReopened } from './links/regroup-bids.ts'
 import { marketplace } from './marketplace/index.ts'
-import { siteWebhooks } from './marketplace/reads.ts'
+import { marketplaceReads } from './marketplace/reads.ts'
 
 export const officeDomains: readonly Domain[] = [
   access,
@@ -95,7 +95,7 @@ export const officeReads = {
   ...customerReads,
   ...identityReads,
   ...linkReads,
-  siteWebhooks,
+  ...marketplaceReads,
 }
 
 export const office: Office = {

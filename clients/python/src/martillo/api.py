@@ -283,7 +283,7 @@ class Api:
         return cast(models.PurchaseRecordsBody, await self._house.request("GET", path_of("buyers", id, "purchases"), result="json", query={"include": include, "after": after, "limit": limit}))
 
     async def block_bidder(self, body: models.BlockBidderRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.BlockBody:
-        """Blocks a bidder from all sales, or unblocks them."""
+        """Blocks a bidder from all sales and auctions, or unblocks them."""
         return cast(models.BlockBody, await self._house.request("POST", path_of("blocks"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def list_blocked(self, *, after: str | None = None, limit: int | None = None) -> models.BlocksBody:
@@ -467,7 +467,7 @@ class Api:
         return cast(models.ListSiteWebhooksResponse, await self._house.request("GET", path_of("marketplace", "webhooks"), result="json"))
 
     async def add_site_webhook(self, body: models.AddSiteWebhookRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AddSiteWebhookResponse:
-        """Adds a webhook that receives every later event of money, signed and in order."""
+        """Adds a webhook that receives later events of money or of lots, signed and in order."""
         return cast(models.AddSiteWebhookResponse, await self._house.request("POST", path_of("marketplace", "webhooks"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def remove_site_webhook(self, webhook_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ListSiteWebhooksResponse:
@@ -1183,7 +1183,7 @@ class Api:
         return cast(None, await self._house.request("DELETE", path_of("buyers", id, "endpoints", endpoint), result="none", key=idempotency_key, headers=headers))
 
     async def issue_token(self, body: models.IssueTokenRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.TokenIssued:
-        """Issues a token for a subject and its roles."""
+        """Issues a token for a subject and its roles, and registers the subject if it has a name."""
         return cast(models.TokenIssued, await self._house.request("POST", path_of("tokens"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def renew_token(self, body: models.RenewTokenRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.TokenIssued:

@@ -1611,6 +1611,7 @@ ReadMoneyEventsResponse = TypedDict("ReadMoneyEventsResponse", {
 AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
     "id": "str",
     "url": "str",
+    "kinds": "NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]]",
     "secret": "NotRequired[str]",
     "failures": "int",
     "lastError": "NotRequired[str]",
@@ -1623,6 +1624,7 @@ ListSiteWebhooksResponse = TypedDict("ListSiteWebhooksResponse", {
 
 AddSiteWebhookRequest = TypedDict("AddSiteWebhookRequest", {
     "url": "str",
+    "kinds": "NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]]",
 })
 
 ConsignorBody = TypedDict("ConsignorBody", {
@@ -4147,6 +4149,7 @@ RotateEndpointRequest = TypedDict("RotateEndpointRequest", {
 IssueTokenRequest = TypedDict("IssueTokenRequest", {
     "subject": "str",
     "roles": "list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper']]",
+    "name": "NotRequired[str]",
     "ttlSeconds": "NotRequired[int]",
     "reason": "NotRequired[str]",
 })

@@ -9,7 +9,7 @@ import type { BuyerRegisteredBody } from '../../../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import { isId, type ServerId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../../../state-cluster/index.ts'
-import { isPeopleOn } from '../../../engine/access/features.ts'
+import { isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from '../../../engine/access/revoked.ts'
 import type { Admission } from '../../../engine/auth/admission.ts'
@@ -61,6 +61,13 @@ const keyRemoved = 'the buyer that this Idempotency-Key registered was removed: 
 
 const keyRefused = (detail: string): HttpAnswer => problemAnswer('duplicate_request_differs', { detail })
 
+/** Whether the caller has a bidder's token. A removed person's token stays valid, but must not let them back in. */
+async function isInvited(cluster: Cluster, identity: Identity | undefined): Promise<boolean> {
+  if (identity === undefined || !hasRole(identity, 'bidder')) return false
+  if (!(await isFeatureOn(cluster, 'one_account'))) return true
+  return !(await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId: identity.subject }))
+}
+
 /** An anonymous client or an operator registers a new buyer. A bidder's token updates its own entry. */
 async function registerBuyer(
   context: BuyerContext,
@@ -70,7 +77,8 @@ async function registerBuyer(
   const { config, cluster, clock, tokens, admission, webhookSecretOf } = context
   const { identity, requestId } = call
   const isOperator = may(identity, 'people.manage')
-  if (!config.registrationOpen && !isOperator) return problemAnswer('registration_closed')
+  if (!config.registrationOpen && !isOperator && !(await isInvited(cluster, identity)))
+    return problemAnswer('registration_closed')
   const limited = limitRegistration(context, call)
   if (limited !== undefined) return limited
   const unlisted = refuseUnlistedPush(context.notifications, body.endpoint)

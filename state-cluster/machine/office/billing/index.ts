@@ -23,6 +23,8 @@ export const billing: Domain = {
     billing: { code: 240, key: 'bookId', audience: 'house' },
     booksOf: { code: 241, key: 'bidderId', audience: 'house' },
     billingFeed: { code: 242, audience: 'house' },
+    // The marketplace writes it, but a stream's code must fit in one byte.
+    lotFeed: { code: 247, audience: 'house' },
   },
   events: {
     billing: purchaseEvents,

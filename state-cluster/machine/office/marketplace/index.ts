@@ -1,10 +1,12 @@
 /**
- * The domain that stores the site's webhooks in the first group, each with its place in the stream of money events.
+ * The domain that stores the site's webhooks in the first group, each with its place in the streams of events.
  *
- * save_site_webhook replies done · state_changed (another server was faster) · limit_exceeded. It has no events.
- * Source: docs/reference/spec.md SELLER4.
+ * save_site_webhook replies done · state_changed (another server was faster) · limit_exceeded.
+ * record_lot_events sets which kinds this group collects in lot-feed.ts, and replies done. Neither has events.
+ * Source: docs/reference/spec.md SELLER4, SELLER7.
  */
 import {
+  added,
   count,
   id,
   list,
@@ -20,6 +22,7 @@ import { Stored } from '../../core/changes.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
+import { lotKind, lotReported, reportLots } from './lot-feed.ts'
 
 const webhooksKind = 143
 
@@ -35,13 +38,17 @@ export const siteWebhook = record('site webhook', {
   /** The attempts that have failed in a row. */
   failures: count,
   lastError: optional(text()),
+  /** The kinds of events that it gets. Absent: all events of money. */
+  kinds: added(list(text())),
 })
 type SiteWebhook = ValueOf<typeof siteWebhook>
 
-const row = record('site webhooks', { all: list(siteWebhook) })
+const row = record('site webhooks', { all: list(siteWebhook), lotKinds: added(list(lotKind)) })
 
 class SiteWebhooks extends Stored {
   all: readonly SiteWebhook[] = []
+  /** The kinds of lot events that this group records. Absent: none. */
+  lotKinds: readonly ValueOf<typeof lotKind>[] | undefined = undefined
 
   rowKind(): number {
     return webhooksKind
@@ -52,7 +59,8 @@ class SiteWebhooks extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    return row.encode(this)
+    const { all, lotKinds } = this
+    return row.encode({ all, ...(lotKinds && { lotKinds }) })
   }
 }
 
@@ -67,7 +75,7 @@ const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
   webhook: siteWebhook,
   isRemoved: optional(mark),
 }).as({
-  feature: 'customer_accounts',
+  feature: ({ webhook }) => (webhook.kinds === undefined ? 'customer_accounts' : 'site_users'),
   mayRepeat: true,
   run({ state: { changes, siteWebhooks } }, { isRemoved, webhook }) {
     const { all } = siteWebhooks
@@ -82,21 +90,35 @@ const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
   },
 })
 
-const commands = [saveSiteWebhookCommand] as const
+const recordLotEventsCommand = declareCommand('record_lot_events', 561, { kinds: list(lotKind) }).as({
+  feature: 'site_users',
+  mayRepeat: true,
+  run({ state: { changes, siteWebhooks } }, { kinds }) {
+    siteWebhooks.lotKinds = kinds.length === 0 ? undefined : kinds
+    changes.touch(siteWebhooks)
+    return { ok: true, type: 'done' }
+  },
+})
+
+const commands = [saveSiteWebhookCommand, recordLotEventsCommand] as const
 
 export const marketplace: Domain = {
   name: 'marketplace',
   firstCode: 560,
   commands,
+  events: { lotFeed: [lotReported] },
   parts: () => ({ siteWebhooks: new SiteWebhooks() }),
   rowKinds: [webhooksKind],
   rows: ({ siteWebhooks }) => (siteWebhooks.flags === 0 ? [] : [siteWebhooks]),
   loader: ({ changes, siteWebhooks }) => ({
     load({ value }) {
-      siteWebhooks.all = row.decode(value).all
+      const { all, lotKinds } = row.decode(value)
+      siteWebhooks.all = all
+      siteWebhooks.lotKinds = lotKinds
       changes.load(siteWebhooks)
       return true
     },
     finish: () => [],
   }),
+  endEntry: reportLots,
 }

@@ -26,12 +26,12 @@ const notAdmitted: Rejected = { ok: false, code: 'not_admitted' }
 const blocked: Rejected = { ok: false, code: 'bidder_blocked' }
 const related: Rejected = { ok: false, code: 'related_account' }
 
-/** Rejects a subject that an operator has blocked from all sales. */
+/** Rejects a subject that an operator has blocked. */
 export function refuseBlocked({ sales }: DomainState, subject: SubjectId): Rejected | undefined {
   return sales.blockOf(subject) === undefined ? undefined : blocked
 }
 
-/** Rejects a subject that may not bid on this lot. Outside a sale, only the consignor and erased people are rejected. */
+/** Rejects a subject that may not bid on this lot. Outside a sale, only the consignor and blocked or erased people are rejected. */
 export function refuseStranger(
   state: DomainState,
   auction: Auction,
@@ -39,7 +39,8 @@ export function refuseStranger(
 ): Rejected | undefined {
   if (state.office.isErased(state, subject)) return notAdmitted
   if (state.office.isBarredConsignor(state, auction, subject)) return related
-  if (auction.lot === undefined) return undefined
+  if (auction.lot === undefined)
+    return state.group.has('site_users') ? refuseBlocked(state, subject) : undefined
   const sale = state.sales.ofLot(auction)
   if (sale === undefined || sale.sellerId === subject) return notAdmitted
   const paddle = sale.paddleOf(subject)

@@ -1,0 +1,137 @@
+/** A site with its own users: their tokens, their blocks, and its webhook. The server has three groups and admits no strangers. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
+import type { SiteEvent } from '../../../protocol/billing/marketplace.ts'
+import { type Cluster, openSingleNode, reads } from '../../../state-cluster/index.ts'
+import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+
+const dataDir = temporaryFolder()
+const received = new Map<string, SiteEvent[]>()
+let house: TestHouse<Cluster>
+
+beforeAll(async () => {
+  const onFatal = (error: Error) => expect.fail(error.message)
+  const cluster = await openSingleNode({ dataDir, groupCount: 3, clock: systemClock, onFatal })
+  const sitePoster = {
+    timeoutMs: 60_000,
+    findFault: () => undefined,
+    deriveSecret: (id: string) => `secret of ${id}`,
+    close: () => undefined,
+    async post({ url }: { url: string }, _: string, body: string) {
+      received.set(url, [...(received.get(url) ?? []), JSON.parse(body).data])
+      return undefined
+    },
+  }
+  const settings = { registrationOpen: false, requestsPerSecond: 10_000, requestsBurst: 10_000 }
+  house = await TestHouse.openOn(cluster, { settings, sitePoster })
+})
+
+afterAll(async () => {
+  await house.close()
+  await house.cluster.close()
+  removeFolder(dataDir)
+})
+
+const ask = (path: string, body?: object, token = house.operatorToken) => house.ask(path, { token, body })
+const remove = (path: string) => house.ask(path, { method: 'DELETE', token: house.operatorToken })
+
+async function issue(subject: string, name?: string): Promise<string> {
+  return String((await ask('/tokens', { subject, name, roles: ['bidder'] })).body['token'])
+}
+
+async function list(): Promise<string> {
+  return String(
+    (await ask('/auctions', { title: 'A lamp', openingBid: 1_000, durationMs: 3_600_000 })).body['id'],
+  )
+}
+
+const bid = (token: string, auctionId: string, amount: number) =>
+  ask('/bids', { auctionId, amount, kind: 'exact' }, token)
+
+const listRecordedKinds = () =>
+  Promise.all(
+    house.cluster.groups.map(async (groupId) => (await house.cluster.read(reads.lotFeed, { groupId })).kinds),
+  )
+
+test('AUTH20 one call gives a named user a token, and a later one changes only the name', async () => {
+  const token = await issue('shop:ines', 'Inés')
+  expect((await ask('/buyers/shop:ines', undefined, token)).body).toMatchObject({ name: 'Inés' })
+
+  const details = { interests: ['lamps'], endpoint: 'https://site.invalid/ines', email: 'ines@example.org' }
+  expect((await ask('/buyers', { name: 'Inés', ...details }, token)).status).toBe(201)
+  await issue('shop:ines', 'Inés Ruiz')
+  await issue('shop:ines')
+  expect((await ask('/buyers/shop:ines')).body).toMatchObject({ name: 'Inés Ruiz', ...details })
+})
+
+test('HTTP5 closed registration refuses strangers and removed people, but not the holder of a token', async () => {
+  const closed = { code: 'registration_closed' }
+  expect((await house.ask('/buyers', { body: { name: 'Otto' } })).body).toMatchObject(closed)
+  expect((await ask('/buyers', { name: 'Sam' }, await house.tokenFor('sam', 'seller'))).body).toMatchObject(
+    closed,
+  )
+
+  const token = await issue('shop:una')
+  expect((await ask('/buyers', { name: 'Una' }, token)).body).toMatchObject({ id: 'shop:una' })
+  await remove('/buyers/shop:una')
+  expect((await ask('/buyers', { name: 'Una' }, token)).body).toMatchObject(closed)
+  expect((await bid(await issue('shop:una', 'Una'), await list(), 1_000)).status).toBeLessThan(300)
+})
+
+test('PADDLE5 a blocked bidder cannot bid on a standalone auction until the block is lifted', async () => {
+  const token = await issue('shop:bo', 'Bo')
+  const auctionId = await list()
+  await ask('/blocks', { bidderId: 'shop:bo' })
+  expect((await bid(token, auctionId, 1_000)).body).toMatchObject({ code: 'bidder_blocked' })
+  await ask('/blocks', { bidderId: 'shop:bo', blocked: false })
+  expect((await bid(token, auctionId, 1_000)).status).toBeLessThan(300)
+})
+
+test('SELLER7 a webhook gets the kinds that it asks for in order, and one that names none gets only money', async () => {
+  const [money, mixed] = ['https://site.invalid/money', 'https://site.invalid/mixed']
+  await ask('/marketplace/webhooks', { url: money })
+  expect(await listRecordedKinds()).toEqual([[], [], []])
+  const first = await ask('/marketplace/webhooks', { url: mixed, kinds: ['sold'] })
+  const kinds = ['sold', 'unsold', 'outbid', 'purchase_voided']
+  const added = await ask('/marketplace/webhooks', { url: mixed, kinds })
+  expect(added.body).toMatchObject({ secret: first.body['secret'], kinds })
+
+  const ada = await issue('shop:ada', 'Ada')
+  const ben = await issue('shop:ben', 'Ben')
+  const [sold, passed, cancelled] = [await list(), await list(), await list()] as [string, string, string]
+  await bid(ada, sold, 1_000)
+  await bid(ben, sold, 2_000)
+  for (const path of [`${sold}/close`, `${passed}/close`, `${cancelled}/cancel`])
+    await ask(`/auctions/${path}`, {})
+  const about = (id: string) => received.get(mixed)?.filter(({ auctionId }) => auctionId === id)
+  await expect.poll(() => about(sold), { timeout: 60_000 }).toHaveLength(2)
+  const purchaseId = about(sold)?.find((event) => event.kind === 'sold')?.purchaseId
+  await ask(`/purchases/${purchaseId}/void`, { reason: 'Broken' })
+
+  await expect.poll(() => received.get(mixed), { timeout: 60_000 }).toHaveLength(6)
+  expect(about(sold)).toMatchObject([
+    { kind: 'outbid', bidderId: 'shop:ada', price: 2_000 },
+    { kind: 'sold', bidderId: 'shop:ben', price: 2_000, quantity: 1 },
+    { kind: 'purchase_voided', purchaseId },
+    { kind: 'unsold', reason: 'undone', bidderId: 'shop:ben', purchaseId },
+  ])
+  expect(about(passed)).toMatchObject([{ kind: 'unsold', reason: 'passed' }])
+  expect(about(cancelled)).toMatchObject([{ kind: 'unsold', reason: 'cancelled' }])
+  const moneyKinds = () => received.get(money)?.map(({ kind }) => kind) ?? []
+  await expect.poll(moneyKinds, { timeout: 60_000 }).toContain('purchase_voided')
+  expect(moneyKinds().filter((kind) => /^(sold|unsold|outbid)$/.test(kind))).toEqual([])
+
+  await remove(`/marketplace/webhooks/${added.body['id']}`)
+  expect(await listRecordedKinds()).toEqual([[], [], []])
+})
+
+test.each(['/marketplace/webhooks', '/buyers'])(
+  '%s names a password in a webhook address as the cause',
+  async (path) => {
+    const url = 'https://shop:secret@site.invalid/hook'
+    const { body } = await ask(path, path === '/buyers' ? { name: 'Ada', endpoint: url } : { url })
+    expect(body['detail']).toContain('user name or password')
+    expect(body['detail']).not.toContain('secret')
+  },
+)

@@ -1,0 +1,66 @@
+/**
+ * Collects what happens to all lots of a group in one stream, from which the site's webhooks are served.
+ *
+ * A group records only the kinds that a webhook has asked for, because `outbid` adds an event to most bids.
+ * Events, at the end of any log entry: lot_reported. Source: docs/reference/spec.md SELLER7.
+ */
+import { count, id, optional, text, type VariantOf, word } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
+import type { ApplyContext, StreamEvent } from '../../core/domain.ts'
+import { eventOf } from '../../engine/auctions/archive-events.ts'
+
+export const lotKind = word({ sold: 1, unsold: 2, outbid: 3 })
+
+export const lotReported = eventOf<object>()('lot_reported', 560, {
+  kind: lotKind,
+  auctionId: id<AuctionId>(),
+  bidderId: optional(id<SubjectId>()),
+  price: optional(count),
+  quantity: optional(count),
+  purchaseId: optional(text()),
+  reason: optional(word({ passed: 1, cancelled: 2, undone: 3 })),
+})
+export type LotReported = VariantOf<typeof lotReported>
+
+declare module '../../core/domain.ts' {
+  interface StreamKinds {
+    readonly lotFeed: true
+  }
+  interface OperatorEventTypes {
+    readonly lot_reported: LotReported
+  }
+}
+
+export function reportLots(context: ApplyContext): void {
+  const { lotKinds } = context.state.siteWebhooks
+  if (lotKinds === undefined) return
+
+  for (const event of [...context.events]) {
+    const report = describe(event)
+    if (report === undefined || !lotKinds.includes(report.kind) || isPractice(report.auctionId)) continue
+    context.publish({ type: 'lot_reported', atMs: context.atMs, ...report })
+  }
+}
+
+/** Sales are taken from the stream `sales`, which also has those that staff make or undo after the close. */
+function describe(event: StreamEvent): Omit<LotReported, 'type' | 'atMs'> | undefined {
+  switch (event.type) {
+    case 'outbid':
+      return { kind: 'outbid', auctionId: event.auctionId, bidderId: event.bidderId, price: event.price }
+    case 'auction_passed':
+      return { kind: 'unsold', auctionId: event.auctionId, reason: 'passed' }
+    case 'auction_cancelled':
+      return { kind: 'unsold', auctionId: event.auctionId, reason: 'cancelled' }
+    case 'sale_made':
+    case 'sale_undone': {
+      const { auctionId, hammerPrice, purchaseId, winnerId } = event
+      const sale = { auctionId, bidderId: winnerId, price: hammerPrice, ...(purchaseId && { purchaseId }) }
+      return event.type === 'sale_made'
+        ? { ...sale, kind: 'sold', quantity: event.quantity ?? 1 }
+        : { ...sale, kind: 'unsold', reason: 'undone' }
+    }
+    default:
+      return undefined
+  }
+}
