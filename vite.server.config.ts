@@ -43,6 +43,11 @@ export default defineConfig({
         main: 'cmd/main.ts',
         'pdf-worker': 'lib/pdf/worker.ts',
         'member-replica': 'cmd/members/replica-main.ts',
+        // The package's entry points for Node. Those for browsers are built by scripts/build-client.mjs.
+        'node-client': 'clients/node/index.ts',
+        webhooks: 'clients/node/webhooks.ts',
+        'test-server': 'cmd/test-server.ts',
+        'test-server-main': 'cmd/test-server-main.ts',
       },
       output: {
         entryFileNames: '[name].js',

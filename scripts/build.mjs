@@ -1,6 +1,6 @@
 /**
- * `npm run build` (also run by `npm ci`, through `prepare`): builds the server, the command line and the web
- * pages into dist/. It is plain JavaScript because nothing is compiled yet when it runs.
+ * `npm run build` (also run by `npm ci`, through `prepare`): builds the server, the command line, the web
+ * pages and the JavaScript client into dist/. It is plain JavaScript because nothing is compiled yet when it runs.
  *
  * The output is written to a temporary folder that then replaces dist/, so no stale files remain and a failed
  * build leaves the last good one.
@@ -21,6 +21,7 @@ import {
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
+import { buildClient } from './build-client.mjs'
 import { formatLicences, formatSbom } from './shipped-packages.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -29,10 +30,10 @@ const staging = mkdtempSync(join(root, '.dist-'))
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
 
 /** Returns the packages that it bundled, which each Vite config writes to packages.json. */
-function build(title, config, outDir) {
+function build(title, config, outDir, mode = 'production') {
   const started = Date.now()
   const vite = join(root, 'node_modules/vite/bin/vite.js')
-  const args = ['build', '--config', config, '--outDir', outDir, '--logLevel', 'warn']
+  const args = ['build', '--config', config, '--outDir', outDir, '--mode', mode, '--logLevel', 'warn']
   const options = { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] }
   const { status } = spawnSync(process.execPath, [vite, ...args], options)
   if (status !== 0) {
@@ -79,8 +80,15 @@ const bundled = [
   ...build('server and command line', 'vite.server.config.ts', staging),
   ...build('web page', 'vite.config.ts', web),
   ...build('auction for other pages', 'vite.element.config.ts', web),
+  ...build('client for other pages', 'vite.element.config.ts', web, 'client'),
   describeFonts(),
 ]
+await buildClient(join(staging, 'client'), ['clients/node/webhooks.ts', 'cmd/test-server.ts']).catch(
+  (error) => {
+    rmSync(staging, { recursive: true, force: true })
+    throw error
+  },
+)
 copyFonts(join(staging, 'fonts'))
 writeFileSync(join(staging, 'LICENSE-packages.md'), formatLicences(bundled))
 writeFileSync(join(staging, 'sbom.cdx.json'), formatSbom(bundled, readJson(join(root, 'package-lock.json'))))

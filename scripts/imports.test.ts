@@ -32,6 +32,7 @@ const allowed: Record<string, readonly string[]> = {
   'services/notifier': [...base, 'lib/mail', 'lib/pdf/settings.ts'],
   'services/after-sale': [...base, 'lib/stripe'],
   'clients/core': ['protocol'],
+  'clients/node': ['protocol', 'clients/core'],
   'clients/web': ['protocol', 'clients/core'],
   'clients/conformance': ['protocol', 'clients/core'],
   'clients/fix': [...base, 'clients/core'],
@@ -161,7 +162,11 @@ const practiceExits = {
     'server/office/mail/mail-links.ts',
     `${machine}/office/billing/cards/charge.ts`,
   ],
-  webhooks: ['server/engine/jobs/publisher.ts', 'server/office/marketplace/money-events.ts'],
+  webhooks: [
+    'server/engine/jobs/publisher.ts',
+    'server/office/marketplace/money-events.ts',
+    `${machine}/office/marketplace/lot-feed.ts`,
+  ],
   'streams and exports': [`${machine}/office/billing/feed.ts`, `${machine}/office/exports/scan.ts`],
   accounts: [
     'server/office/billing/accounts/reader.ts',

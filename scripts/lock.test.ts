@@ -68,7 +68,9 @@ test('every locked package has a checksum, or is listed as one without', () => {
 })
 
 test('a package that the build bundles is not installed as well', () => {
-  const bundled = Object.keys(manifest.dependencies).filter((name) => !outside.includes(name))
+  // The types of `martillo/client` refer to zod.
+  const needed = [...outside, 'zod']
+  const bundled = Object.keys(manifest.dependencies).filter((name) => !needed.includes(name))
   expect(bundled).toEqual(manifest.bundleDependencies)
 })
 

@@ -26,7 +26,7 @@ test('the tarball holds the build and no sources, tests or source maps', async (
   )
   const others = packedFiles.filter((path) => !/^(dist|node_modules\/commander)\//.test(path))
   expect(others.sort()).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'])
-  expect(packedFiles.filter((path) => /^dist\/.*\.(map|ts)$/.test(path))).toEqual([])
+  expect(packedFiles.filter((path) => /^dist\/.*(\.map|(?<!\.d)\.ts)$/.test(path))).toEqual([])
 })
 
 const installInProject = async (): Promise<string> =>

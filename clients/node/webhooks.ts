@@ -1,0 +1,26 @@
+/** The entry point `martillo/webhooks`: checks and reads a delivery to a site's webhook. */
+import { Webhook } from 'standardwebhooks'
+import type { SiteEvent } from '../../protocol/billing/marketplace.ts'
+
+export type { LotEvent, MoneyEvent, SiteEvent } from '../../protocol/billing/marketplace.ts'
+
+/** The headers of Node's requests, or those of the Fetch API. */
+export type WebhookHeaders =
+  | Readonly<Record<string, string | readonly string[] | undefined>>
+  | { entries(): Iterable<readonly [string, string]> }
+
+/**
+ * Returns the event in a delivery. `body` must be the text as it arrived, not parsed JSON. Throws if the signature is
+ * wrong, or its timestamp is more than five minutes off. An event can arrive twice, with the same `id`.
+ */
+export function readWebhook(secret: string, body: string | Uint8Array, headers: WebhookHeaders): SiteEvent {
+  if (typeof body !== 'string' && !(body instanceof Uint8Array))
+    throw new TypeError(
+      'the signature covers the exact text of the body: pass it before any JSON parser has read it',
+    )
+
+  const text = typeof body === 'string' ? body : new TextDecoder().decode(body)
+  const named = typeof headers.entries === 'function' ? Object.fromEntries(headers.entries()) : headers
+  const delivery = new Webhook(secret).verify(text, named as Record<string, string>)
+  return (delivery as { readonly data: SiteEvent }).data
+}

@@ -1,0 +1,2 @@
+export const clientEntries: Readonly<Record<string, string>>
+export function buildClient(folder: string, nodeSources?: readonly string[]): Promise<void>
