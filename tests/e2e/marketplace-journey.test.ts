@@ -21,9 +21,9 @@ import {
   until,
 } from '../support/processes.ts'
 
-// In cents. The rival stops less than a step below Ada's maximum, so she pays her maximum.
-const adaMaximum = 15_000
+// In cents. The lot opens at 100.00, and Ada answers her rival with one step of 2.50.
 const rivalBid = 14_900
+const adaBid = 15_150
 
 function readProgram(guide: string, name: string): string {
   const text = readFileSync(join(root, 'docs/guides', guide), 'utf8')
@@ -78,13 +78,13 @@ describe.runIf(hasChromium())('marketplace', () => {
   }
 
   beforeAll(async () => {
-    const project = await installInProject(installation, ['standardwebhooks'])
+    const project = await installInProject(installation)
     command = project.command
     journey = await Journey.open({
       name: 'marketplace',
       command,
       timeZone: 'America/New_York',
-      settings: () => ({ MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'allow' }),
+      settings: () => ({ MARTILLO_REGISTRATION_OPEN: 'false', MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'allow' }),
     })
     symlinkSync(project.modules, join(journey.folder, 'node_modules'))
   }, 900_000)
@@ -101,7 +101,7 @@ describe.runIf(hasChromium())('marketplace', () => {
     env['MARTILLO_TOKEN'] = await issueToken('--role', 'operator', '--subject', 'shop')
   })
 
-  step('2. the quick start’s site creates an auction and embeds it for its user', async () => {
+  step('2. the quick start’s site creates an auction and shows it to its user', async () => {
     writeFileSync(join(journey.folder, 'site.mjs'), readProgram('quick-start.md', 'site.mjs'))
     site = start('site.mjs')
     const { stderr, stdout } = collect(site)
@@ -113,15 +113,13 @@ describe.runIf(hasChromium())('marketplace', () => {
     ;[, auctionId = '', siteUrl = ''] = /auction (\S+) is at (\S+)/.exec(stdout()) ?? []
     ada = await journey.visit('phone', siteUrl)
     await waitForText(ada, 'A ship’s clock')
-    await journey.screenshot(ada, 'embedded')
+    await journey.screenshot(ada, 'page')
   })
 
   step('2. the user bids, and the site accepts only signed webhooks', async () => {
-    await ada.locator('#bid-amount').fill(String(adaMaximum / 100))
-    await ada.locator('#bid-amount').press('Enter')
-    await waitForText(ada, 'You are in the lead')
-    await waitForWebhook('NEW_BID')
-    const body = JSON.stringify({ data: { kind: 'OUTBID' } })
+    await findButton(ada, 'Bid').click()
+    await waitForText(ada, 'Your standing: leading')
+    const body = JSON.stringify({ data: { kind: 'outbid' } })
     const now = new Date()
     const headers = {
       'webhook-id': 'other',
@@ -129,7 +127,7 @@ describe.runIf(hasChromium())('marketplace', () => {
       'webhook-signature': new Webhook(btoa('another secret')).sign('other', now, body),
     }
     expect((await fetch(`${siteUrl}/webhook`, { method: 'POST', headers, body })).status).toBe(400)
-    expect(siteOutput()).not.toContain('OUTBID')
+    expect(siteOutput()).not.toContain('outbid')
     await journey.screenshot(ada, 'leading')
   })
 
@@ -137,30 +135,33 @@ describe.runIf(hasChromium())('marketplace', () => {
     await crashAndRestart()
     const rival = await issueToken('--role', 'bidder', '--subject', 'shop:ben')
     const headers = { authorization: `Bearer ${rival}`, 'content-type': 'application/json' }
-    const body = JSON.stringify({ auctionId, amount: rivalBid })
+    const body = JSON.stringify({ auctionId, amount: rivalBid, kind: 'exact' })
     expect((await fetch(`${journey.url}/bids`, { method: 'POST', headers, body })).ok).toBe(true)
-    await waitForText(ada, '2 bids')
+    await waitForText(ada, 'Your standing: outbid')
+    await waitForWebhook('outbid shop:ada')
+    await findButton(ada, 'Bid').click()
+    await waitForText(ada, 'Your standing: leading')
     await journey.screenshot(ada, 'after-restart')
   })
 
   step('3. the listing is edited and sold, and its invoice is paid once across a crash', async () => {
     writeFileSync(join(journey.folder, 'sell.mjs'), readProgram('marketplace.md', 'sell.mjs'))
-    expect(await run('sell.mjs', auctionId)).toBe(`INV-000001: ${adaMaximum} paid\n`)
+    expect(await run('sell.mjs', auctionId)).toBe(`INV-000001: ${adaBid} paid\n`)
     await crashAndRestart()
-    expect(await run('sell.mjs', auctionId)).toBe(`INV-000001: ${adaMaximum} paid\n`)
+    expect(await run('sell.mjs', auctionId)).toBe(`INV-000001: ${adaBid} paid\n`)
     expect(await readInvoices()).toMatchObject([
       {
         title: 'A brass ship’s clock',
         bidderId: 'shop:ada',
-        total: adaMaximum,
-        paid: adaMaximum,
+        total: adaBid,
+        paid: adaBid,
         balance: 0,
         status: 'paid',
       },
     ])
-    await waitForWebhook('WON_AUCTION')
+    await waitForWebhook('sold shop:ada')
     await waitForText(ada, 'A brass ship’s clock')
-    await waitForText(ada, /You won/)
+    await waitForText(ada, 'Your standing: won')
     await journey.screenshot(ada, 'won')
     await journey.screenshot(await journey.visit('laptop', siteUrl), 'won-laptop')
   })
@@ -194,7 +195,8 @@ describe.runIf(hasChromium())('marketplace', () => {
     await findButton(office, 'Add webhook').click()
     await office.getByLabel('Signing secret').first().waitFor()
     await journey.screenshot(office, 'sellers')
-    await office.getByRole('button', { name: /^Remove/ }).click()
+    for (const path of ['/webhook', `${env['HOOK_PORT']}/`])
+      await office.getByRole('button', { name: new RegExp(`^Remove.*${path}`) }).click()
     await waitForText(office, 'are posted to the addresses')
     await office.getByRole('button', { name: /^Statement/ }).click()
     await waitForText(office.getByRole('dialog'), '$40.95')

@@ -10,9 +10,8 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { makeClientPackage, packed } from '../../scripts/client-package.ts'
 import { type Browser, openChromium, type Page } from './browser.ts'
-import { hasRegistry, installGlobally, installPackage, packBuild, runProgram, userEnv } from './package.ts'
+import { hasRegistry, installGlobally, installPackage, packBuild, userEnv } from './package.ts'
 import { testDomain } from './pebble.ts'
 import { builtMain, collect, freePort, removeFolder, root, temporaryFolder, until } from './processes.ts'
 import { wantsScreenshots } from './screenshots.ts'
@@ -141,26 +140,16 @@ export async function installMartillo(): Promise<string> {
   return usesBuild() ? builtMain() : await installGlobally()
 }
 
-/** Installs the server, the JavaScript client and `others` into a new project in `folder`. */
-export async function installInProject(folder: string, others: readonly string[]) {
+/** Installs the package into a new project in `folder`. */
+export async function installInProject(folder: string) {
   const project = join(folder, 'project')
   const modules = join(project, 'node_modules')
-  const client = join(folder, 'client')
-  mkdirSync(client)
-  await makeClientPackage(client)
   if (usesBuild()) {
     mkdirSync(modules, { recursive: true })
-    symlinkSync(client, join(modules, 'martillo-client'))
-    for (const name of others) symlinkSync(join(root, 'node_modules', name), join(modules, name))
+    symlinkSync(root, join(modules, 'martillo'))
     return { command: builtMain(), modules }
   }
-  const command = await installPackage((await packBuild()).tarball, 'in a project', project)
-  await runProgram(
-    'npm',
-    ['install', packed(client, folder), ...others, '--prefer-offline', '--no-audit'],
-    project,
-  )
-  return { command, modules }
+  return { command: await installPackage((await packBuild()).tarball, 'in a project', project), modules }
 }
 
 export interface JourneyOptions {

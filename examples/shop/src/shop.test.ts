@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { EventEmitter, once } from 'node:events'
+import { test } from 'node:test'
+import { connectHttp } from 'martillo/client'
+import { startServer } from 'martillo/testing'
+import { openShop } from './shop.ts'
+
+test('only the shop’s users bid, and the shop learns who won', async (t) => {
+  const { operatorToken, stop, url } = await startServer({ env: { MARTILLO_REGISTRATION_OPEN: 'false' } })
+  t.after(stop)
+  const events = new EventEmitter()
+  const shop = await openShop({
+    martilloUrl: url,
+    operatorToken,
+    port: 0,
+    onEvent: (event) => events.emit(event.kind, event),
+  })
+  t.after(shop.close)
+
+  async function bid(user: string, password: string, amount: number) {
+    const body = new URLSearchParams({ user, password })
+    const signedIn = await fetch(`${shop.url}/sign-in`, { method: 'POST', body, redirect: 'manual' })
+    const headers = { cookie: signedIn.headers.get('set-cookie') ?? '' }
+    const token = await (await fetch(`${shop.url}/token`, { method: 'POST', headers })).text()
+    await connectHttp(url, token).placeBid({ auctionId: shop.auctionId, amount })
+  }
+
+  await assert.rejects(connectHttp(url).registerBuyer({ name: 'Otto' }))
+  await assert.rejects(bid('ada', 'a guess', 12_000))
+
+  const outbid = once(events, 'outbid')
+  await bid('ada', 'engine', 12_000)
+  await bid('ben', 'kite', 15_000)
+  assert.equal((await outbid)[0].bidderId, 'shop:ada')
+
+  const sold = once(events, 'sold')
+  await connectHttp(url, operatorToken).manage(shop.auctionId, 'close')
+  assert.equal((await sold)[0].bidderId, 'shop:ben')
+})
