@@ -324,6 +324,7 @@ describe('the link on the wire', () => {
       tile: { groupId: group(1), level: 1, index: 2, width: 256 },
       staffTerms: { auctionId: 'a1' as AuctionId },
       preview: { auctionId: 'spring:1' as AuctionId },
+      draftsHash: { saleId: 'spring' as SaleId },
       previews: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
       lotNumbers: { saleId: 'spring' as SaleId, lots: ['1', '12A'], atMs: 5 },
       editChecks: {

@@ -2,7 +2,14 @@
 import { LRUCache } from 'lru-cache'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotIdOf, lotOfId } from '../../../protocol/lots.ts'
-import type { Cluster, FeedBatch, SaleView, StreamEvent } from '../../../state-cluster/index.ts'
+import {
+  type Cluster,
+  type FeedBatch,
+  reads,
+  type SaleView,
+  type StreamEvent,
+} from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
 import { SaleIndex } from './sale-index.ts'
 
 const indexedLots = 30_000
@@ -16,14 +23,19 @@ function findObject(event: StreamEvent): string | undefined {
 }
 
 export class Catalogues {
-  readonly #cluster: Pick<Cluster, 'read'>
+  readonly #cluster: Cluster
   readonly #indexes = new LRUCache<string, SaleIndex>({
     maxSize: indexedLots,
     ttl: keptMs,
     ttlAutopurge: true,
   })
+  readonly #drafts = new LRUCache<string, { readonly content: string; readonly index: SaleIndex }>({
+    maxSize: indexedLots,
+    ttl: keptMs,
+    ttlAutopurge: true,
+  })
 
-  constructor(cluster: Pick<Cluster, 'read'>) {
+  constructor(cluster: Cluster) {
     this.#cluster = cluster
   }
 
@@ -34,6 +46,24 @@ export class Catalogues {
     if (kept === undefined && sale.stage !== 'draft')
       this.#indexes.set(sale.id, index, { size: sale.lots + 10 })
     await index.update(sale)
+    return index
+  }
+
+  /**
+   * Like `read`, for a caller that needs only the lots' texts. A draft's index is then kept until the draft changes, although
+   * its times, which count from now, grow old.
+   */
+  async readTexts(sale: SaleView): Promise<SaleIndex> {
+    // State nodes of earlier releases lack the read, and none of them runs once this feature is on.
+    if (sale.stage !== 'draft' || !(await isFeatureOn(this.#cluster, 'fair_closes')))
+      return await this.read(sale)
+
+    const content = `${sale.version} ${await this.#cluster.read(reads.draftsHash, { saleId: sale.id })}`
+    const kept = this.#drafts.get(sale.id)
+    if (kept?.content === content) return kept.index
+
+    const index = await this.read(sale)
+    this.#drafts.set(sale.id, { content, index }, { size: sale.lots + 10 })
     return index
   }
 

@@ -188,7 +188,7 @@ async function findLots(search: Search, catalogues: Catalogues): Promise<Found<F
     if (isEnough || searched >= lotsSearchedMax) return { items: [...numbered, ...worded], isCut: true }
     searched += sale.lots
     const withDrafts = sale.unpublishedLots !== undefined && may(identity, 'catalogue.read', sale)
-    const index = await catalogues.read(withDrafts ? { ...sale, stage: 'draft' } : sale)
+    const index = await catalogues.readTexts(withDrafts ? { ...sale, stage: 'draft' } : sale)
     const list = (lots: readonly string[]): FoundLot[] =>
       index.pick(lots.slice(0, shownMax + 1)).map(({ number: lot, text: { id, title } }) => ({
         id,

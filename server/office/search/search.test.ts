@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import type { OfficeSearchBody } from '../../../protocol/office-search.ts'
+import { SaleIndex } from '../../engine/catalogue/sale-index.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
 
 type Sale = Awaited<ReturnType<CustomerHouse['holdSale']>>
@@ -115,4 +116,20 @@ test('SEARCH2: a replaced invoice leads to the valid one, also after its sale wa
   await office.send(first.path, undefined, { method: 'DELETE' })
   expect(await find('inv-g1-1')).toEqual(['INV-G1-000001', 'INV-G1-000003'])
   expect(await find('invoice 3')).toEqual(['INV-G1-000003'])
+})
+
+test('SEARCH1 a draft is indexed again only after it has changed', async () => {
+  const { id } = await office.send('/sales', { title: 'Later', mode: 'live', draft: true })
+  const add = (title: string) => office.send(`/sales/${id}/lots`, { lot: '77', title, openingBid: 100 })
+  await add('A zither')
+  expect(await find('zither')).toEqual(['lot 77 in Later'])
+
+  const read = vi.spyOn(SaleIndex.prototype, 'update')
+  expect(await find('zither')).toEqual(['lot 77 in Later'])
+  expect(read.mock.calls.map(([sale]) => sale.id)).not.toContain(id)
+
+  // The new lot has the number and the version of the one that it replaces.
+  await office.send(`/sales/${id}/lots/77`, undefined, { method: 'DELETE' })
+  await add('A xylophone')
+  expect([await find('zither'), await find('xylophone')]).toEqual([[], ['lot 77 in Later']])
 })

@@ -14,12 +14,14 @@ import {
   message,
   optional,
   record,
+  text,
   type ValueOf,
 } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import type { DomainState } from '../../../../core/domain.ts'
+import { hashPlain, hexOf } from '../../../../core/plain.ts'
 import { readOfGroup } from '../../../../core/read.ts'
 import { placeholderOwner } from '../../archive.ts'
 import type { Auction } from '../../auction.ts'
@@ -198,4 +200,29 @@ const catalogue = readOfGroup({
   },
 })
 
-export const draftReads = { catalogue, preview, previews, staffTerms }
+/** An edit replaces a draft's terms, so each is hashed once. */
+const hashesOfTerms = new WeakMap<AuctionTerms, string>()
+
+function hashTerms(terms: AuctionTerms): string {
+  const hash = hashesOfTerms.get(terms) ?? hexOf(hashPlain(0, auctionTerms.encode(terms)))
+  hashesOfTerms.set(terms, hash)
+  return hash
+}
+
+/** Changes whenever a draft lot of the sale is added, edited, renumbered or removed. All replicas agree on it. */
+const draftsHash = readOfGroup({
+  code: 196,
+  args: record('drafts of a sale', { saleId: id<SaleId>() }),
+  answer: text(),
+  scope: ofSale,
+  run({ state: { sales } }, { saleId }) {
+    const sale = sales.get(saleId)
+    const drafts = (sale?.firstDrafts(sale.drafts.size) ?? []).map((lotId) => {
+      const terms = sales.draftOf(lotId)?.terms
+      return [lotId, terms === undefined ? null : hashTerms(terms)]
+    })
+    return hexOf(hashPlain(0, drafts))
+  },
+})
+
+export const draftReads = { catalogue, draftsHash, preview, previews, staffTerms }
