@@ -48,6 +48,32 @@ test.each(['Currency', 'currency_code', 'SaleCurrency', 'Moneda'])(
   },
 )
 
+test.each(['Company', 'Buyer Company Name', 'Organisation', 'Empresa'])(
+  'the %s is the buyer of a row that names no person',
+  async (heading) => {
+    const { faults, results } = await read(
+      `Lot,Hammer,First Name,Last Name,${heading},Email`,
+      '1,100,,,"Mill Antiques, Ltd",mill@example.org',
+      '2,80,Vic,Long,Long & Co,vic@example.org',
+      '3,80,Vic,Long,,',
+    )
+    const vic = { name: 'Vic Long', email: 'vic@example.org' }
+    expect(faults).toEqual([])
+    expect(results.map(({ buyer }) => buyer)).toEqual([
+      { name: 'Mill Antiques, Ltd', email: 'mill@example.org' },
+      vic,
+      vic,
+    ])
+  },
+)
+
+test('a file may name only companies, but a consignor’s company is no buyer', async () => {
+  expect((await read('Lot,Hammer,Company', '1,80,Mill Antiques')).results).toMatchObject([
+    { buyer: { name: 'Mill Antiques' } },
+  ])
+  expect((await read('Lot,Hammer,Buyer,Consignor,Company', '1,80,,Kay Giver,Kay Ltd')).results).toEqual([])
+})
+
 test('a sum or a row of units is neither an unsold lot nor a fault, and a file without lots is refused', async () => {
   const head = 'Lot,Hammer,Buyer'
   expect(await read(head, ',GBP,', '１２,120,Ann Lee', '13,,', ',50,', 'Total,170,')).toMatchObject({

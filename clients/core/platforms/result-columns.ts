@@ -34,6 +34,7 @@ export const resultFields = [
   'status',
   'buyerNumber',
   ...buyerFields,
+  'company',
 ] as const
 export type ResultField = (typeof resultFields)[number]
 export type ResultColumn = Omit<GuestColumn, 'field'> & {
@@ -60,6 +61,8 @@ const lotHeadings: readonly (readonly [ResultField, RegExp])[] = [
 
 const buyerWords =
   /\b((winning|successful|high|highest) (bidder|buyer)|winner|buyer|bidder|purchaser|customer|sold to|won by|purchased by|(bill|ship) to|billing|shipping|(del? )?(adjudicatari[oa]|comprador|ganador|postor))( s)?\b/g
+const companyHeading =
+  /^((company|business|organi[sz]ation|firm|trading|dealer)( name)?|(nombre de (la )?)?(empresa|compania)|razon social)$/
 const otherPersonWords =
   /\b(donors?|donat(ed|ion)|consign\w*|sellers?|vendors?|owner|sponsor|solicit\w*|artist|under ?bidder|runner|second(?! (last|sur))|2 ?nd|backup|losing|previous|referr\w*|agent|clerk|staff|auctioneer|donante|donado|vendedor|comitente|propietari[oa])\b/
 
@@ -99,6 +102,7 @@ function readColumn(column: Column, values: readonly string[]): Reading {
     (isBuyer && /^(id|number|no|nr|num)$/.test(rest))
   )
     return { ...plain, field: 'buyerNumber', ...(isBuyer && { about: 'buyer' }) }
+  if (companyHeading.test(rest)) return { ...plain, field: 'company', ...(isBuyer && { about: 'buyer' }) }
   const found = judgeGuestColumn(isBuyer ? `buyer ${rest}` : column.heading, values)
   if (found?.field === 'paddle') return { ...plain, field: 'buyerNumber', ...(isBuyer && { about: 'buyer' }) }
   const field = buyerFields.find((one) => one === found?.field)
@@ -133,7 +137,7 @@ export function mapResultColumns({ columns, rows }: Table): ResultColumn[] {
       person = before?.about ?? (hasMarked(nameFields) ? 'other' : 'buyer')
     const isUnclear =
       about === undefined &&
-      isAmong(buyerFields, field) &&
+      isAmong([...buyerFields, 'company'], field) &&
       (person === 'other' || hasMarked([field as string]))
     return isUnclear || (field === 'title' && reading !== title)
       ? { ...column, field: undefined, isUnclear }

@@ -1,6 +1,7 @@
 /** Reads a platform's results: one row for each lot, with its hammer price and its buyer. The user confirms columns and words. */
 import { groupBy } from 'es-toolkit'
 import { titleLengthMax } from '../../../protocol/limits.ts'
+import { completeBuyers } from '../../../protocol/platform-buyers.ts'
 import type { ListedLot, PlatformResult } from '../../../protocol/platform-results.ts'
 import { foldWords } from '../../../protocol/same-guest.ts'
 import { AmountReader, findDecimalMarks, readLotNumber } from '../catalogue/cell-values.ts'
@@ -92,7 +93,7 @@ export function readResults(
   const list = (wanted: Verdict): number[] =>
     judged.flatMap(({ row, verdict }) => (verdict === wanted ? row.number : []))
   return {
-    results,
+    results: completeBuyers(results).rows,
     faults,
     notices: reader.notices,
     words: [...reader.words.values()],
@@ -122,7 +123,7 @@ class ResultReader {
     this.#findAnswer = findAnswer
     this.#lot = this.#findOnly('lot', 'lot number')
     this.#price = this.#findOnly('hammer', 'hammer price')
-    if (this.#find(nameFields).length === 0)
+    if (this.#find([...nameFields, 'company']).length === 0)
       throw new TableError('column_missing', "choose a column for the buyer's name")
     checkRowLengths(table)
     const prices = table.rows.map((row) => cellAt(row, this.#price).text)
@@ -162,7 +163,16 @@ class ResultReader {
   }
 
   identify(row: Row): { readonly lot: string | undefined; readonly name: string } {
-    return { lot: readLotNumber(cellAt(row, this.#lot).text), name: this.#join(row, nameFields) }
+    const name = this.#join(row, nameFields) || this.#join(row, ['company'])
+    return { lot: readLotNumber(cellAt(row, this.#lot).text), name }
+  }
+
+  /** A company is the buyer of a row that names no person. */
+  #findBuyerColumns(row: Row): GuestColumn[] {
+    const columns = this.#find(buyerFields) as GuestColumn[]
+    const company = this.#find(['company']).find((column) => cellAt(row, column).text !== '')
+    if (company === undefined || this.#join(row, nameFields) !== '') return columns
+    return [{ ...company, field: 'name' }, ...columns.filter(({ field }) => !isAmong(nameFields, field))]
   }
 
   /** A sum, a row of units or a remark. Any other row with a price or a buyer is reported, so that no sale is lost. */
@@ -228,7 +238,7 @@ class ResultReader {
       ...this.readTitle(row),
       ...this.#readQuantity(row),
       hammerPrice: price.amount,
-      buyer: this.#readBuyer(row, this.#find(buyerFields) as GuestColumn[]),
+      buyer: this.#readBuyer(row, this.#findBuyerColumns(row)),
       ...(buyerNumber !== '' && { buyerNumber }),
     }
   }

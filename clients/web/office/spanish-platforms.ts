@@ -1,5 +1,6 @@
 /** The Spanish texts for outside bidding platforms. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Company, if the row names no person': 'Empresa, si la fila no nombra a una persona',
   'A paddle is a whole number.': 'La paleta es un número entero.',
   'A purchase of this lot was cancelled': 'Se anuló una compra de este lote',
   'Check this value.': 'Revisa este valor.',

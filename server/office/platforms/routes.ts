@@ -9,6 +9,7 @@ import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotIdOf } from '../../../protocol/lots.ts'
+import { completeBuyers } from '../../../protocol/platform-buyers.ts'
 import type {
   PlatformResult,
   ResultOutcome,
@@ -31,6 +32,7 @@ import { enrolBuyers } from './buyers.ts'
 import { compareUnsold, findRecordedBuyer, planResult, refuseRow } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
+const unclearBuyer = 'several buyers in this file have this name, so this row gets a bill of its own'
 
 type PlatformContext = PeopleContext & Pick<InvoiceSender, 'config'>
 
@@ -38,7 +40,8 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
   return {
     async importResults(call, body, sale) {
       const { cluster } = call
-      const { dryRun = false, results: rows } = body
+      const { dryRun = false } = body
+      const { rows, unclear } = completeBuyers(body.results)
       const feature = body.holdsMail ? 'outside_checks' : 'customer_accounts'
       if (!(await isFeatureOn(cluster, feature)))
         return problemAnswer('not_found', { detail: `the feature ${feature} is off: finish the upgrade` })
@@ -68,6 +71,7 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         const recorded = rows.filter((_, at) => !['conflict', 'refused'].includes(results[at]?.outcome ?? ''))
         await invoiceAgain(context, call, sale.id, recorded)
       }
+      for (const at of unclear) results[at] = { detail: unclearBuyer, ...(results[at] as ResultOutcome) }
       return jsonAnswer(200, { dryRun, results, ...(unsold && { unsold }) } satisfies ResultsImportedBody)
     },
   } satisfies Partial<Handlers>

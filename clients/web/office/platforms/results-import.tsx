@@ -28,6 +28,7 @@ const names = {
   title: t`Title`,
   quantity: t`Quantity`,
   buyerNumber: t`Buyer’s number on the platform`,
+  company: t`Company, if the row names no person`,
   hammer: t`Hammer price`,
   status: t`Sold or unsold`,
   '': t`Do not import`,
