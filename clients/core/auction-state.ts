@@ -123,6 +123,12 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
   }
 }
 
+/** A price that no bid has made may meet the reserve, and its undoing may miss it again. Neither event says so. */
+export function outdatesReserve({ price, reserve }: AuctionView, event: PublicEventFrame): boolean {
+  if (event.type === 'auction_sold') return reserve === 'not_met' && event.hammerPrice !== price
+  return event.type === 'lot_reopened' && reserve === 'met' && event.restored !== undefined
+}
+
 /** Whether an auction has ended: sold, passed or cancelled. */
 export function isEnded(view: AuctionView): boolean {
   return view.status === 'sold' || view.status === 'passed' || view.status === 'cancelled'

@@ -5,7 +5,7 @@ import { WebSocket } from 'ws'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { type Connected, connect, findStanding, type WebSocketClass } from './index.ts'
+import { type Connected, connect, findStanding, isEnded, type WebSocketClass } from './index.ts'
 
 const names = ['ana', 'bo', 'cy'] as const
 const runs = Number(process.env['WATCH_RUNS'] ?? 40)
@@ -114,7 +114,9 @@ const step = fc.record({
 
 async function expectSettled(id: string): Promise<void> {
   for (const { http, name, session } of bidders) {
-    const auction = await http.auction(id as AuctionView['id'])
+    const read = await http.auction(id as AuctionView['id'])
+    // An ended lot takes no bids, and the event of its end has no asking bid.
+    const auction = isEnded(read) ? { ...read, askingBid: expect.any(Number) } : read
     const fresh = { auction, standing: findStanding(auction), outcome: auction.outcome, isLive: true }
     await expect.poll(session.lot(id).getSnapshot, { timeout: 10_000, interval: 20, message: name }).toEqual(fresh)
   }

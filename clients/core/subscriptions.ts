@@ -12,7 +12,7 @@ import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedAuctionsMax } from '../../protocol/limits.ts'
 import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
 import type { Channel } from './channel.ts'
-import { LotWatch } from './lot-watch.ts'
+import { findStanding, LotWatch } from './lot-watch.ts'
 import { hasStake } from './own-standing.ts'
 import { type Since, Watch, type Watcher } from './watch.ts'
 
@@ -31,6 +31,8 @@ const confirmMsMax = 4_000
 const nearCloseMs = 30_000
 /** The base delay before a standing in doubt is read again. A private event or a bid's response usually settles it first. */
 const refreshMs = 150
+/** The base time between two reads of a hidden bid. */
+const hiddenBidMs = 30_000
 /** The `replyTo` of a snapshot that a polling transport sends because the lot has changed. */
 export const unasked = 'poll'
 /** With more stores than this, those without a subscriber are forgotten. */
@@ -114,6 +116,17 @@ export class Subscriptions {
     const together = inOneFrame && known.length > 1 ? known : []
     if (together.length > 0) this.#resumeTogether(together)
     for (const watch of watches) if (!together.includes(watch)) this.#enqueue(watch)
+    this.#recheckHiddenBids()
+  }
+
+  /** A sealed or absentee bid has no events, so a server cannot tell when another server has changed it. */
+  #recheckHiddenBids(): void {
+    const { later, random } = this.#options
+    later(hiddenBidMs * (1 + random()), () => {
+      for (const { auctionId, view } of this.#watches.values())
+        if (view && findStanding(view) === 'bid') this.onRefresh({ type: 'refresh', auctionId })
+      this.#recheckHiddenBids()
+    })
   }
 
   #resumeTogether(watches: readonly Watch[]): void {

@@ -14,7 +14,7 @@ import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
 import { type AuctionId, timelineOf } from '../../protocol/ids.ts'
 import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import { applyEvent, isEnded } from './auction-state.ts'
+import { applyEvent, isEnded, outdatesReserve } from './auction-state.ts'
 import { type Notify, visitEach } from './listeners.ts'
 import { OwnStanding } from './own-standing.ts'
 
@@ -85,6 +85,8 @@ export class Watch {
   /** Whether the `subscribe` in flight serves only to read the standing. */
   #isQuiet = false
   #isSnapshotDue = false
+  /** Whether an event has left out a change of the view, which the next quiet `subscribe` must read. */
+  #isViewInDoubt = false
   /** Whether frames are arriving from the server. */
   #isLive = true
   /** The `seq` that the view must reach to be current, taken from the response to `subscribe`. */
@@ -147,7 +149,7 @@ export class Watch {
   /** The position from which the next `subscribe` resumes. Undefined if a snapshot is needed. */
   get since(): Since | undefined {
     // Only a snapshot has the result of an ended lot, which staff can correct without an event.
-    const needsResult = this.#isQuiet && this.#hasEnded
+    const needsResult = this.#isQuiet && (this.#hasEnded || this.#isViewInDoubt)
     const needsSnapshot = this.#isSnapshotDue || this.#joining.size > 0 || this.unconfirmedCount > 0
     return needsSnapshot || needsResult ? undefined : this.#last
   }
@@ -159,7 +161,7 @@ export class Watch {
 
   /** Whether a quiet `subscribe` should be sent, to read the standing or the result again. */
   get needsRefresh(): boolean {
-    return this.#own.isInDoubt && !this.#isAsking && this.#view !== undefined
+    return (this.#own.isInDoubt || this.#isViewInDoubt) && !this.#isAsking && this.#view !== undefined
   }
 
   get isCurrent(): boolean {
@@ -208,6 +210,7 @@ export class Watch {
       this.#own = new OwnStanding()
     }
 
+    if (isNews) this.#isViewInDoubt = false
     if (isNews && !isRepeat) {
       this.#own.onSnapshot(frame.auction)
       this.#last = { epoch: frame.epoch, seq: frame.seq }
@@ -305,6 +308,7 @@ export class Watch {
     const after = applyEvent(before, frame)
     this.#last = { epoch: frame.epoch, seq: frame.seq }
     this.#own.onEvent(frame, before, after, isTold)
+    if (outdatesReserve(before, frame)) this.#isViewInDoubt = true
     this.#view = this.#own.addTo(after)
     this.#tell({ type: 'event', auction: this.#view, event: frame })
     this.#judge()

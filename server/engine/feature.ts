@@ -87,8 +87,8 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   readonly revoked: () => Promise<void>
   /** Counts the sockets that watch an auction, on all servers. */
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
-  /** Tells a bidder's sockets on this server of a bid that it has accepted over HTTP. */
-  readonly bidAccepted: (subject: string, auctionId: AuctionId) => void
+  /** Tells a bidder's sockets on this server that an HTTP request has placed or removed a bid of theirs. */
+  readonly bidChanged: (subject: string, auctionId: AuctionId) => void
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }

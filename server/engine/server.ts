@@ -433,7 +433,7 @@ class Server<O extends Office> {
       isDraining: () => this.#isDraining,
       revoked: () => this.#revocations.look(),
       watchersOf: (auctionId) => this.#watchers.of(auctionId),
-      bidAccepted: (subject, auctionId) => this.#fanOut.refreshes.afterBid(subject, auctionId),
+      bidChanged: (subject, auctionId) => this.#fanOut.refreshes.afterBid(subject, auctionId),
       dueAt: (auctionId, atMs) => {
         const groupId = cluster.groupOf(auctionId)
         this.#groups.find((group) => group.groupId === groupId)?.dueAt(atMs)

@@ -24,7 +24,7 @@ export interface BidContext {
   readonly clock: Clock
   readonly cluster: Cluster
   readonly metrics: ServerMetrics
-  readonly bidAccepted: (subject: string, auctionId: BidRequest['auctionId']) => void
+  readonly bidChanged: (subject: string, auctionId: BidRequest['auctionId']) => void
 }
 
 export function bidHandlers(context: BidContext) {
@@ -65,7 +65,7 @@ async function bid(context: BidContext, call: Call, request: BidRequest): Promis
     return rejectionAnswer(reply, { bidCount: view?.bidCount })
   }
   assert(reply.type === 'bid', 'the reply to a bid is a bid')
-  context.bidAccepted(identity.subject, auctionId)
+  context.bidChanged(identity.subject, auctionId)
   return jsonAnswer(201, {
     type: 'bid_accepted',
     requestId: call.requestId,

@@ -32,6 +32,7 @@ export interface AuctionContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
+  readonly bidChanged: (subject: string, auctionId: AuctionId) => void
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }
 
@@ -46,8 +47,11 @@ export function lotHandlers(context: AuctionContext) {
       change(context, call, (base) => ({ type: 'retract_bid', ...base, ...conditionsOf(body) })),
     restartLot: (call, body) =>
       change(context, call, (base) => ({ type: 'restart_lot', ...base, ...conditionsOf(body) })),
-    removeBids: (call, { bidderId, ...body }) =>
-      change(context, call, (base) => ({ type: 'remove_bids', ...base, bidderId, ...conditionsOf(body) })),
+    async removeBids(call, { bidderId, ...body }, { id }) {
+      const answer = await change(context, call, (base) => ({ type: 'remove_bids', ...base, bidderId, ...conditionsOf(body) }))
+      if (answer.status < 300) context.bidChanged(bidderId, id)
+      return answer
+    },
     async removeSaleBids(call, body, { id: saleId }) {
       const command: Command = { type: 'remove_sale_bids', ...actorOf(call), saleId, ...body }
       const reply = await propose(

@@ -75,14 +75,16 @@ export class FanOut {
   readonly #dropped = new Map<SocketSession, Published>()
   readonly #sections: Sections
   readonly #ownReads: OwnReads
-  readonly refreshes = new Refreshes({
-    ofBidder: (subject) => this.#sessionsOf.get(subject),
-    ofAuction: (auctionId) => this.#topics.get(auctionId)?.subscriptions,
-  })
+  readonly refreshes: Refreshes
   #subscriptionCount = 0
 
   constructor(context: FanOutContext) {
     this.#context = context
+    this.refreshes = new Refreshes(context.cluster, {
+      isAnyWatching: () => this.#subscriptionCount > 0,
+      ofBidder: (subject) => this.#sessionsOf.get(subject),
+      ofAuction: (auctionId) => this.#topics.get(auctionId)?.subscriptions,
+    })
     this.#ownReads = new OwnReads(context)
     this.#sections = new Sections({ ...context, settleDropped: () => this.#settleDropped() })
   }

@@ -5,11 +5,13 @@
  * A frame about a bid goes only to that bidder's own sockets. Source: docs/reference/websocket.md, "Standing"; spec CLIENT51.
  */
 import { encodeServerFrame } from '../../../protocol/encode.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
-import { type FeedBatch, isPublic } from '../../../state-cluster/index.ts'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import { type Cluster, type FeedBatch, isPublic, reads } from '../../../state-cluster/index.ts'
 import type { SocketSession } from './socket-session.ts'
 
 interface Sockets {
+  isAnyWatching(): boolean
   ofBidder(subject: string): Iterable<SocketSession> | undefined
   ofAuction(auctionId: AuctionId): Iterable<{ readonly session: SocketSession }> | undefined
 }
@@ -20,13 +22,15 @@ function sendRefresh(session: SocketSession, auctionId: AuctionId, seq?: number)
 }
 
 export class Refreshes {
+  readonly #cluster: Pick<Cluster, 'read'>
   readonly #sockets: Sockets
 
-  constructor(sockets: Sockets) {
+  constructor(cluster: Pick<Cluster, 'read'>, sockets: Sockets) {
+    this.#cluster = cluster
     this.#sockets = sockets
   }
 
-  /** Call when this server has accepted a bid. `from` has its response. No other server learns of a bid that has no event. */
+  /** Call when this server has accepted or removed a bid. `from` has its response. No other server learns of a bid that has no event. */
   afterBid(subject: string, auctionId: AuctionId, from?: SocketSession): void {
     for (const session of this.#sockets.ofBidder(subject) ?? [])
       if (session !== from) sendRefresh(session, auctionId)
@@ -39,11 +43,25 @@ export class Refreshes {
       if (event.type === 'bid_placed')
         for (const session of this.#sockets.ofBidder(event.secret.bidderId) ?? [])
           sendRefresh(session, event.auctionId, event.seq)
+      // A client with a hidden bid also reads it again regularly, so a failed look-up only delays it.
+      if (event.type === 'act_done') this.#afterAct(event.object ?? '').catch(() => undefined)
 
       // The purchases of a close or a reopening follow its public event, which shows the result.
       if ((event.type === 'sale_made' || event.type === 'sale_undone') && event.auctionId !== lastPublicId)
         for (const { session } of this.#sockets.ofAuction(event.auctionId) ?? [])
           sendRefresh(session, event.auctionId)
     }
+  }
+
+  /** Staff may have entered, moved or removed a paddle's bids. The audit event names the paddle as `SALE/NUMBER`, and no lot. */
+  async #afterAct(object: string): Promise<void> {
+    const [, saleId, number] = /^([^:/]+)\/([1-9]\d{0,8})$/.exec(object) ?? []
+    if (saleId === undefined || !this.#sockets.isAnyWatching()) return
+
+    const query = { saleId: saleId as SaleId, after: Number(number) - 1, limit: 1 }
+    for (const { bidderId } of (await this.#cluster.read(reads.paddles, query)) ?? [])
+      for (const session of this.#sockets.ofBidder(bidderId) ?? [])
+        for (const auctionId of session.subscriptions.keys())
+          if (lotOfId(auctionId)?.saleId === saleId) sendRefresh(session, auctionId)
   }
 }

@@ -177,6 +177,16 @@ it('OUTBOX10: outbid notices are combined into one a minute, without the lots th
   expect(ana.subjects()).toHaveLength(3)
 })
 
+it('tells each winner of a lot of several units their own number and total', async () => {
+  const [ana, bo] = [await addPerson(), await addPerson()]
+  const formatTerms = { quantity: 30, pricing: 'pay_as_bid' }
+  const auctionId = await house.createAuction({ title: 'Cider', currency: 'USD', format: 'multi_unit', formatTerms })
+  await bo.bid(auctionId, 6_000, { quantity: 17 })
+  await ana.bid(auctionId, 4_000, { quantity: 20 })
+  await operate(`/auctions/${auctionId}/close`, {})
+  expect((await ana.next(/^You won Cider$/)).text).toContain('Units won: 13\nTotal for these units: $520.00')
+})
+
 it('COPY3: real outbid and closing messages leave out the lots of a practice sale', async () => {
   const [ana, rival] = [await addPerson(), await addPerson({ mailOptOut: true, email: '' })]
   const closesAt = Date.now() + 500_000

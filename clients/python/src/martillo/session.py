@@ -24,7 +24,7 @@ from .bids import ClientError, PendingBids
 from .codes import PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
 from .line import Line
 from .spare import Spare
-from .standing import has_stake
+from .standing import find_standing, has_stake
 from .timing import TOP_S, Backoff, HouseClock, monotonic_ms
 from .watches import Frame, Subscription, Watch, notify
 
@@ -42,6 +42,8 @@ REPEAT_S = 0.5
 CONFIRM_S_MAX = 4.0
 # The base delay before a standing in doubt is read again. A private event or a bid's response usually settles it first.
 REFRESH_S = 0.15
+# The base time between two reads of a hidden bid.
+HIDDEN_BID_S = 30.0
 # How often the session checks its server. The next three limits count these intervals.
 CHECK_S = 0.5
 QUIET_CHECKS_MAX = 3
@@ -431,6 +433,7 @@ class Session:
         self._bids.resend()
         for watch in self._watches.values():
             self._enqueue(watch)
+        self._recheck_hidden_bids()
         self._samples_left = SYNC_BURST
         self._sync_time()
         every_s = min(15.0, max(1.0, hello["heartbeatMs"] / 3000))
@@ -487,6 +490,17 @@ class Session:
         if watch is not None:
             watch.own.on_refresh(seq)
             self._settle(watch)
+
+    def _recheck_hidden_bids(self) -> None:
+        """A sealed or absentee bid has no events, so a server cannot tell when another server has changed it."""
+
+        def read() -> None:
+            for watch in self._watches.values():
+                if watch.auction is not None and find_standing(watch.auction) == "bid":
+                    self._refresh(watch, None)
+            self._recheck_hidden_bids()
+
+        self._later(HIDDEN_BID_S * (1 + random.random()), read)
 
     def _settle(self, watch: Subscription | None) -> None:
         """Reads a standing again, if it is still in doubt after a moment."""

@@ -109,6 +109,13 @@ def apply_event(view: Frame, event: Frame) -> Frame:
     return after
 
 
+def _outdates_reserve(view: Frame, event: Frame) -> bool:
+    """A price that no bid has made may meet the reserve, and its undoing may miss it again. Neither event says so."""
+    if event["type"] == "auction_sold":
+        return bool(view.get("reserve") == "not_met" and event["hammerPrice"] != view["price"])
+    return bool(event["type"] == "lot_reopened" and view.get("reserve") == "met" and "restored" in event)
+
+
 def _edited(view: Frame, event: Frame) -> Frame:
     is_new_lot = event["auction"].get("relistedSeq") == event["seq"]
     corrections = [] if is_new_lot else list(view.get("corrections", []))
@@ -208,6 +215,7 @@ class Subscription:
         self.unconfirmed_count = 0
         self._is_quiet = False
         self._has_gap = False
+        self._is_view_in_doubt = False
         self._is_live = False
         self._due_seq = 0
         self._last: Frame | None = None
@@ -225,12 +233,12 @@ class Subscription:
     def since(self) -> Frame | None:
         """The position from which the next `subscribe` resumes, or None if a snapshot is needed."""
         # Only a snapshot has the result of an ended lot, which staff can correct without an event.
-        needs_result = self._is_quiet and self.auction is not None and is_ended(self.auction)
+        needs_result = self._is_quiet and self.auction is not None and (is_ended(self.auction) or self._is_view_in_doubt)
         return None if needs_result or self._is_snapshot_due or self.unconfirmed_count > 0 else self._last
 
     @property
     def needs_refresh(self) -> bool:
-        return self.own.is_in_doubt and not self.is_asking and self.auction is not None
+        return (self.own.is_in_doubt or self._is_view_in_doubt) and not self.is_asking and self.auction is not None
 
     def is_near_close(self, server_now_ms: float) -> bool:
         """Whether the lot is about to close, or is on the block in a live sale, where it can close at any moment."""
@@ -308,7 +316,7 @@ class Subscription:
         is_repeat = self.unconfirmed_count > 1 and not missed
         if not is_repeat and (last is None or place["seq"] >= last["seq"] or is_other):
             self.own.on_snapshot(frame["auction"])
-            self._last = place
+            self._last, self._is_view_in_doubt = place, False
             if is_refresh:
                 self._refresh_view(frame["auction"])
             else:
@@ -335,6 +343,7 @@ class Subscription:
         after = apply_event(before, frame)
         self._last = {"epoch": frame["epoch"], "seq": frame["seq"]}
         self.own.on_event(frame, before, after, is_told)
+        self._is_view_in_doubt |= _outdates_reserve(before, frame)
         self.auction = self.own.add_to(after)
         self._tell(Event(self.auction, frame))
         self._judge()
