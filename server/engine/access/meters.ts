@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md PERMIT9.
  */
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
-import type { AmountsKind } from '../../../protocol/operations/effects.ts'
+import type { AmountsKind, Effects } from '../../../protocol/operations/effects.ts'
 import type { HistoryEntry } from '../../../protocol/sale-staff.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import type { Call } from '../http/route.ts'
@@ -30,6 +30,7 @@ export type Meter = (call: Call, body: Fields) => Promise<Reading | undefined>
 export type OwedMeter = (
   call: Call,
   homeId: string,
+  effects: Effects,
 ) => Promise<(() => Promise<ActPart['amounts']>) | undefined>
 
 export type Meters = Readonly<Record<AmountsKind, Meter>>

@@ -244,14 +244,15 @@ test("PERMIT6, PERMIT9 a bookkeeper reads who changed which amounts, with a remo
       : [],
   )
   expect(lines.toSorted()).toEqual([
-    'add_invoice_line: discount 0>50',
+    'add_invoice_line: discount 0>50, owed1 900>850',
     'change_consignor: commissionRate 2000>0, commission 180>0, balance 720>900',
-    'correct_purchase: price 1000>900, total 1000>900, commission 200>180',
+    'close_auction: owed1 0>1000',
+    'correct_purchase: price 1000>900, total 1000>900, commission 200>180, owed1 1000>900',
     'issue_invoices: invoiced 0>900',
     'pay_account: amount 0>100, balance 300>200',
     'record_payment: paid 0>300, balance 900>600',
     'record_payment: paid 300>600, balance 600>300',
-    'remove_invoice_line: discount 50>0',
+    'remove_invoice_line: discount 50>0, owed1 850>900',
   ])
   expect(entries.find(({ act }) => act === 'record_payment')).toMatchObject({
     actorName: 'Kit cashier',

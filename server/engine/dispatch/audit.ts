@@ -82,7 +82,8 @@ export class AuditLog {
     if (!hasDetails && !(isWhole && (role === 'operator' || role === 'seller'))) return handle()
 
     const readParts = hasDetails ? await meter?.(call, body) : undefined
-    const readOwed = hasDetails && owedIn !== undefined ? await act.owedMeter?.(call, owedIn) : undefined
+    const readOwed =
+      hasDetails && owedIn !== undefined ? await act.owedMeter?.(call, owedIn, audit) : undefined
     const answer = await handle()
     if (answer.status >= 300) return answer
     const { isNew, key } = identify(act, answer)

@@ -191,6 +191,41 @@ test('INVOICE22: a lost dispute is owed on the latest invoice, and is not called
   expect(text).not.toContain('Refunded')
 })
 
+test('INVOICE22: a failed refund is offered again only as far as it is still due', async () => {
+  const sale = await openSale()
+  const cancelled = await sale.sell(30_000)
+  const invoice = await sale.issue()
+  await payByCard(invoice)
+  await send(`${cancelled}/void`, { reason })
+  await send(`${invoice}/refunds`, { amount: 30_000, method: 'card' })
+  await sale.sell(20_000)
+  await sale.issue()
+  fake.failRefund(fake.all('refund').at(-1)?.['id'])
+  await deliverLatest()
+  expect(await sale.readProblems()).toMatchObject([
+    { kind: 'refund_failed', amount: 10_000 },
+    { kind: 'overpaid', amount: 10_000 },
+  ])
+
+  await sale.sell(10_000)
+  expect(await sale.readProblems()).toEqual([])
+})
+
+test('INVOICE22: no refund is suggested while the payment is disputed', async () => {
+  const sale = await openSale()
+  await sale.sell(30_000)
+  const invoice = await sale.issue()
+  const card = await payByCard(invoice)
+  await send(`${invoice}/credit-notes`, { amount: 5_000, reason })
+  const dispute = fake.dispute(card)
+  await deliverLatest()
+  expect(await sale.readProblems()).toMatchObject([{ kind: 'dispute' }])
+
+  fake.closeDispute(dispute['id'], 'won')
+  await deliverLatest()
+  expect(await sale.readProblems()).toMatchObject([{ kind: 'overpaid', amount: 5_000 }])
+})
+
 test('GIVE7: a write-off falls on the pledge first, and is not raised until it is paid after all', async () => {
   const sale = await openSale()
   await sale.sell(10_000)
@@ -240,6 +275,6 @@ test('PERMIT9: History shows what a buyer owed before and after any act that cha
   const { purchases } = await send(`${sale.path}/purchases`)
   await send(`/purchases/${purchases.at(-1).id}/void`, { reason })
   await expectOwed(108_000, 3_000)
-  await send(sale.path, { title: 'Watches' }, 'PATCH')
+  await send(sale.path, { title: 'Watches', reason }, 'PATCH')
   expect(await sale.readAmounts()).toBeUndefined()
 })

@@ -2,7 +2,7 @@
  * What a staff act changed in what buyers owe, for its audit event. It follows from the events that the act wrote, so it needs no
  * knowledge of the operation. Source: docs/reference/spec.md PERMIT9.
  */
-import { count, id, list, message, number, optional, record } from '../../../../lib/wire/codec.ts'
+import { count, flag, id, list, message, number, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BookEvent } from '../../core/domain.ts'
 import { readOfGroup } from '../../core/read.ts'
@@ -68,13 +68,15 @@ export const owedChanges = readOfGroup({
     since: optional(count),
     actor: id<SubjectId>(),
     object: optional(recordId),
+    /** The act may enter paper results. Their purchases name no actor. */
+    withPaper: optional(flag),
   }),
   answer: message('changes of what is owed', {
     position: count,
     changes: list(message('change', { paddle: optional(count), before: number, after: number })),
   }),
   scope: ofBook,
-  run({ state }, { actor, bookId, object, since }) {
+  run({ state }, { actor, bookId, object, since, withPaper }) {
     const book = state.books.get(bookId)
     const position = book?.events.length ?? 0
     if (book === undefined || since === undefined) return { position, changes: [] }
@@ -85,8 +87,10 @@ export const owedChanges = readOfGroup({
       const [payerId, amount = 0] = measureEvent(book, event) ?? []
       if (payerId === undefined) continue
       moved.set(payerId, (moved.get(payerId) ?? 0) + amount)
-      const isNamedLot = event.type === 'purchase_recorded' && event.auctionId === object
-      if (isNamedLot || ('by' in event && event.by === actor)) concerned.add(payerId)
+      const isSoldByAct =
+        event.type === 'purchase_recorded' &&
+        (event.auctionId === object || (withPaper && event.via === 'paper'))
+      if (isSoldByAct || ('by' in event && event.by === actor)) concerned.add(payerId)
     }
 
     const changes = [...concerned].flatMap((payerId) => {

@@ -262,6 +262,9 @@ describe('refunds and disputes', () => {
     room.returned('pi_1', 'dp_1', 'won', 1_000)
     room.returned('pi_1', 're_1', 'succeeded', 200)
     expect([room.invoices()[0]?.balance, room.charge(invoice).outcome]).toEqual([200, 'taken_back'])
+    expect(listProblems(room)).toEqual(['outside_refund 200'])
+    room.resolve('dismiss')
+    expect(room.charge(invoice).outcome).toBe('taken_back')
     expect(room.charge(invoice, { kind: 'checkout' }).outcome).toBe('begun')
   })
 

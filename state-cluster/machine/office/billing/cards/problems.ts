@@ -16,7 +16,7 @@ import { declareBookCommand, withAnyBook } from '../book-commands.ts'
 import { isMarketplaceBook } from '../consignors/platform-fee.ts'
 import { recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
-import { findPosition } from '../invoices/position.ts'
+import { findInvoicePosition, findPosition } from '../invoices/position.ts'
 import { planCredit } from '../invoices/reductions.ts'
 import { formatNumber } from '../invoices/series.ts'
 import { settleAccount, writeCreditNote } from '../invoices/settle.ts'
@@ -63,6 +63,10 @@ function measureUnneeded(book: Book, payment: Payment): number {
   return Math.min(spare, findPosition(book, payerId).refunds.get(id) ?? spare)
 }
 
+/** The bank may yet take the whole payment back, and Stripe refunds none of it meanwhile. */
+const isDisputed = (book: Book, { returns }: Payment): boolean =>
+  book.hasPositions && returns.some(({ last }) => last.status === 'open')
+
 /** Yields a payer's payment problems, including those that staff have dismissed. */
 function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
   const { attempts = [], payments = [] } = cardsOf(book).byPayer.get(payerId) ?? {}
@@ -100,7 +104,7 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
   for (const payment of payments) {
     const { isUnmatched, recorded, returns } = payment
     const amount = heldOf(payment) > 0 ? measureUnneeded(book, payment) : 0
-    if (amount > 0) {
+    if (amount > 0 && (isUnmatched || !isDisputed(book, payment))) {
       const isParking = isUnmatched && book.purchases.some((one) => isLive(one) && mayBeFor(payment, one))
       const lots = [...payment.lots].filter((lot) => lot !== '=' && lot !== '*')
       yield {
@@ -115,7 +119,7 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
   }
   for (const invoice of invoicesOf(book).byPayer.get(payerId)?.invoices ?? []) {
     const { amount, payment } = findOverpayment(book, invoice) ?? {}
-    if (payment === undefined || amount === undefined) continue
+    if (payment === undefined || amount === undefined || isDisputed(book, payment)) continue
     const about = {
       ...viewAbout(payment.recorded, payment.recorded.atMs),
       id: invoice.id,
@@ -185,7 +189,21 @@ function findOfReturn(book: Book, returned: Return): Problem[] {
           act.atMs > last.atMs,
       ),
     )
-  return wasRetried ? [] : [{ ...about, kind: 'refund_failed', actions: returning(payment) }]
+  const amount = wasRetried ? 0 : measureStillDue(book, returned)
+  return amount === 0 ? [] : [{ ...about, amount, kind: 'refund_failed', actions: returning(payment) }]
+}
+
+/** The money of a failed refund may have paid for something else since. Staff who chose to refund money that was owed still mean to. */
+function measureStillDue(book: Book, { last, payment }: Return): number {
+  if (!book.hasPositions || (last.wasOwed && !last.isOutside)) return last.amount
+  const due =
+    payment.invoiceId === undefined
+      ? measureUnneeded(book, payment)
+      : listHolders(book, payment).reduce(
+          (sum, [invoice, held]) => sum + Math.min(held, findInvoicePosition(book, invoice).toRefund),
+          0,
+        )
+  return Math.min(last.amount, due)
 }
 
 /** A dismissed problem comes back if its amount grows. A dismissed attempt that was undecided has been cancelled. */
