@@ -327,6 +327,7 @@ describe('the link on the wire', () => {
       tile: { groupId: group(1), level: 1, index: 2, width: 256 },
       staffTerms: { auctionId: 'a1' as AuctionId },
       preview: { auctionId: 'spring:1' as AuctionId },
+      draftsHash: { saleId: 'spring' as SaleId },
       previews: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
       lotNumbers: { saleId: 'spring' as SaleId, lots: ['1', '12A'], atMs: 5 },
       editChecks: {
@@ -379,6 +380,7 @@ describe('the link on the wire', () => {
       actPreview: { bookId: 'spring', act: 'block' as const, bidderId: 'bob' as SubjectId },
       swapPreview: { bookId: 'spring', paddle: 1, withPaddle: 2 },
       siteWebhooks: {},
+      lotFeed: { groupId: group(1), after: 5 },
       arrivals: { bookId: 'spring' },
       waitingPledges: { bookId: 'spring' },
       ownBill: { bookId: 'spring', guestId: 'bob' as SubjectId },
