@@ -441,6 +441,9 @@ export const invoiceBodies = {
   /** POST /sales/:id/payments */
   payAccount: z.object({
     bidderId: subjectId,
+    paidBy: subjectId
+      .exactOptional()
+      .describe('The partner who pays a shared bill, and gets the receipt too. Default: `bidderId`'),
     ...payment,
     collect: flag
       .exactOptional()

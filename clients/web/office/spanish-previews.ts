@@ -1,4 +1,4 @@
-/** The Spanish texts for the preview of an act on a person. */
+/** The Spanish texts for the preview of an act on a person, and for paying a shared bill. */
 export const spanish: Readonly<Record<string, string>> = {
   '(none)': '(sin datos)',
   'lot {0}: {1}': 'el lote {0}: {1}',
@@ -13,6 +13,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Phone: {0}': 'Teléfono: {0}',
   'Postal address: {0}': 'Dirección postal: {0}',
   'Table: {0}': 'Mesa: {0}',
+  'Who pays?': '¿Quién paga?',
   'already collected': 'ya recogido',
   'waiting for approval': 'pendiente de aprobación',
   'Will be removed': 'Se eliminará',

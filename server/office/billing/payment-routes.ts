@@ -197,18 +197,29 @@ async function findPayer(call: Call, book: BillingBookView, bidderId: SubjectId)
     : paddle.linkedTo
 }
 
+async function areLinked(
+  call: Call,
+  book: BillingBookView,
+  bidderId: SubjectId,
+  otherId: SubjectId,
+): Promise<boolean> {
+  const paddle = await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId })
+  return paddle?.partnerIds?.includes(otherId) === true
+}
+
 async function payAccount(
   context: PaymentContext,
   call: Call,
-  { bidderId, collect: collects = false, ...money }: HttpBodyOf<'payAccount'>,
+  { bidderId, collect: collects = false, paidBy = bidderId, ...money }: HttpBodyOf<'payAccount'>,
   book: BillingBookView,
 ): Promise<HttpAnswer> {
   const tender = await readTender(context, call, money)
   if (tender === undefined) return badDay()
   const payerId = await findPayer(call, book, bidderId)
   const before = await readPayable(call, book, payerId)
-  const partner = payerId !== bidderId &&
-    (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy: bidderId }
+  if (paidBy !== payerId && !(await areLinked(call, book, payerId, paidBy)))
+    return invalid('paidBy must be somebody who shares this paddle')
+  const partner = paidBy !== payerId && (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy }
   const command = {
     type: 'pay_account',
     ...onBook(call, book),

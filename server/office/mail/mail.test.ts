@@ -687,6 +687,24 @@ it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and 
   expect([ana.subjects().length, listed.subjects()]).toEqual([4, []])
 })
 
+it('NOTICE4: small postponements are mailed once they add up to an hour', async () => {
+  const ana = await addPerson()
+  const { id: saleId } = await operate('/sales', {
+    title: 'Gala',
+    mode: 'silent',
+    closesAt: Date.now() + 7_200_000,
+  })
+  await operate(`/sales/${saleId}/lots`, { lot: '1', title: 'Quilt', openingBid: 100 })
+  await house.ask(`/sales/${saleId}/paddle`, { token: ana.token, body: {} })
+  await operate(`/buyers/${ana.id}/invitation`, { saleId })
+  await ana.next(/invited/)
+
+  for (const _ of [1, 2, 3]) await operate(`/sales/${saleId}/extend`, { byMs: 2_400_000 })
+  await ana.next(/^New times for Gala$/)
+  await untilOutboxEmpty()
+  expect(ana.subjects()).toHaveLength(2)
+})
+
 it('DATE4: a bidder is told of a close that is moved back', async () => {
   const ana = await addPerson()
   const { lot, sale } = await openSale([ana])

@@ -33,6 +33,7 @@ import { useAreCardsOn } from '../cards/state.ts'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
 import { MoneyForm } from './money-form.tsx'
+import { PaidByField } from './paid-by.tsx'
 import {
   collectAll,
   hasUninvoiced,
@@ -104,6 +105,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
   const app = useApp()
   const { http } = app
   const collects = useSignal(buyer.otherDebts === undefined)
+  const paidBy = useSignal('')
   const refusal = useSignal('')
   const hasCards = useAreCardsOn()
   const toScan = useSignal<readonly InvoiceBody[]>([])
@@ -131,7 +133,12 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
       }
     }
     const { collect, invoices, key } = unconfirmed.current
-    const request = { ...tender, bidderId: buyer.bidderId, collect }
+    const request = {
+      ...tender,
+      bidderId: buyer.bidderId,
+      collect,
+      ...(paidBy.value && { paidBy: paidBy.value }),
+    }
     return await payInvoices(http, saleId, invoices, request, key)
   }
   async function pay(tender: Tender, change: number): Promise<void> {
@@ -185,6 +192,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
           earlier={buyer.invoices.flatMap(({ payments }) => payments)}
           onSubmit={pay}
         >
+          <PaidByField saleId={saleId} buyer={buyer} value={paidBy} />
           {hasLots && <Checkbox label={t`Mark the lots collected once paid in full`} checked={collects} />}
         </MoneyForm>
       )}

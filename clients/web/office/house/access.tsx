@@ -1,8 +1,9 @@
 /** The operator's panels for who may take part: sign-in links, revocations and blocked bidders. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import type { BlocksBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -12,6 +13,7 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { momentInWords } from '../../base/words.ts'
+import { ActPreview } from '../../staff/act-preview.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 
@@ -89,6 +91,12 @@ export function BlocksPanel(): JSX.Element {
   const account = useSignal('')
   const reason = useSignal('')
   const list = useLoad(() => allPages<SubjectId, BlocksBody>((query) => http.blocked(query)))
+  const preview = useLoad(async () => {
+    const bidderId = readAccount(account)
+    return isId(bidderId)
+      ? (await apiOf(http).blockBidder({ body: { bidderId, dryRun: true } })).preview
+      : undefined
+  }, [account.value]).data
   async function block(): Promise<string> {
     await http.blockBidder({ bidderId: readAccount(account), reason: reason.value })
     account.value = ''
@@ -126,6 +134,7 @@ export function BlocksPanel(): JSX.Element {
       <Form submit={t`Block`} onSubmit={block}>
         <div class="field-pair">
           <AccountField account={account} />
+          {preview && <ActPreview preview={preview} />}
           <TextField label={t`Reason`} name="reason" value={reason} required />
         </div>
       </Form>

@@ -520,6 +520,8 @@ it('LETTER1: a partner who pays the shared bill at the desk gets the receipt too
   await operate(`${path}/links`, { bidderId: partner.bidderId, withId: holder.bidderId })
   await holder.win()
   await holder.invoice()
+  const byStranger = { bidderId: holder.bidderId, paidBy: 'nobody', amount: 1, method: 'cash' }
+  expect((await ask(`${path}/payments`, byStranger)).status).toBe(400)
   await operate(`${path}/payments`, { bidderId: partner.bidderId, amount: 10_000, method: 'cash' })
   for (const guest of [partner, holder])
     expect((await guest.next(/^Your receipt/)).text).toContain('payment of $100.00')

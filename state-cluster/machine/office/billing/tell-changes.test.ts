@@ -100,7 +100,12 @@ it('INVOICE17: a statement follows payouts, waits for the settlement with hammer
   const room = new CardRoom()
   function sell(number: string): void {
     room.lot(number, { openingBid: 1_000 })
-    const edit = { auctionId: lot(number), operator: false, patch: {}, private: [['consignor', 'cleo']] } as const
+    const edit = {
+      auctionId: lot(number),
+      operator: false,
+      patch: {},
+      private: [['consignor', 'cleo']],
+    } as const
     room.ask({ type: 'edit_auction', ...room.by('sam'), ...edit })
     room.enter('ann')
     room.accept('ann', 1_000, 'max', lot(number))

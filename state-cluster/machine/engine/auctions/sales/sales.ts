@@ -41,7 +41,14 @@ import {
   saleTerms,
 } from './commands.ts'
 import { type Evening, evening } from './evening.ts'
-import { type Postponement, postponement, type SaleTask, saleTask } from './whole-sale/task.ts'
+import {
+  type Postponement,
+  postponement,
+  type SaleTask,
+  saleTask,
+  type ToldTime,
+  toldTime,
+} from './whole-sale/task.ts'
 
 export const saleKind = 112
 export const paddleKind = 113
@@ -78,6 +85,7 @@ export const saleRow = record('sale', {
   isHidden: added(mark),
   evening: added(evening),
   postponements: added(list(postponement)),
+  toldTimes: added(list(toldTime)),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -174,6 +182,8 @@ export class Sale extends Stored {
   evening: Evening | undefined
   /** The closes to which the sale may be moved back, oldest first. */
   postponements: readonly Postponement[] | undefined
+  /** Only for the times that have since moved, by too little for a message. */
+  toldTimes: readonly ToldTime[] | undefined
   /** How many lots have opened; absent: none. */
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
@@ -213,6 +223,7 @@ export class Sale extends Stored {
     this.task = row.task
     this.evening = row.evening
     this.postponements = row.postponements
+    this.toldTimes = row.toldTimes
     this.isHidden = row.isHidden
     this.opened = opened
     this.lastOver = lastOver
@@ -352,6 +363,7 @@ export class Sale extends Stored {
       ...(this.evening && { evening: this.evening }),
       ...(this.isHidden && { isHidden: true }),
       ...(this.postponements && { postponements: this.postponements }),
+      ...(this.toldTimes && { toldTimes: this.toldTimes }),
     })
   }
 }

@@ -19,6 +19,7 @@ import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
 import { isFromStripe } from '../cards/whereabouts.ts'
 import { refuseField } from '../resale/admission.ts'
+import { isPartner } from '../shared-bills.ts'
 import { writeCollection } from './collect.ts'
 import { positive, type RecordPayment, tenderOptions } from './commands.ts'
 import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
@@ -194,7 +195,9 @@ export const payAccountCommand = declareBookCommand(
     return withStaffBook(context, command, (book) => {
       const invoices = listPayable(book, command.payerId)
       for (const { acts, lines } of invoices) context.searched(acts.length + lines.length)
-      const reply = takeTender(context, book, invoices, { ...command, kind: 'payment' })
+      const { paidBy, ...tender } = command
+      const partner = paidBy !== undefined && isPartner(book, command.payerId, paidBy) && { paidBy }
+      const reply = takeTender(context, book, invoices, { ...tender, kind: 'payment', ...partner })
       if (
         reply.ok &&
         !('isRepeat' in reply) &&

@@ -4,6 +4,7 @@ import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Sale } from '../sales.ts'
 import { termsOfSection } from '../sections/terms.ts'
 import { notePostponement } from './move-back.ts'
+import type { ToldTime } from './task.ts'
 
 declare module '../../../../core/domain.ts' {
   interface OutboxKinds {
@@ -16,22 +17,37 @@ type SaleTerms = Sale['terms']
 /** A smaller change is part of running the evening, and the pages show it. */
 const mailedFromMs = 3_600_000
 
-function hasMoved(before: SaleTerms, after: SaleTerms, sectionId: string | undefined): boolean {
-  return (['opensAtMs', 'closesAtMs'] as const).some((name) => {
-    const [fromMs, toMs] = [before, after].map((terms) => termsOfSection(terms, sectionId)[name])
-    return fromMs !== undefined && toMs !== undefined && Math.abs(toMs - fromMs) >= mailedFromMs
-  })
+/** The times that differ from what the guests last heard. Several small moves add up. */
+function listMoves({ terms, toldTimes = [] }: Sale, before: SaleTerms): { told: ToldTime; byMs: number }[] {
+  const sections = [undefined, ...(terms.sections ?? []).map(({ id }) => id)]
+  return sections.flatMap((section) =>
+    (['opensAtMs', 'closesAtMs'] as const).flatMap((name) => {
+      const known = toldTimes.find((one) => one.section === section && one.name === name)
+      const fromMs = known?.atMs ?? termsOfSection(before, section)[name]
+      const toMs = termsOfSection(terms, section)[name]
+      if (fromMs === undefined || toMs === undefined || fromMs === toMs) return []
+      return [
+        { told: { ...(section !== undefined && { section }), name, atMs: fromMs }, byMs: toMs - fromMs },
+      ]
+    }),
+  )
 }
 
 /** Call once the sale has its new terms. The publisher finds the recipients. */
 export function tellOfNewTimes(context: ApplyContext, sale: Sale, before: SaleTerms): void {
   const { atMs, state } = context
-  const { id, terms } = sale
   notePostponement(context, sale, before)
+
+  const moves = listMoves(sale, before)
   const owner = state.group.has('own_records') ? state.servers.leastLoaded()?.id : undefined
-  const parts = [undefined, ...(terms.sections ?? []).map((section) => section.id)]
-  if (owner === undefined || !parts.some((part) => hasMoved(before, terms, part))) return
-  const auctionId = id as string as AuctionId
+  const isMailed = owner !== undefined && moves.some(({ byMs }) => Math.abs(byMs) >= mailedFromMs)
+  if (state.group.has('one_answer')) {
+    sale.toldTimes = isMailed || moves.length === 0 ? undefined : moves.map(({ told }) => told)
+    state.changes.touch(sale)
+  }
+  if (!isMailed) return
+
+  const auctionId = sale.id as string as AuctionId
   const none = { seq: undefined, recipient: undefined, price: undefined }
   context.queue({ owner, kind: 'SALE_RESCHEDULED', atMs, auctionId, ...none })
 }

@@ -37,6 +37,14 @@ export type MovedClose = ValueOf<typeof movedClose>
 export const postponement = record('postponement', { atMs: count, closes: list(movedClose) })
 export type Postponement = ValueOf<typeof postponement>
 
+/** An opening or a close of a sale, or of one of its sections, as its guests last heard it. */
+export const toldTime = record('told time', {
+  section: optional(text()),
+  name: word({ opensAtMs: 1, closesAtMs: 2 }),
+  atMs: count,
+})
+export type ToldTime = ValueOf<typeof toldTime>
+
 /** The part of `edit_sale` that gives the whole sale a new date. */
 export const dateMove = record('new date', {
   shifts,
