@@ -1656,6 +1656,7 @@ ReadMoneyEventsResponse = TypedDict("ReadMoneyEventsResponse", {
 AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
     "id": "str",
     "url": "str",
+    "kinds": "NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]]",
     "secret": "NotRequired[str]",
     "failures": "int",
     "lastError": "NotRequired[str]",
@@ -1668,6 +1669,7 @@ ListSiteWebhooksResponse = TypedDict("ListSiteWebhooksResponse", {
 
 AddSiteWebhookRequest = TypedDict("AddSiteWebhookRequest", {
     "url": "str",
+    "kinds": "NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]]",
 })
 
 ConsignorBody = TypedDict("ConsignorBody", {
@@ -2088,6 +2090,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
 
 PayAccountRequest = TypedDict("PayAccountRequest", {
     "bidderId": "str",
+    "paidBy": "NotRequired[str]",
     "amount": "int",
     "method": "Literal['cash', 'cheque', 'transfer', 'card']",
     "reference": "NotRequired[str]",
@@ -4234,6 +4237,7 @@ RotateEndpointRequest = TypedDict("RotateEndpointRequest", {
 IssueTokenRequest = TypedDict("IssueTokenRequest", {
     "subject": "str",
     "roles": "list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper']]",
+    "name": "NotRequired[str]",
     "ttlSeconds": "NotRequired[int]",
     "reason": "NotRequired[str]",
 })

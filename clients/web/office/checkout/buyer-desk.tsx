@@ -101,7 +101,23 @@ async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: str
   return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
 }
 
-function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): JSX.Element {
+/** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
+async function issueSeen(
+  http: App['http'],
+  { buyer, reload, saleId }: BuyerDeskProps,
+  mail: { readonly send?: false },
+): Promise<readonly InvoiceBody[]> {
+  let current = await reload()
+  if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
+    await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
+    current = await reload()
+  }
+  if (current.balance !== buyer.balance) throw balanceChanged()
+  return current.invoices
+}
+
+function Payment(props: BuyerDeskProps): JSX.Element {
+  const { saleId, currency, buyer, reload, onPaid } = props
   const app = useApp()
   const { http } = app
   const collects = useSignal(buyer.otherDebts === undefined)
@@ -111,16 +127,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
   const toScan = useSignal<readonly InvoiceBody[]>([])
   const unconfirmed = useRef<Unconfirmed | undefined>(undefined)
 
-  /** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
-  async function issue(mail: { readonly send?: false } = {}): Promise<readonly InvoiceBody[]> {
-    let current = await reload()
-    if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
-      await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
-      current = await reload()
-    }
-    if (current.balance !== buyer.balance) throw balanceChanged()
-    return current.invoices
-  }
+  const issue = (mail: { readonly send?: false } = {}) => issueSeen(http, props, mail)
   async function record(tender: Tender): Promise<readonly InvoiceBody[]> {
     if (unconfirmed.current?.tender !== JSON.stringify(tender)) {
       // The receipt follows in a moment. A mailed invoice would demand the money that is being paid.

@@ -84,12 +84,12 @@ export function GuestDialog({
           {takesCards.value && !sale.practice && (
             <p class="hint">{t`To skip the checkout, they then tap “Save a card”.`}</p>
           )}
+          <UndoPreview sale={sale} guest={guest} />
           <div class="actions">
             <ActionButton label={t`Edit`} onPress={goTo('details')} />
             <ActionButton label={t`Undo check-in`} onPress={undo} />
             <ActionButton label={t`Swap two paddles`} onPress={goTo('swap')} />
           </div>
-          <UndoPreview sale={sale} guest={guest} />
         </>
       )}
       <Permitted to="lots.call">
