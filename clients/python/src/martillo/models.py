@@ -2101,6 +2101,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
 
 PayAccountRequest = TypedDict("PayAccountRequest", {
     "bidderId": "str",
+    "paidBy": "NotRequired[str]",
     "amount": "int",
     "method": "Literal['cash', 'cheque', 'transfer', 'card']",
     "reference": "NotRequired[str]",
