@@ -560,6 +560,7 @@ const failingServers: readonly Scenario[] = [
 export const scenarios: readonly Scenario[] = [
   ...connecting,
   ...watchingScenarios,
-  ...standingScenarios, ...bidding,
+  ...standingScenarios,
+  ...bidding,
   ...failingServers,
 ]

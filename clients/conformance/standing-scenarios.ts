@@ -76,7 +76,10 @@ export const standingScenarios: readonly Scenario[] = [
       line.send({ type: 'refresh', auctionId, seq: 2 })
       sendBid(line, 2, 'bidder-2')
       await resume(line, 2, winning)
-      const next = await driver.reports.next(({ said }) => said === 'snapshot' || said === 'current', 'report')
+      const next = await driver.reports.next(
+        ({ said }) => said === 'snapshot' || said === 'current',
+        'report',
+      )
       deepEqual([next.said, next.standing, next.missed], ['snapshot', 'leading', false])
     },
   },

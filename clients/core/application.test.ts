@@ -49,7 +49,11 @@ describe('CLIENT52 a lot as a store', () => {
 
     stops[0]?.()
     socket.push(bidPlaced(2))
-    expect([first.standing, getSnapshot().standing, onChange.mock.calls.length]).toEqual(['leading', 'outbid', 3])
+    expect([first.standing, getSnapshot().standing, onChange.mock.calls.length]).toEqual([
+      'leading',
+      'outbid',
+      3,
+    ])
     stops[1]?.()
     expect([socket.sentOf('subscribe').length, socket.sentOf('unsubscribe').length]).toEqual([1, 1])
   })
@@ -74,8 +78,18 @@ describe('CLIENT52 a lot as a store', () => {
     lot.subscribe(() => undefined)
     const you = { status: 'none', maxBid: 900, rank: 1, rankAt: 500 } as const
     socket.push({ ...subscribed(lastId()), auction: view({ you }) })
-    for (const [rank, rankAt] of [[3, 700], [2, 600]] as const)
-      socket.push({ type: 'ranked', auctionId, seq: 1, epoch: 1, serverTime: rankAt, you: { status: 'none', rank, rankAt } })
+    for (const [rank, rankAt] of [
+      [3, 700],
+      [2, 600],
+    ] as const)
+      socket.push({
+        type: 'ranked',
+        auctionId,
+        seq: 1,
+        epoch: 1,
+        serverTime: rankAt,
+        you: { status: 'none', rank, rankAt },
+      })
     expect(lot.getSnapshot().auction?.you).toEqual({ ...you, rank: 3, rankAt: 700 })
   })
 
@@ -91,7 +105,15 @@ describe('CLIENT52 a lot as a store', () => {
     const you = { status: 'winning', maxBid: 900 } as const
     next.push({ type: 'resumed', replyTo: lastId(), auctionId, epoch: 1, seq: 1, you, youSeq: 3 })
     next.push(bidPlaced(2))
-    next.push({ type: 'outbid', auctionId, seq: 2, epoch: 1, serverTime: 2, price: 200, you: { status: 'outbid' } })
+    next.push({
+      type: 'outbid',
+      auctionId,
+      seq: 2,
+      epoch: 1,
+      serverTime: 2,
+      price: 200,
+      you: { status: 'outbid' },
+    })
     next.push({ ...bidPlaced(3), highBidder: 'bidder-2' })
     expect(lot.getSnapshot()).toMatchObject({ standing: 'leading', isLive: true, auction: { you } })
   })
@@ -116,19 +138,22 @@ describe('CLIENT53 tokens', () => {
     expect(token).toHaveBeenCalledTimes(3)
   })
 
-  it.each([['two'], [undefined]])('fetches again after a refusal, and closes if it then gets %s', async (last) => {
-    const token = vi.fn<() => Promise<string | undefined>>().mockResolvedValueOnce('one')
-    token.mockRejectedValueOnce(failure).mockResolvedValueOnce('two').mockResolvedValue(last)
-    const { retry, session, transport } = start({ token })
-    await flush()
-    transport.last.drop(4401)
-    await retry()
-    await retry()
-    expect(transport.last.subprotocols[1]).toBe('bearer.two')
-    transport.last.drop(4401)
-    await retry()
-    expect(session.state).toEqual({ name: 'closed', reason: 'token' })
-  })
+  it.each([['two'], [undefined]])(
+    'fetches again after a refusal, and closes if it then gets %s',
+    async (last) => {
+      const token = vi.fn<() => Promise<string | undefined>>().mockResolvedValueOnce('one')
+      token.mockRejectedValueOnce(failure).mockResolvedValueOnce('two').mockResolvedValue(last)
+      const { retry, session, transport } = start({ token })
+      await flush()
+      transport.last.drop(4401)
+      await retry()
+      await retry()
+      expect(transport.last.subprotocols[1]).toBe('bearer.two')
+      transport.last.drop(4401)
+      await retry()
+      expect(session.state).toEqual({ name: 'closed', reason: 'token' })
+    },
+  )
 
   it('retries a renewal that rejects', async () => {
     const renewToken = vi.fn<() => Promise<boolean>>().mockRejectedValueOnce(failure).mockResolvedValue(true)
@@ -150,9 +175,20 @@ describe('CLIENT53 tokens', () => {
     }
     const token = vi.fn<() => Promise<string>>().mockResolvedValueOnce('one').mockResolvedValue('two')
     let keys = 0
-    const http = new HouseHttp({ url, token, fetch, clock: new ManualClock(), random: () => 0, newId: () => `k${++keys}` })
+    const http = new HouseHttp({
+      url,
+      token,
+      fetch,
+      clock: new ManualClock(),
+      random: () => 0,
+      newId: () => `k${++keys}`,
+    })
     for (const amount of [100, 200]) await http.placeBid({ auctionId, amount })
-    expect(sent).toEqual([['Bearer one', 'k1'], ['Bearer two', 'k1'], ['Bearer two', 'k2']])
+    expect(sent).toEqual([
+      ['Bearer one', 'k1'],
+      ['Bearer two', 'k1'],
+      ['Bearer two', 'k2'],
+    ])
     expect(token).toHaveBeenCalledTimes(2)
   })
 })
@@ -215,7 +251,12 @@ describe('CLIENT53 listeners', () => {
     confirm('0-3.0-2')
     for (const cursor of ['0-4.0-2', '0-4.0-3', '0-5.0-3', '0-6.0-3']) pushEvent(socket, cursor)
 
-    expect(socket.sentOf('subscribe_stream').map(({ since }) => since)).toEqual(['0-5.0-2', '0-3.0-2', undefined, '0-3.0-2'])
+    expect(socket.sentOf('subscribe_stream').map(({ since }) => since)).toEqual([
+      '0-5.0-2',
+      '0-3.0-2',
+      undefined,
+      '0-3.0-2',
+    ])
     expect(first).toEqual(['0-5.0-3', '0-6.0-3'])
     expect(second).toEqual(['0-4.0-3', '0-5.0-3', '0-6.0-3'])
     expect(newcomer).toEqual(['0-6.0-3'])
@@ -239,9 +280,16 @@ describe('CLIENT53 listeners', () => {
     const { lastId, session, socket } = open()
     const levels: number[] = []
     const watch = (depth: 1 | 10) =>
-      session.watchBook(bookId, depth, (event) => event.type === 'book' && levels.push(event.book.bids.length))
+      session.watchBook(
+        bookId,
+        depth,
+        (event) => event.type === 'book' && levels.push(event.book.bids.length),
+      )
     const stops = [watch(1), watch(10)]
-    pushBook(socket, lastId(), [[101, 1], [100, 2]])
+    pushBook(socket, lastId(), [
+      [101, 1],
+      [100, 2],
+    ])
     stops.push(watch(1))
     expect(levels).toEqual([1, 2, 1])
 

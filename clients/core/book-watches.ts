@@ -49,7 +49,17 @@ function cutBook({ asks, bids, lastPrice, phase, seq }: LevelBook, depth: number
   const book = new LevelBook()
   const levels = { bids: bids.slice(0, depth), asks: asks.slice(0, depth) }
   const checksum = checksumOf(levels.bids, levels.asks)
-  book.take({ type: 'book_snapshot', bookId: '', serverTime: 0, depth, lastPrice, phase, seq, checksum, ...levels })
+  book.take({
+    type: 'book_snapshot',
+    bookId: '',
+    serverTime: 0,
+    depth,
+    lastPrice,
+    phase,
+    seq,
+    checksum,
+    ...levels,
+  })
   return book
 }
 

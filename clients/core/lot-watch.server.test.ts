@@ -4,11 +4,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import { TestHouse } from '../../server/testing/test-server.ts'
+import { type Answer, TestHouse } from '../../server/testing/test-server.ts'
 import { type Connected, connect, findStanding, isEnded, type WebSocketClass } from './index.ts'
 
 const names = ['ana', 'bo', 'cy'] as const
-const runs = Number(process.env['WATCH_RUNS'] ?? 40)
+const runs = Number(process.env['WATCH_RUNS'] ?? 60)
 const seed = Number(process.env['WATCH_SEED'] ?? 92)
 
 interface Bidder extends Connected {
@@ -19,6 +19,8 @@ interface Bidder extends Connected {
 
 let house: TestHouse
 let bidders: Bidder[]
+/** The last part of each path at which a request of staff has succeeded. */
+const succeeded = new Set<string>()
 
 async function openBidder(name: string): Promise<Bidder> {
   const token = await house.tokenFor(name, 'bidder')
@@ -29,7 +31,11 @@ async function openBidder(name: string): Promise<Bidder> {
       socket = this
     }
   }
-  const options = { token, WebSocket: Tracked as unknown as WebSocketClass, backoff: { baseMs: 40, topMs: 80 } }
+  const options = {
+    token,
+    WebSocket: Tracked as unknown as WebSocketClass,
+    backoff: { baseMs: 40, topMs: 80 },
+  }
   return { ...connect(house.server.url, options), name, token, drop: () => socket?.terminate() }
 }
 
@@ -42,8 +48,12 @@ afterAll(async () => {
   await house.close()
 })
 
-const asStaff = (path: string, body: object = {}, method = 'POST') =>
-  house.ask(path, { method, token: house.operatorToken, body })
+async function asStaff(path: string, body: object = {}, method = 'POST'): Promise<Answer> {
+  const answer = await house.ask(path, { method, token: house.operatorToken, body })
+  expect(answer.status, answer.text).toBeLessThan(500)
+  if (answer.status < 300) succeeded.add(path.split('/').at(-1) as string)
+  return answer
+}
 
 const formats = {
   english: { reserve: 300 },
@@ -56,7 +66,12 @@ async function createLot(format: keyof typeof formats): Promise<{ saleId: string
   if (format === 'units') return { saleId: 'none', id: await house.createAuction(formats.units) }
   const sale = await asStaff('/sales', { title: 'A sale', closesAt: Date.now() + 3_600_000 })
   const saleId = String(sale.body['id'])
-  const lot = await asStaff(`/sales/${saleId}/lots`, { lot: '1', title: 'A clock', openingBid: 100, ...formats[format] })
+  const lot = await asStaff(`/sales/${saleId}/lots`, {
+    lot: '1',
+    title: 'A clock',
+    openingBid: 100,
+    ...formats[format],
+  })
   expect(lot.status, lot.text).toBe(201)
   for (const bidderId of names) await asStaff(`/sales/${saleId}/paddles`, { bidderId, status: 'approved' })
   return { saleId, id: `${saleId}:1` }
@@ -87,9 +102,12 @@ const steps = {
   drop: ({ who }: Scene) => who.drop(),
   floorBid: ({ amount, id, paddle }: Scene) => asStaff(`/auctions/${id}/floor-bid`, { paddle, amount }),
   retract: ({ id }: Scene) => asStaff(`/auctions/${id}/retract-bid`),
-  removeBids: ({ id, who }: Scene) => asStaff(`/auctions/${id}/remove-bids`, { bidderId: who.name, reason: 'Asked' }),
-  edit: ({ amount, id }: Scene) => asStaff(`/auctions/${id}`, { title: `Clock ${amount}`, reason: 'A slip' }, 'PATCH'),
-  swap: ({ paddle, saleId }: Scene) => asStaff(`/sales/${saleId}/paddles/swap`, { paddle, withPaddle: (paddle % 3) + 1 }),
+  removeBids: ({ id, who }: Scene) =>
+    asStaff(`/auctions/${id}/remove-bids`, { bidderId: who.name, reason: 'Asked' }),
+  edit: ({ amount, id }: Scene) =>
+    asStaff(`/auctions/${id}`, { title: `Clock ${amount}`, reason: 'A slip' }, 'PATCH'),
+  swap: ({ paddle, saleId }: Scene) =>
+    asStaff(`/sales/${saleId}/paddles/swap`, { paddle, withPaddle: (paddle % 3) + 1 }),
   close: ({ id }: Scene) => asStaff(`/auctions/${id}/close`),
   cancel: ({ id }: Scene) => asStaff(`/auctions/${id}/cancel`),
   reopen: ({ id }: Scene) => asStaff(`/auctions/${id}/reopen`),
@@ -118,7 +136,9 @@ async function expectSettled(id: string): Promise<void> {
     // An ended lot takes no bids, and the event of its end has no asking bid.
     const auction = isEnded(read) ? { ...read, askingBid: expect.any(Number) } : read
     const fresh = { auction, standing: findStanding(auction), outcome: auction.outcome, isLive: true }
-    await expect.poll(session.lot(id).getSnapshot, { timeout: 10_000, interval: 20, message: name }).toEqual(fresh)
+    await expect
+      .poll(session.lot(id).getSnapshot, { timeout: 10_000, interval: 20, message: name })
+      .toEqual(fresh)
   }
 }
 
@@ -144,6 +164,8 @@ it('CLIENT51 a settled watch equals a fresh read by the same bidder', async () =
 
   await fc.assert(property, { seed, numRuns: runs, endOnFailure: true })
   expect([...standings].sort()).toEqual(['bid', 'leading', 'none', 'outbid', 'unsold', 'withdrawn', 'won'])
+  const corrections = ['retract-bid', 'remove-bids', 'swap', 'reopen', 'paper-result', 'correction', 'void']
+  expect([...succeeded]).toEqual(expect.arrayContaining(corrections))
 }, 600_000)
 
 it('CLIENT51 each reader gets their own outcome, with their units and their price', async () => {
@@ -153,7 +175,8 @@ it('CLIENT51 each reader gets their own outcome, with their units and their pric
   await ana.session.placeBid({ auctionId: id, amount: 6_000, quantity: 17 })
   await bo.session.placeBid({ auctionId: id, amount: 4_000, quantity: 20 })
   await cy.session.placeBid({ auctionId: id, amount: 3_000, quantity: 1 })
-  const readOutcome = async (token?: string) => (await house.ask(`/auctions/${id}`, { token })).body['outcome']
+  const readOutcome = async (token?: string) =>
+    (await house.ask(`/auctions/${id}`, { token })).body['outcome']
   expect(await readOutcome(ana.token)).toBeUndefined()
 
   await asStaff(`/auctions/${id}/close`)

@@ -1,7 +1,7 @@
 /** What a feature adds to a server, what the engine offers it, and the little that the engine asks of the office. */
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
-import type { AuctionId } from '../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { Policy } from './access/rules.ts'
 import type { Arrivals } from './arrivals.ts'
@@ -89,6 +89,8 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
   /** Tells a bidder's sockets on this server that an HTTP request has placed or removed a bid of theirs. */
   readonly bidChanged: (subject: string, auctionId: AuctionId) => void
+  /** The same, for a hidden bid that staff have entered by paddle number. */
+  readonly paddleBidChanged: (saleId: SaleId, paddle: number) => void
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }

@@ -434,6 +434,7 @@ class Server<O extends Office> {
       revoked: () => this.#revocations.look(),
       watchersOf: (auctionId) => this.#watchers.of(auctionId),
       bidChanged: (subject, auctionId) => this.#fanOut.refreshes.afterBid(subject, auctionId),
+      paddleBidChanged: (saleId, paddle) => void this.#fanOut.refreshes.afterPaddle(saleId, paddle),
       dueAt: (auctionId, atMs) => {
         const groupId = cluster.groupOf(auctionId)
         this.#groups.find((group) => group.groupId === groupId)?.dueAt(atMs)

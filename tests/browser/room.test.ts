@@ -10,6 +10,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
 import { findButton, findLink, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { startSocketBlocker } from '../support/socket-blocker.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
@@ -113,3 +114,26 @@ test.runIf(here)('the office names a limit that turns guests away', async () => 
   await findLink(page, 'Office').click()
   await waitForText(page, /Registrations refused: \d+.*MARTILLO_REGISTRATIONS_BURST/)
 })
+
+test.runIf(here)(
+  'CLIENT54 where WebSockets are blocked, a guest sees a lot, bids and learns that they are outbid',
+  async () => {
+    const proxy = await startSocketBlocker(house.url)
+    const token = await tokenOf(house.url, house.operatorToken(), 'dora')
+    const rival = houseHttp(house.url, await tokenOf(house.url, house.operatorToken(), 'emil'))
+    for (const bidder of [houseHttp(house.url, token), rival]) await bidder.enterSale(saleId)
+    const page = await browser.newPage()
+    await page.goto(`${proxy.url}/#/sign-in/${token}`)
+    await waitForText(page, 'You are signed in.')
+
+    await page.goto(`${proxy.url}/#/auction/${saleId}:9`)
+    await findButton(page, /Place bid/).click()
+    await waitForText(page, 'You are in the lead')
+    await rival.send('POST', '/bids', { auctionId: `${saleId}:9`, amount: 90_000 })
+    await waitForText(page, 'You have been outbid')
+    if (process.env['SHOT']) await page.screenshot({ path: process.env['SHOT'] })
+    await page.close()
+    proxy.close()
+  },
+  180_000,
+)

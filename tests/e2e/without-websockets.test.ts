@@ -16,7 +16,10 @@ const patient = { timeout: 60_000 }
 
 async function connectBlocked(token?: string) {
   const proxy = await startSocketBlocker(house.server.url)
-  const { session } = connect(proxy.url, { ...(token && { token }), WebSocket: WebSocket as unknown as WebSocketClass })
+  const { session } = connect(proxy.url, {
+    ...(token && { token }),
+    WebSocket: WebSocket as unknown as WebSocketClass,
+  })
   onTestFinished(() => {
     session.close()
     proxy.close()
@@ -47,11 +50,13 @@ test('CLIENT54 shows a lot, follows it and takes bids over HTTP, and returns to 
   expect(lot.getSnapshot().standing).toBe('leading')
   await bidAsRival(auctionId, 900)
   await expect.poll(lot.getSnapshot, patient).toMatchObject({ standing: 'outbid', auction: { bidCount: 2 } })
-  await expect.poll(() => heard, patient).toEqual({
-    private: ['outbid'],
-    stream: ['following', 'outbid'],
-    watchers: expect.any(Object),
-  })
+  await expect
+    .poll(() => heard, patient)
+    .toEqual({
+      private: ['outbid'],
+      stream: ['following', 'outbid'],
+      watchers: expect.any(Object),
+    })
   expect(await session.placeBid({ auctionId, amount: 100 })).toMatchObject({
     type: 'bid_rejected',
     code: 'bid_too_low',
@@ -63,7 +68,9 @@ test('CLIENT54 shows a lot, follows it and takes bids over HTTP, and returns to 
   // The same request gets its first response, so it has counted once.
   expect(await session.placeBid(bid)).toEqual({ ...accepted, replyTo: expect.any(Number) })
   await session.placeBid({ auctionId, amount: 2_000 })
-  await expect.poll(lot.getSnapshot, patient).toMatchObject({ standing: 'leading', isLive: true, auction: { bidCount: 3 } })
+  await expect
+    .poll(lot.getSnapshot, patient)
+    .toMatchObject({ standing: 'leading', isLive: true, auction: { bidCount: 3 } })
   expect(heard.stream).toEqual(['following', 'outbid'])
 })
 

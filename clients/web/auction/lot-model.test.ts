@@ -210,7 +210,11 @@ describe('how the reader stands, in a line', () => {
     [{}, { status: 'winning', maxBid: 5_000 }, 'good'],
     [{}, { status: 'outbid' }, 'bad'],
     [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9 }, { status: 'won' }, 'good'],
-    [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9, outcome: { type: 'outbid' } }, { status: 'lost' }, 'bad'],
+    [
+      { status: 'sold', winner: 'bidder-1', hammerPrice: 9, outcome: { type: 'outbid' } },
+      { status: 'lost' },
+      'bad',
+    ],
     [{ status: 'sold', winner: 'bidder-1', hammerPrice: 9 }, { status: 'none' }, 'plain'],
     [{ status: 'passed' }, { status: 'lost' }, 'plain'],
     [{ status: 'cancelled' }, { status: 'none' }, 'plain'],
@@ -222,7 +226,9 @@ describe('how the reader stands, in a line', () => {
 
   it('tells a winner of several units their number and total', () => {
     const outcome = { type: 'won', quantity: 13, total: 52_000 } as const
-    const line = titleOf(view({ status: 'sold', hammerPrice: 4_000, allocations: [], outcome }), { status: 'won' })
+    const line = titleOf(view({ status: 'sold', hammerPrice: 4_000, allocations: [], outcome }), {
+      status: 'won',
+    })
     expect(line).toMatchObject({ title: 'You won 13 units', text: expect.stringMatching(/520[.,]00/) })
   })
 
@@ -294,9 +300,7 @@ describe('COMMIT8 a bid that is hidden from the house', () => {
     const revealing = { type: 'event', auction: applyEvent(hidden, event), event } as const
     expect(titleOf(snapshot, revealing)).toBe('Your bid has not been revealed yet')
     const revealed = { type: 'standing', you: { status: 'none', maxBid: 2_000 } } as const
-    expect(titleOf(snapshot, revealing, revealed)).toBe(
-      'Your bid has been revealed',
-    )
+    expect(titleOf(snapshot, revealing, revealed)).toBe('Your bid has been revealed')
   })
 })
 

@@ -71,9 +71,7 @@ function Lot({
   const side = (
     <>
       {!isEnded(auction) && <Video url={sale?.videoUrl} isExpected={auction.status !== 'scheduled'} />}
-      {corrections && identity?.roles.includes('bidder') && (
-        <corrections.EarlierBid feed={feed} />
-      )}
+      {corrections && identity?.roles.includes('bidder') && <corrections.EarlierBid feed={feed} />}
       <BidPanel
         feed={feed}
         visit={visit}

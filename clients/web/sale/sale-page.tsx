@@ -90,7 +90,10 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const { paddle } = visit
   const marks = useMemo(
     (): OwnMarks =>
-      new Map<AuctionId, OwnMark>([...(paddle?.openLots ?? []).map((id) => [id, { status: 'bid' }] as const), ...own]),
+      new Map<AuctionId, OwnMark>([
+        ...(paddle?.openLots ?? []).map((id) => [id, { status: 'bid' }] as const),
+        ...own,
+      ]),
     [own, paddle],
   )
   const featured = useFrontLot(lots)

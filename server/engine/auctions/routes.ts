@@ -3,8 +3,9 @@ import { showsRanks } from '../../../protocol/formats.ts'
 import type { BidsBody } from '../../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
-import { type AuctionId, isId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
+import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { correctedEventsMax, dropRetracted, explainRepricing } from '../../../protocol/retractions.ts'
 import type {
   AuctionView,
@@ -33,6 +34,7 @@ export interface AuctionContext {
   readonly cluster: Cluster
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly bidChanged: (subject: string, auctionId: AuctionId) => void
+  readonly paddleBidChanged: (saleId: SaleId, paddle: number) => void
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }
 
@@ -47,9 +49,14 @@ export function lotHandlers(context: AuctionContext) {
       change(context, call, (base) => ({ type: 'retract_bid', ...base, ...conditionsOf(body) })),
     restartLot: (call, body) =>
       change(context, call, (base) => ({ type: 'restart_lot', ...base, ...conditionsOf(body) })),
-    async removeBids(call, { bidderId, ...body }, { id }) {
-      const answer = await change(context, call, (base) => ({ type: 'remove_bids', ...base, bidderId, ...conditionsOf(body) }))
-      if (answer.status < 300) context.bidChanged(bidderId, id)
+    async removeBids(call, { bidderId, ...body }) {
+      const answer = await change(context, call, (base) => ({
+        type: 'remove_bids',
+        ...base,
+        bidderId,
+        ...conditionsOf(body),
+      }))
+      if (answer.status < 300) context.bidChanged(bidderId, call.params['id'] as AuctionId)
       return answer
     },
     async removeSaleBids(call, body, { id: saleId }) {
@@ -71,15 +78,22 @@ export function lotHandlers(context: AuctionContext) {
       })),
     setAskingBid: (call, { amount, ...body }) =>
       change(context, call, (base) => ({ type: 'set_asking_bid', ...base, amount, ...conditionsOf(body) })),
-    placeFloorBid: (call, { amount, paddle = 0, source, ...body }) =>
-      change(context, call, (base) => ({
+    async placeFloorBid(call, { amount, paddle = 0, source, ...body }) {
+      const answer = await change(context, call, (base) => ({
         type: 'place_floor_bid',
         ...base,
         paddle,
         amount,
         ...(source === 'telephone' && { byTelephone: true }),
         ...conditionsOf(body),
-      })),
+      }))
+
+      // Any other bid has an event, which names its bidder to the servers.
+      const saleId = lotOfId(call.params['id'] as AuctionId)?.saleId
+      const isHidden = answer.status < 300 && JSON.parse(answer.body as string).bidCount === 0
+      if (saleId && paddle > 0 && isHidden) context.paddleBidChanged(saleId, paddle)
+      return answer
+    },
     hammerLot: async (call, { belowReserve, paddle, ...body }) =>
       (await refuseWhileReconnecting(call, body)) ??
       change(context, call, (base) => ({

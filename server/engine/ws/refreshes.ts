@@ -43,8 +43,9 @@ export class Refreshes {
       if (event.type === 'bid_placed')
         for (const session of this.#sockets.ofBidder(event.secret.bidderId) ?? [])
           sendRefresh(session, event.auctionId, event.seq)
-      // A client with a hidden bid also reads it again regularly, so a failed look-up only delays it.
-      if (event.type === 'act_done') this.#afterAct(event.object ?? '').catch(() => undefined)
+      // An audit event names a paddle as `SALE/NUMBER`, and does not name the lot of a hidden bid.
+      const paddle = event.type === 'act_done' && /^([^:/]+)\/([1-9]\d{0,8})$/.exec(event.object ?? '')
+      if (paddle) void this.afterPaddle(paddle[1] as SaleId, Number(paddle[2]))
 
       // The purchases of a close or a reopening follow its public event, which shows the result.
       if ((event.type === 'sale_made' || event.type === 'sale_undone') && event.auctionId !== lastPublicId)
@@ -53,13 +54,15 @@ export class Refreshes {
     }
   }
 
-  /** Staff may have entered, moved or removed a paddle's bids. The audit event names the paddle as `SALE/NUMBER`, and no lot. */
-  async #afterAct(object: string): Promise<void> {
-    const [, saleId, number] = /^([^:/]+)\/([1-9]\d{0,8})$/.exec(object) ?? []
-    if (saleId === undefined || !this.#sockets.isAnyWatching()) return
+  /** Call when staff may have entered, moved or removed a paddle's bids. */
+  async afterPaddle(saleId: SaleId, paddle: number): Promise<void> {
+    if (!this.#sockets.isAnyWatching()) return
 
-    const query = { saleId: saleId as SaleId, after: Number(number) - 1, limit: 1 }
-    for (const { bidderId } of (await this.#cluster.read(reads.paddles, query)) ?? [])
+    // Clients also read their hidden bids at regular times, so a failed look-up is only a delay.
+    const holders = await this.#cluster
+      .read(reads.paddles, { saleId, after: paddle - 1, limit: 1 })
+      .catch(() => [])
+    for (const { bidderId } of holders ?? [])
       for (const session of this.#sockets.ofBidder(bidderId) ?? [])
         for (const auctionId of session.subscriptions.keys())
           if (lotOfId(auctionId)?.saleId === saleId) sendRefresh(session, auctionId)

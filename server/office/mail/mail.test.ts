@@ -180,7 +180,12 @@ it('OUTBOX10: outbid notices are combined into one a minute, without the lots th
 it('tells each winner of a lot of several units their own number and total', async () => {
   const [ana, bo] = [await addPerson(), await addPerson()]
   const formatTerms = { quantity: 30, pricing: 'pay_as_bid' }
-  const auctionId = await house.createAuction({ title: 'Cider', currency: 'USD', format: 'multi_unit', formatTerms })
+  const auctionId = await house.createAuction({
+    title: 'Cider',
+    currency: 'USD',
+    format: 'multi_unit',
+    formatTerms,
+  })
   await bo.bid(auctionId, 6_000, { quantity: 17 })
   await ana.bid(auctionId, 4_000, { quantity: 20 })
   await operate(`/auctions/${auctionId}/close`, {})
