@@ -36,7 +36,9 @@ function* checkResolution({ acts, after, before, refusals, saleId, unexplained }
   const { action } = acts.find(isAdvice)?.body ?? {}
   if (action === undefined) return
   const described = `"${action}" for ${problem.kind} ${problem.id}`
-  const left = after.findSale(saleId)?.problems.find(({ id, kind }) => id === problem.id && kind === problem.kind)
+  const left = after
+    .findSale(saleId)
+    ?.problems.find(({ id, kind }) => id === problem.id && kind === problem.kind)
   // One action returns one payment, so an overpayment that came from several may take several.
   if (left !== undefined && !(left.kind === 'overpaid' && left.amount < problem.amount))
     yield ['a suggested action ends its problem', `the list still has the problem after ${described}`]
@@ -63,9 +65,14 @@ function* checkPayment(scene: Scene): Generator<Breach> {
   const { amount, bidderId = cast.findId(act.actor ?? ''), shown = amount } = act.body
   if (amount !== shown)
     yield ['a button charges what it shows', `it showed ${shown}, and Stripe took ${amount}`]
-  const bill = findBill(after, { saleId, payerId: act.name === 'payAtDesk' ? bidderId : after.findPayer(saleId, bidderId) })
+  const bill = findBill(after, {
+    saleId,
+    payerId: act.name === 'payAtDesk' ? bidderId : after.findPayer(saleId, bidderId),
+  })
   const due = bill && unexplained.findDue(bill)
-  if (due !== undefined && !isWithin(0, due))
+  // The checkout list has a row for each of two merged records.
+  const isWholeBill = act.name === 'payOwnBill' || bill?.family.length === 1
+  if (due !== undefined && isWholeBill && !isWithin(0, due))
     yield [
       'paying the amount shown settles the bill',
       `${bidderId} paid ${amount}, and owes ${formatRange(due)}`,

@@ -1,13 +1,15 @@
 /** Law 6 for amounts: what PDFs, pages, letters and card charges ask for or promise, against the observer's arithmetic. */
-import { sum, sumBy } from 'es-toolkit'
+import { sum, sumBy, uniq } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import {
   type Bill,
+  findBill,
   formatRange,
   isWithin,
   listBills,
   listChangedBills,
+  nameBill,
   type Range,
   sumCredit,
   sumInvoice,
@@ -15,8 +17,6 @@ import {
 } from './bills.ts'
 import { type Breach, isCarried, listNew, listPayments, type Scene } from './episode.ts'
 import { findAmount, findBalance, linksTo, readPdf, visitAs } from './reading.ts'
-
-const nameBill = ({ payerId, saleId }: Bill): string => `${payerId} in ${saleId}`
 
 /** What all invoices of a bill may ask for together. They leave out what is not invoiced yet. */
 function findInvoiced({ unexplained }: Scene, bill: Bill): Range {
@@ -78,11 +78,12 @@ async function* checkPdfs(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
 }
 
 async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
-  const { payerId, saleId } = bill
+  const { after } = scene
+  const { family, saleId } = bill
   const invoices = listWorthReading(scene, bill)
   const balances = new Map<string, number>()
-  for (const { id } of invoices)
-    await visitAs(scene, payerId, `invoice/${encodeURIComponent(id)}`, ({ text }) => {
+  for (const { bidderId, id } of invoices)
+    await visitAs(scene, after.resolve(bidderId), `invoice/${encodeURIComponent(id)}`, ({ text }) => {
       const balance = findBalance(text)
       if (balance !== undefined) balances.set(id, balance)
       return []
@@ -91,7 +92,8 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
     yield* checkInvoices(scene, bill, 'pages', [...balances.values()])
 
   // A linked guest sees the shared bill, and no longer their own.
-  if (scene.after.findPayer(saleId, payerId) !== payerId) return
+  const [payerId = '', ...others] = uniq(family.map((id) => after.findPayer(saleId, id)))
+  if (others.length > 0 || !family.includes(payerId)) return
   const due = scene.unexplained.findDue(bill)
   yield* await visitAs(scene, payerId, 'bids', function* (page) {
     const [panel] = page.findAll(
@@ -108,12 +110,14 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
 }
 
 function* checkCheckoutList({ after, unexplained }: Scene, bill: Bill): Generator<Breach> {
-  const buyer = after.findSale(bill.saleId)?.buyers.find(({ bidderId }) => bidderId === bill.payerId)
+  const rows =
+    after.findSale(bill.saleId)?.buyers.filter(({ bidderId }) => bill.family.includes(bidderId)) ?? []
+  const shown = sumBy(rows, ({ balance }) => balance)
   const due = unexplained.findDue(bill)
-  if (buyer !== undefined && !isWithin(buyer.balance, due))
+  if (rows.length > 0 && !isWithin(shown, due))
     yield [
       'the checkout list shows what is owed',
-      `it shows ${buyer.balance} for ${nameBill(bill)}, who owes ${formatRange(due)}`,
+      `it shows ${shown} for ${nameBill(bill)}, who owes ${formatRange(due)}`,
     ]
 }
 
@@ -177,9 +181,7 @@ function* checkCardCharges({ acts, after, before, unexplainedBefore }: Scene): G
     )
   if (!acts.some(({ name }) => /^(chargeInvoices?|openCardCheckout)$/.test(name))) return
   for (const bill of listBills(before)) {
-    const now = after.invoices.filter(
-      ({ bidderId, saleId }) => bidderId === bill.payerId && saleId === bill.saleId,
-    )
+    const now = findBill(after, bill)?.invoices ?? []
     const charged = sumBy(listNew(listCharged(bill.invoices), listCharged(now)), ({ amount }) => amount)
     const owed = Math.max(0, bill.net + sumCredit(bill) - unexplainedBefore.findWaiting(bill).min)
     if (charged > owed)

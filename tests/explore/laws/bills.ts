@@ -1,12 +1,15 @@
 /** The observer's own arithmetic for what one payer owes in one sale. It adds up lines and payments, and reads no balance. */
-import { isEqual, sumBy, uniq } from 'es-toolkit'
+import { isEqual, sumBy, uniqBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
-import type { SaleView, View } from '../stories/view.ts'
+import type { View } from '../stories/view.ts'
 import { type Episode, listPayments, sumNet } from './episode.ts'
 
 export interface Bill {
   readonly saleId: string
+  /** One of the family, which names the bill. */
   readonly payerId: string
+  /** The merged records that share their money. */
+  readonly family: readonly string[]
   readonly invoices: readonly Json[]
   /** All charges, invoiced or not, less all money. It includes what is written off. Negative if the payer is in credit. */
   readonly net: number
@@ -26,6 +29,15 @@ export const formatRange = ({ max, min }: Range): string => (min === max ? `${mi
 
 export const sumTotals = (lines: readonly Json[]): number => sumBy(lines, ({ total }) => total)
 
+export const nameBill = ({ payerId, saleId }: Bill): string => `${payerId} in ${saleId}`
+
+/** A discount that exceeds the other lines waits for a later purchase. */
+function sumNextInvoice({ lines, purchases }: Json): number {
+  let total = sumTotals([...purchases, ...lines].filter((line) => line.total > 0))
+  for (const line of lines) if (line.total < 0 && total + line.total >= 0) total += line.total
+  return total
+}
+
 /** What is left to pay on one invoice, including what is written off. */
 export const sumInvoice = (invoice: Json): number =>
   sumTotals(invoice.lines) - sumTotals(invoice.creditNotes) - sumNet(listPayments([invoice]))
@@ -34,31 +46,33 @@ export const sumInvoice = (invoice: Json): number =>
 export const sumCredit = ({ invoices }: Bill): number =>
   sumBy(invoices, (one) => Math.max(0, -sumInvoice(one)))
 
-function addUp({ buyers, id: saleId, invoices: all }: SaleView, payerId: string): Bill {
-  const invoices = all.filter(({ bidderId }) => bidderId === payerId)
-  const { deposit = 0, prepaid = 0, uninvoiced } = buyers.find(({ bidderId }) => bidderId === payerId) ?? {}
-  const coming = uninvoiced === undefined ? 0 : sumTotals([...uninvoiced.purchases, ...uninvoiced.lines])
-  return {
-    saleId,
-    payerId,
-    invoices,
-    net: sumBy(invoices, sumInvoice) + coming - prepaid,
-    writtenOff: sumBy(invoices, ({ writtenOff = 0 }) => writtenOff),
-    deposit,
-  }
-}
-
-export const listBills = ({ realSales }: View): Bill[] =>
-  realSales.flatMap((sale) =>
-    uniq([...sale.buyers, ...sale.invoices].map(({ bidderId }) => bidderId)).map((id) => addUp(sale, id)),
-  )
-
 export function findBill(
   view: View,
   { payerId, saleId }: Pick<Bill, 'payerId' | 'saleId'>,
 ): Bill | undefined {
   const sale = view.findSale(saleId)
-  return sale && addUp(sale, payerId)
+  if (sale === undefined) return undefined
+  const family = view.listFamily(saleId, payerId)
+  const isOwn = ({ bidderId }: Json): boolean => family.includes(bidderId)
+  const invoices = sale.invoices.filter(isOwn)
+  const buyers = sale.buyers.filter(isOwn)
+  const coming = sumBy(buyers, ({ prepaid = 0, uninvoiced }) => sumNextInvoice(uninvoiced) - prepaid)
+  return {
+    saleId,
+    payerId: family[0] ?? payerId,
+    family,
+    invoices,
+    net: sumBy(invoices, sumInvoice) + coming,
+    writtenOff: sumBy(invoices, ({ writtenOff = 0 }) => writtenOff),
+    deposit: sumBy(buyers, ({ deposit }) => deposit),
+  }
+}
+
+export function listBills(view: View): Bill[] {
+  const bills = view.realSales.flatMap(({ buyers, id: saleId, invoices }) =>
+    [...buyers, ...invoices].flatMap(({ bidderId }) => findBill(view, { saleId, payerId: bidderId }) ?? []),
+  )
+  return uniqBy(bills, nameBill)
 }
 
 export const listChangedBills = ({ after, before }: Episode): Bill[] =>
@@ -83,7 +97,7 @@ export class Unexplained {
     const possible = new Map(this.#possibleBySale)
     const cause = episode.acts.find(({ name }) => name === 'refundAtStripe' || name === 'loseDispute')
     for (const bill of listChangedBills(episode)) {
-      const key = `${bill.saleId} ${bill.payerId}`
+      const key = nameBill(bill)
       const earlier = findBill(episode.before, bill)
       const risen = bill.net - (earlier?.net ?? 0)
       if (cause === undefined || earlier === undefined || risen <= 0) {
@@ -98,10 +112,10 @@ export class Unexplained {
     return new Unexplained(certain, possible)
   }
 
-  findWaiting({ payerId, saleId }: Bill): Range {
+  findWaiting(bill: Bill): Range {
     return {
-      min: this.#certainByBill.get(`${saleId} ${payerId}`) ?? 0,
-      max: this.#possibleBySale.get(saleId) ?? 0,
+      min: this.#certainByBill.get(nameBill(bill)) ?? 0,
+      max: this.#possibleBySale.get(bill.saleId) ?? 0,
     }
   }
 

@@ -62,7 +62,9 @@ function* checkSwap(scene: Scene): Generator<Breach> {
     if (obstacle === 'paid')
       yield ['a swap can move what was paid for', `${id} has to stay with the wrong guest`]
   for (const record of listHoldings(before, saleId)) {
-    const receiver = before.shareBill(saleId, record.bidderId, preview.bidderId) ? preview.withId : preview.bidderId
+    const receiver = before.shareBill(saleId, record.bidderId, preview.bidderId)
+      ? preview.withId
+      : preview.bidderId
     const expected = body.move?.includes(record.id) ? receiver : record.bidderId
     const holder = findHolder(scene, saleId, record)
     if (holder !== expected)
@@ -99,19 +101,34 @@ function* checkPreview(scene: Scene, act: Act): Generator<Breach> {
     const holder = findHolder(scene, saleId, record)
     const promised = item?.toId ?? record.bidderId
     if (item === undefined)
-      yield [`the preview of ${act.name} lists all that the person has`, `it leaves out the ${record.kind} ${record.id}`]
+      yield [
+        `the preview of ${act.name} lists all that the person has`,
+        `it leaves out the ${record.kind} ${record.id}`,
+      ]
     else if (holder === undefined || (holder !== promised && !after.shareBill(saleId, holder, promised)))
-      yield [`${act.name} does what its preview says`, `${record.id} should be with ${promised}, and is with ${holder}`]
+      yield [
+        `${act.name} does what its preview says`,
+        `${record.id} should be with ${promised}, and is with ${holder}`,
+      ]
   }
 
-  const invoices = before.findSale(saleId)?.invoices.filter(({ bidderId }) => subjects.includes(bidderId)) ?? []
+  const invoices =
+    before.findSale(saleId)?.invoices.filter(({ bidderId }) => subjects.includes(bidderId)) ?? []
   const paid = sumNet(listPayments(invoices))
   if (paid > 0 && !listed.some(({ kind }: Json) => kind === 'payment' || kind === 'deposit'))
     yield [`the preview of ${act.name} lists all that the person has`, `it leaves out payments of ${paid}`]
 
   for (const { bidderId, effect, kind, restoredTo } of items)
-    if (effect === 'restored' && details.includes(kind) && after.people[bidderId] && after.people[bidderId][kind] !== restoredTo)
-      yield [`${act.name} does what its preview says`, `the ${kind} of ${bidderId} should be ${restoredTo} again`]
+    if (
+      effect === 'restored' &&
+      details.includes(kind) &&
+      after.people[bidderId] &&
+      after.people[bidderId][kind] !== restoredTo
+    )
+      yield [
+        `${act.name} does what its preview says`,
+        `the ${kind} of ${bidderId} should be ${restoredTo} again`,
+      ]
 }
 
 export function* actOnPersonIsPreviewed(scene: Scene): Generator<Breach> {

@@ -1,4 +1,5 @@
 /** What banks and Stripe's dashboard do to a payment, and what people do when they follow the figures on their screens. */
+import { until } from '../../support/until.ts'
 import type { Json } from '../steps.ts'
 import type { Move } from './moves.ts'
 import type { Play, Stage } from './stage.ts'
@@ -88,6 +89,11 @@ export const moneyPlays = {
     const action = random.chance(0.6) ? problem.actions[0] : random.pick(problem.actions)
     const path = `/payment-problems/${encodeURIComponent(problem.id)}/resolution`
     await stage.act('olga', 'followAdvice', path, { action })
+    // A refund goes to Stripe in the background, and is listed as a problem until then.
+    await until('the refund', async () => {
+      const { problems } = (await stage.deployment.read(`/sales/${problem.bookId}/payment-problems`)).body
+      return action !== 'refund' || problems.every(({ kind }: Json) => kind !== 'refund_pending')
+    })
   },
 
   /** Presses "Pay" under "My bids". */

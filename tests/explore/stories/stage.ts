@@ -127,7 +127,9 @@ export class Stage {
     if (hasField(operation, 'dryRun'))
       return (await this.send(actor, operation.method, path, { ...body, dryRun: true })).body
     if (operation !== registry['undoCheckIn']) return undefined
-    return (await this.send(actor, 'GET', `${path.replace('/arrivals/', '/paddles/')}/preview?act=undo_check_in`)).body
+    return (
+      await this.send(actor, 'GET', `${path.replace('/arrivals/', '/paddles/')}/preview?act=undo_check_in`)
+    ).body
   }
 
   /** Does what a person does with a response: pays on Stripe's page, keeps a code or a token, or publishes a copy. */

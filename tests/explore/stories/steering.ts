@@ -155,11 +155,7 @@ export class Steering {
 
   /** What an office would do next anyway. */
   #listChores(view: View): string[] {
-    const {
-      invoices = [],
-      problems = [],
-      totals,
-    } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
+    const { invoices = [], problems = [], totals } = view.findSale(this.#cast.findId(this.#sale)) ?? {}
     const theme = this.#theme
     const isOwed = totals?.outstanding > 0
     const hasArrived = this.#hasArrived

@@ -172,6 +172,18 @@ export class View {
     return isJoined && own?.status !== 'approved' ? this.findPaddle(saleId, joinedTo, [...seen, id]) : own
   }
 
+  /** The records whose money is one in a sale, because they or their paddles were merged. The record itself is among them. */
+  listFamily(saleId: string, id: string): string[] {
+    const joined = [...this.#joinedPaddles]
+      .filter(([key]) => key.startsWith(`${saleId} `))
+      .map(([key, into]) => [key.slice(saleId.length + 1), into])
+    const pairs = [...joined, ...Object.keys(this.people).map((one) => [one, this.resolve(one)])]
+    const family = new Set([id])
+    for (const member of family)
+      for (const other of pairs.filter((pair) => pair.includes(member)).flat()) family.add(other)
+    return [...family].sort()
+  }
+
   /** The person whose bill this record's purchases go on. */
   findPayer(saleId: string, id: string): string {
     const paddle = this.findPaddle(saleId, id)
