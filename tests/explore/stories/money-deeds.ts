@@ -123,6 +123,7 @@ export const moneyPlays = {
     const saleId = stage.cast.findId(sale)
     const buyer = view.findSale(saleId)?.buyers.find(({ bidderId }) => bidderId === stage.cast.findId(guest))
     if (buyer === undefined || buyer.balance <= 0) return
+    await stage.act('olga', 'issueInvoices', `/sales/${saleId}/invoices`, { bidderId: buyer.bidderId })
     const body = { bidderId: buyer.bidderId, amount: buyer.balance, balance: buyer.balance, method: 'cash' }
     await stage.act('olga', 'payAtDesk', `/sales/${saleId}/payments`, body)
   },
