@@ -66,7 +66,8 @@ async function readActs(
         event.type === 'act_done' &&
         (event.home ?? findHomeId(event.object?.split('/')[0] ?? '')) === saleId
       ) {
-        if (acts.length === query.limit) return { acts, next: after }
+        // A full page still takes the amounts of one of its acts.
+        if (acts.length >= query.limit && findOwner(acts, event) < 0) return { acts, next: after }
         acts.push({ ...event, position })
       }
       after = position
@@ -75,14 +76,17 @@ async function readActs(
   return { acts, next: after }
 }
 
+/** The index of the act whose amounts this event has, or -1. */
+const findOwner = (acts: readonly Act[], note: Pick<Act, 'act' | 'actor' | 'request'>): number =>
+  note.act === amountsAct
+    ? acts.findIndex(({ actor, request }) => actor === note.actor && request === note.request)
+    : -1
+
 /** Moves the amounts of a `note_amounts` into the first act of the same request. */
 function joinAmounts(acts: readonly Act[]): Act[] {
   const joined: Act[] = []
   for (const one of acts) {
-    const at =
-      one.act === amountsAct
-        ? joined.findIndex(({ actor, request }) => actor === one.actor && request === one.request)
-        : -1
+    const at = findOwner(joined, one)
     if (at < 0) joined.push(one)
     else joined[at] = { ...one, ...joined[at] }
   }
