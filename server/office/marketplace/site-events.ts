@@ -84,9 +84,9 @@ async function readLotPage(
   // The server that added the webhook may have stopped before it had told every group.
   if (listLotKinds([webhook]).some((kind) => !kinds.includes(kind))) await alignLotFeeds(cluster)
 
-  const described = events.map(({ event: { type: _, atMs: at, ...facts }, position }) => ({
+  const described = events.map(({ event: { type: _, atMs: at, kind, ...facts }, position }) => ({
     position,
-    event: { id: nameEvent(groupId, position, at), at, ...facts } as LotEvent,
+    event: { id: nameEvent(groupId, position, at), kind, at, ...facts } as LotEvent,
   }))
   return { events: described, next, isEnd }
 }
