@@ -35,11 +35,19 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     rollupOptions: {
       input: ['clients/web/index.html', 'clients/web/docs/index.html', 'clients/web/video/index.html'],
+      // The client's entry point also names its code for polling, which pages load on demand.
+      treeshake: { moduleSideEffects: [{ test: /clients[\\/]core[\\/]/, sideEffects: false }] },
       // Code that later views share would otherwise split each of these into dozens of files, which compress badly
       // and queue for the browser's six connections.
       output: {
         codeSplitting: {
           groups: [
+            {
+              name: 'polling',
+              test: /core[\\/]poll[\w-]+\.ts$/,
+              priority: 4,
+              includeDependenciesRecursively: false,
+            },
             { name: 'first', tags: ['$initial'], test: /(?<!main)\.(tsx?|m?js)$/, priority: 3 },
             // Other pages use classes of the two style sheets as well.
             {

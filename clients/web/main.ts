@@ -9,6 +9,7 @@ import './base/old-browsers.ts'
 import './base/no-eval.ts'
 import { type App, type Connected, connect, heedBrowser } from './base/app.ts'
 import { identityStore } from './base/identity.ts'
+import { loadFallback } from './base/load-fallback.ts'
 import { waitForNextTask } from './base/next-task.ts'
 import { loadOrganisation } from './base/organisation.ts'
 import { pictureBase } from './base/picture-address.ts'
@@ -77,6 +78,7 @@ function connected(before?: Connected): Connected {
   return connect({
     url: houseUrl,
     identity,
+    fallback: loadFallback,
     keep: durableStore,
     currentToken,
     renewToken,

@@ -12,7 +12,8 @@ import { Dialog } from '../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { download } from '../proofs/parts.ts'
-import { awaitCode, CodeDialog } from './code-prompt.tsx'
+import { CodeDialog } from './code-dialog.tsx'
+import { awaitCode } from './code-prompt.tsx'
 import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
 import { dropPush, readPush, startPush, stopPush } from './push.ts'
 import { interestsHint, readInterests } from './registration.tsx'
@@ -77,7 +78,7 @@ export function UnconfirmedEmail({ email }: { readonly email: string }): JSX.Ele
     <div class="panel actions">
       <p>{t`${email} is not confirmed yet, so it gets no alerts.`}</p>
       <button type="button" class="button" onClick={toggle}>{t`Enter code`}</button>
-      {isOpen.value && <CodeDialog email={email} onClose={toggle} />}
+      {isOpen.value && <CodeDialog onConfirmed={awaitCode} email={email} onClose={toggle} />}
     </div>
   )
 }

@@ -6,9 +6,8 @@ import { houseUrlOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Dialog } from '../base/ui/dialog.tsx'
+import { useModule } from '../base/ui/use-module.ts'
 import { DismissButton } from '../notices/notice-list.tsx'
-import { CodeForm } from './code-form.tsx'
 
 const storageKey = `martillo.unconfirmed:${houseUrlOf(location.href)}`
 
@@ -22,20 +21,6 @@ export function awaitCode(accountId?: string, email?: string): void {
   else localStore.removeItem(storageKey)
 }
 
-export function CodeDialog({
-  email,
-  onClose,
-}: {
-  readonly email: string
-  readonly onClose: () => void
-}): JSX.Element {
-  return (
-    <Dialog title={t`Confirm your e-mail`} onClose={onClose}>
-      <CodeForm email={email} next={location.hash || '#/'} onConfirmed={awaitCode} />
-    </Dialog>
-  )
-}
-
 export function CodePrompt({ isHidden }: { readonly isHidden: boolean }): JSX.Element | null {
   const { identity } = useApp()
   const isOpen = useSignal(false)
@@ -43,6 +28,7 @@ export function CodePrompt({ isHidden }: { readonly isHidden: boolean }): JSX.El
     isOpen.value = value
   }
   const [accountId, email] = awaited.value.split(' ')
+  const dialog = useModule(accountId === identity?.id, () => import('./code-dialog.tsx'))
   if (accountId !== identity?.id || email === undefined) return null
   return (
     <>
@@ -53,7 +39,9 @@ export function CodePrompt({ isHidden }: { readonly isHidden: boolean }): JSX.El
           <DismissButton about={t`Confirm your e-mail`} onPress={() => awaitCode()} />
         </section>
       )}
-      {isOpen.value && <CodeDialog email={email} onClose={setOpen(false)} />}
+      {isOpen.value && dialog && (
+        <dialog.CodeDialog email={email} onConfirmed={awaitCode} onClose={setOpen(false)} />
+      )}
     </>
   )
 }

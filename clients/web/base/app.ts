@@ -3,7 +3,6 @@
  *
  * A new identity gets a new session. The views of the old session are removed first.
  */
-import { callRoute } from '../../core/api/call.ts'
 import {
   ClientError,
   HouseHttp,
@@ -72,6 +71,8 @@ export interface HouseOptions {
   readonly renewToken?: () => Promise<string | undefined>
   /** The latest token of the same reader, if it can be renewed before the server refuses it. */
   readonly currentToken?: () => string | undefined
+  /** See `SessionOptions`. */
+  readonly fallback: (url: string) => Promise<Transport>
   /** The session that this one replaces. It may have moved away from `url`, whose server may be gone. */
   readonly before?: Session | undefined
 }
@@ -84,15 +85,8 @@ export function watchForStaleReads(): () => boolean {
   return () => unconfirmedCount > count
 }
 
-/** Few readers need this code, so it loads on demand. A browser remembers a failed import, so the server must answer first. */
-async function loadFallback(url: string): Promise<Transport> {
-  await callRoute(new HouseHttp({ ...platform, url, repeatsMax: 0 }), 'GET /readyz', {})
-  const { createPollingTransport } = await import('../../core/polling.ts')
-  return createPollingTransport(platform, url)
-}
-
 /** The parts of an `App` that belong to one identity. */
-export function connect({ before, currentToken, identity, keep, renewToken, url }: HouseOptions) {
+export function connect({ before, currentToken, fallback, identity, keep, renewToken, url }: HouseOptions) {
   let token = identity?.token
   const renew = async (): Promise<boolean> => {
     const next = await renewToken?.()
@@ -106,7 +100,7 @@ export function connect({ before, currentToken, identity, keep, renewToken, url 
     transport: platformTransport(),
     otherUrls: [...(before?.otherUrls ?? []), url],
     renewToken: renew,
-    fallback: loadFallback,
+    fallback,
   })
   const onPossiblyStale = (): void => {
     unconfirmedCount += 1

@@ -6,6 +6,8 @@
  * element uses is closed.
  */
 
+import { httpFallback } from '../../core/index.ts'
+import { platform } from '../../core/platform.ts'
 import { type Connected, connect, heedBrowser } from '../base/app.ts'
 import { identityOf } from '../base/identity.ts'
 import { durableStore } from '../base/storage.ts'
@@ -70,6 +72,7 @@ class SharedHouse {
       url: this.#url,
       before: before?.session,
       identity: token === undefined ? undefined : identityOf(token),
+      fallback: httpFallback(platform),
       keep: durableStore,
       // The session retries a renewal that fails.
       renewToken: async () => await this.#tokens()?.(true),

@@ -15,9 +15,9 @@ import { ago } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useTick } from '../base/ui/countdown.tsx'
+import { useModule } from '../base/ui/use-module.ts'
 import { aliasInWords, sentenceOf } from '../base/words.ts'
 import type { LotFeed } from './lot-feed.ts'
-import { useModule } from './use-module.ts'
 
 const bidsAtFirst = 8
 const bidsPerPress = 100

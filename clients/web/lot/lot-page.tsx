@@ -14,18 +14,17 @@ import type { StandingLine } from '../auction/standing.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { useModule } from '../base/ui/use-module.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
 import { Video } from '../video/video.tsx'
 import { BidHistory } from './bid-history.tsx'
-import { BidLists } from './bid-lists.tsx'
 import { BidPanel } from './bid-panel.tsx'
 import { LotActions } from './lot-actions.tsx'
 import { type LotFeed, useLotFeed } from './lot-feed.ts'
 import { LotLayout } from './lot-layout.tsx'
 import { useJoin } from './use-join.ts'
 import { type LotSale, useLotSale } from './use-lot-sale.ts'
-import { useModule } from './use-module.ts'
 
 export function LotPage({ auctionId }: { readonly auctionId: AuctionId }): JSX.Element {
   const feed = useLotFeed(useApp(), auctionId)
@@ -65,6 +64,7 @@ function Lot({
   const isCorrected = Boolean(auction.corrections?.length) || conditionsVersion > 1
   const hasResult = auction.status === 'sold' || auction.status === 'passed'
   const corrections = useModule(isCorrected, () => import('./corrections.tsx'))
+  const lists = useModule(auction.formatTerms !== undefined, () => import('./bid-lists.tsx'))
   const controls = useModule(isStaff, () => import('./seller-controls.tsx'))
   const purchase = useModule(hasResult && identity !== undefined, () => import('./lot-purchase.tsx'))
 
@@ -104,7 +104,7 @@ function Lot({
       side={side}
       notes={corrections && <corrections.CorrectionList auction={auction} timeZone={sale?.timeZone} />}
     >
-      <BidLists feed={feed} auction={auction} />
+      {lists && <lists.BidLists feed={feed} auction={auction} />}
       <BidHistory feed={feed} auction={auction} />
       {you.status !== 'none' && (
         <a class="lot-receipt" href={hashOf({ page: 'receipt', id: auction.id })}>{t`Your receipt`}</a>

@@ -4,8 +4,8 @@ import type { JSX } from 'preact'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import { t } from '../base/text.ts'
 import { Picture, pictureAddress } from '../base/ui/picture.tsx'
+import { useModule } from '../base/ui/use-module.ts'
 import { seen } from './lot-description.ts'
-import { useModule } from './use-module.ts'
 
 export function Pictures({ item }: { readonly item: unknown }): JSX.Element {
   const { images = [] } = detailsOf(item)
