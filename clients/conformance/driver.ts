@@ -5,7 +5,13 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { Inbox } from './scripted-house.ts'
+import { Inbox, type ScriptedHouse } from './scripted-house.ts'
+
+export interface Scenario {
+  /** Starts with the number of the rule that it tests. */
+  readonly title: string
+  play(house: ScriptedHouse, driver: Driver): Promise<void>
+}
 
 /** A command for a driver; see README.md. */
 export type Order =

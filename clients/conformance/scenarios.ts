@@ -7,15 +7,9 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { epochsPerTimeline } from '../../protocol/ids.ts'
-import type { Driver } from './driver.ts'
+import type { Driver, Scenario } from './driver.ts'
 import { type Line, ScriptedHouse } from './scripted-house.ts'
 import { standingScenarios } from './standing-scenarios.ts'
-
-export interface Scenario {
-  /** Starts with the number of the rule that it tests. */
-  readonly title: string
-  play(house: ScriptedHouse, driver: Driver): Promise<void>
-}
 
 const auctionId = 'k7q2mxa4tzlc5v3w6r1p'
 

@@ -1,8 +1,7 @@
 /** The scenarios for a bidder's own standing. Source: docs/reference/spec.md CLIENT51. */
 import { deepEqual, equal } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { Driver, Report } from './driver.ts'
-import type { Scenario } from './scenarios.ts'
+import type { Driver, Report, Scenario } from './driver.ts'
 import type { Line, ScriptedHouse } from './scripted-house.ts'
 
 const auctionId = 'k7q2mxa4tzlc5v3w6r1p'
