@@ -33,6 +33,7 @@ import { useAreCardsOn } from '../cards/state.ts'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
 import { MoneyForm } from './money-form.tsx'
+import { PaidByField } from './paid-by.tsx'
 import {
   collectAll,
   hasUninvoiced,
@@ -100,25 +101,33 @@ async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: str
   return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
 }
 
-function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): JSX.Element {
+/** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
+async function issueSeen(
+  http: App['http'],
+  { buyer, reload, saleId }: BuyerDeskProps,
+  mail: { readonly send?: false },
+): Promise<readonly InvoiceBody[]> {
+  let current = await reload()
+  if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
+    await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
+    current = await reload()
+  }
+  if (current.balance !== buyer.balance) throw balanceChanged()
+  return current.invoices
+}
+
+function Payment(props: BuyerDeskProps): JSX.Element {
+  const { saleId, currency, buyer, reload, onPaid } = props
   const app = useApp()
   const { http } = app
   const collects = useSignal(buyer.otherDebts === undefined)
+  const paidBy = useSignal('')
   const refusal = useSignal('')
   const hasCards = useAreCardsOn()
   const toScan = useSignal<readonly InvoiceBody[]>([])
   const unconfirmed = useRef<Unconfirmed | undefined>(undefined)
 
-  /** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
-  async function issue(mail: { readonly send?: false } = {}): Promise<readonly InvoiceBody[]> {
-    let current = await reload()
-    if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
-      await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
-      current = await reload()
-    }
-    if (current.balance !== buyer.balance) throw balanceChanged()
-    return current.invoices
-  }
+  const issue = (mail: { readonly send?: false } = {}) => issueSeen(http, props, mail)
   async function record(tender: Tender): Promise<readonly InvoiceBody[]> {
     if (unconfirmed.current?.tender !== JSON.stringify(tender)) {
       // The receipt follows in a moment. A mailed invoice would demand the money that is being paid.
@@ -131,7 +140,12 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
       }
     }
     const { collect, invoices, key } = unconfirmed.current
-    const request = { ...tender, bidderId: buyer.bidderId, collect }
+    const request = {
+      ...tender,
+      bidderId: buyer.bidderId,
+      collect,
+      ...(paidBy.value && { paidBy: paidBy.value }),
+    }
     return await payInvoices(http, saleId, invoices, request, key)
   }
   async function pay(tender: Tender, change: number): Promise<void> {
@@ -185,6 +199,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
           earlier={buyer.invoices.flatMap(({ payments }) => payments)}
           onSubmit={pay}
         >
+          <PaidByField saleId={saleId} buyer={buyer} value={paidBy} />
           {hasLots && <Checkbox label={t`Mark the lots collected once paid in full`} checked={collects} />}
         </MoneyForm>
       )}

@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md INVOICE4, INVOICE5, INVOICE11.
  */
 
-import { flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
+import { added, flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
 import { paymentReferenceLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
@@ -19,6 +19,7 @@ import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
 import { isFromStripe } from '../cards/whereabouts.ts'
 import { refuseField } from '../resale/admission.ts'
+import { isPartner } from '../shared-bills.ts'
 import { writeCollection } from './collect.ts'
 import { positive, type RecordPayment, tenderOptions } from './commands.ts'
 import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
@@ -28,7 +29,7 @@ import { findInvoicePosition } from './position.ts'
 import { type NewPayment, settleAccount, writePayment } from './settle.ts'
 import { refuseFull } from './with-invoice.ts'
 
-type Request = Omit<RecordPayment, 'type' | 'invoiceId'>
+type Request = Omit<RecordPayment, 'type' | 'invoiceId'> & Pick<PaymentRecorded, 'paidBy'>
 type Split = ReadonlyMap<Invoice, number>
 
 /** The invoices on which a buyer pays the auction house, oldest first. */
@@ -140,6 +141,7 @@ export function takeTender(
     kind,
     method,
     origin,
+    paidBy,
     reason,
     received,
     reference,
@@ -163,7 +165,7 @@ export function takeTender(
     context,
     book,
     split,
-    compact({ kind, method, reference, reason, received, by, origin, request: requestId }),
+    compact({ kind, method, reference, reason, received, by, origin, paidBy, request: requestId }),
   )
   if (keepsCredit || (book.isTraced && kind === 'refund')) settleAccount(context, book, payerId)
   return { ok: true, type: 'invoice_record', id }
@@ -182,14 +184,20 @@ export const payAccountCommand = declareBookCommand(
     /** Marks the lots as collected if nothing is left to pay. */
     collects: flag,
   },
-  tenderOptions,
+  {
+    ...tenderOptions,
+    /** The partner who pays this shared bill. */
+    paidBy: added(id<SubjectId>()),
+  },
 ).as({
-  feature: 'corrections',
+  feature: ({ paidBy }) => (paidBy ? 'one_answer' : 'corrections'),
   run(context, command) {
     return withStaffBook(context, command, (book) => {
       const invoices = listPayable(book, command.payerId)
       for (const { acts, lines } of invoices) context.searched(acts.length + lines.length)
-      const reply = takeTender(context, book, invoices, { ...command, kind: 'payment' })
+      const { paidBy, ...tender } = command
+      const partner = paidBy !== undefined && isPartner(book, command.payerId, paidBy) && { paidBy }
+      const reply = takeTender(context, book, invoices, { ...tender, kind: 'payment', ...partner })
       if (
         reply.ok &&
         !('isRepeat' in reply) &&
