@@ -38,6 +38,7 @@ const openItem = z.strictObject({
   dueAt: instantMs.exactOptional().describe('Absent for credit, and until a purchase is invoiced'),
   daysOverdue: count,
   waiting: amount.exactOptional().describe('The part of `amount` that waits for staff, and is not asked for'),
+  carried: amount.exactOptional().describe('The part of `amount` that credit in the same sale will pay'),
 })
 export type OpenItem = z.infer<typeof openItem>
 
@@ -47,6 +48,9 @@ const balanceBody = z.strictObject({
   credit: amount.describe('Overpayments, and proceeds that are not paid out'),
   balance: signed.describe('owed − credit'),
   waiting: amount.exactOptional().describe('The part of `owed` that waits for staff, and is not asked for'),
+  carried: amount
+    .exactOptional()
+    .describe('The part of `owed` and of `credit` that cancels out at the next invoice'),
   capped: z.literal(true).exactOptional().describe('A sum has stopped at the largest amount'),
 })
 export type CustomerBalance = z.infer<typeof balanceBody>

@@ -131,6 +131,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Nothing is charged until you resolve this buyer’s payment problem.':
     'No se cobra nada hasta que resuelvas el problema de pago de este comprador.',
   'Decide in Payment problems': 'Decidir en Problemas de pago',
+  'Reason on the credit note': 'Motivo en la nota de crédito',
   'The payment page did not open': 'La página de pago no se abrió',
   'This buyer tried to pay, but Stripe opened no page. Correct the cause and ask them to try again, or record another payment.':
     'Este comprador intentó pagar, pero Stripe no abrió la página. Corrige la causa y pídele que lo intente de nuevo, o registra otro pago.',

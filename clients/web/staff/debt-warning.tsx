@@ -1,6 +1,8 @@
 /** Tells staff that a person owes money outside the record that they are looking at. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import type { OtherDebts } from '../../../protocol/billing/other-debts.ts'
+import { measureUnmet } from '../../../protocol/billing/position-terms.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
@@ -60,9 +62,9 @@ export function AccountWarning({ personId }: { readonly personId: string }): JSX
   const { data } = useLoad(async (): Promise<OtherDebts | undefined> => {
     try {
       const { balances, positions } = await apiOf(http).showCustomerAccount({ id: personId })
-      const amounts = balances.flatMap(({ currency, owed, waiting = 0 }) =>
-        owed > waiting ? { currency, amount: owed - waiting } : [],
-      )
+      const amounts = balances
+        .map((one) => ({ currency: one.currency, amount: measureUnmet({ ...one, amount: one.owed }) }))
+        .filter(({ amount }) => amount > 0)
       const writtenOff = positions.flatMap(({ currency, writtenOff: amount }) =>
         amount > 0 ? { currency, amount } : [],
       )

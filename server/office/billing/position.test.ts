@@ -98,6 +98,9 @@ test('INVOICE22: an overpayment is refunded only as far as other purchases do no
     position: { toRefund: 10_000, carried: 20_000 },
   })
   expect(await sale.readProblems()).toMatchObject([{ kind: 'overpaid', amount: 10_000 }])
+  expect((await office.readAccount(sale.personId)).balances).toMatchObject([
+    { owed: 20_000, carried: 20_000 },
+  ])
 
   await sale.resolve('refund')
   expect(await send(invoice)).toMatchObject({ refunded: 10_000 })

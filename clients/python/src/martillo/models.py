@@ -2337,6 +2337,7 @@ _ListDebtorsResponse_debtors = TypedDict("_ListDebtorsResponse_debtors", {
     "credit": "int",
     "balance": "int",
     "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
     "personId": "str",
@@ -2352,6 +2353,7 @@ _ListDebtorsResponse_totals = TypedDict("_ListDebtorsResponse_totals", {
     "credit": "int",
     "balance": "int",
     "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
 })
@@ -2362,6 +2364,7 @@ _ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
     "credit": "int",
     "balance": "int",
     "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "personId": "str",
     "name": "NotRequired[str]",
@@ -2381,6 +2384,7 @@ _ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_
     "credit": "int",
     "balance": "int",
     "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
 })
 
@@ -2403,6 +2407,7 @@ _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_ite
     "dueAt": "NotRequired[int]",
     "daysOverdue": "int",
     "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
 })
 
 ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {

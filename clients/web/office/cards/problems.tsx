@@ -164,7 +164,13 @@ function ResolutionDialog({
           <p class="office-warning">{t`The buyer can then be charged for this lot a second time.`}</p>
         )}
         {action.value !== '' && <p class="hint">{t`This cannot be undone.`}</p>}
-        <TextField label={t`Note`} name="note" value={note} maxLength={providerReasonLengthMax} optional />
+        <TextField
+          label={action.value === 'credit' ? t`Reason on the credit note` : t`Note`}
+          name="note"
+          value={note}
+          maxLength={providerReasonLengthMax}
+          optional
+        />
       </Form>
     </Dialog>
   )

@@ -1,7 +1,9 @@
 /** Who owes money, by the age of the debt, and who is owed money. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
+import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
@@ -34,9 +36,9 @@ const showCustomer = ({ email, name, personId, phone }: Customer): JSX.Element =
   </div>
 )
 
-const showOwed = ({ currency, owed, waiting = 0 }: Debtor): JSX.Element => (
+const showOwed = ({ carried = 0, currency, owed, waiting = 0 }: Debtor): JSX.Element => (
   <div>
-    <strong>{money(owed - waiting, currency)}</strong>
+    <strong>{money(measureUnmet({ amount: owed, carried, waiting }), currency)}</strong>
     {waiting > 0 && <p class="hint">{`${t`Under review`}: ${money(waiting, currency)}`}</p>}
   </div>
 )
@@ -84,7 +86,11 @@ export function BalancesPage(): JSX.Element {
                       ] as const,
                   ),
                   [t`Owes you`, showOwed, 'end'],
-                  [t`You owe`, ({ credit, currency }) => showUnlessZero(credit, currency), 'end'],
+                  [
+                    t`You owe`,
+                    ({ carried = 0, credit, currency }) => showUnlessZero(credit - carried, currency),
+                    'end',
+                  ],
                 ]}
               />
             </Panel>

@@ -1,4 +1,5 @@
 /** One customer's account across sales: what is open in each currency, payments, set-offs and history. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type {
@@ -7,6 +8,7 @@ import type {
   CustomerEntry,
   OpenItem,
 } from '../../../../protocol/billing/customers.ts'
+import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
@@ -135,13 +137,14 @@ interface BalanceProps {
 
 function BalancePanel({
   account,
-  balance: { balance, credit, currency, owed, waiting = 0 },
+  balance: { balance, carried = 0, credit: allCredit, currency, owed, waiting = 0 },
   onChanged,
   onPay,
 }: BalanceProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const asked = owed - waiting
+  const asked = measureUnmet({ amount: owed, carried, waiting })
+  const credit = allCredit - carried
   const amount = Math.min(asked, credit)
   const label = t`Set off ${money(amount, currency)}`
   async function confirmSetOff(): Promise<void> {
@@ -196,7 +199,7 @@ interface PaymentProps {
 
 function PaymentDialog({
   personId,
-  balance: { currency, owed, waiting = 0 },
+  balance: { currency, owed },
   items,
   entries,
   onClose,
@@ -207,11 +210,8 @@ function PaymentDialog({
   // Like the balance, these stay as they were when the dialog opened.
   const debts = useSignal(items.filter((item) => item.currency === currency && item.amount > 0)).value
   const sales = new Map(debts.map(({ bookId, title }) => [bookId, title]))
-  const chosen = debts.filter(({ bookId }) => bookId === saleId.value)
-  const due =
-    saleId.value === ''
-      ? owed - waiting
-      : chosen.reduce((sum, item) => sum + item.amount - (item.waiting ?? 0), 0)
+  const chosen = debts.filter(({ bookId }) => saleId.value === '' || bookId === saleId.value)
+  const due = chosen.reduce((sum, item) => sum + measureUnmet(item), 0)
   async function pay(tender: Tender, change: number): Promise<void> {
     const request = {
       ...tender,

@@ -1,7 +1,9 @@
 /** The list of debtors, and the warnings about debts on other records. Source: docs/reference/spec.md CUSTOMER7, CUSTOMER8. */
+
 import { chunk, TimeoutError, withTimeout } from 'es-toolkit'
 import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
 import type { OtherDebts } from '../../../../protocol/billing/other-debts.ts'
+import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
 import {
@@ -154,7 +156,7 @@ async function findOtherDebts(
   const except = isBuyers && !withOwnWriteOffs && { except: sale.id }
   const { items, writeOffs } = await readAccounts(cluster, { personIds: [...survivors.keys()], ...except })
   const open = items
-    .map(omitWaiting)
+    .map((item) => ({ ...item, amount: measureUnmet(item) }))
     .filter((item) => isDebt(item) && !(item.book.id === sale.id && (isBuyers || item.side === 'statement')))
   if (open.length + writeOffs.length === 0) return []
 

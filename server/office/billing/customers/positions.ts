@@ -26,7 +26,7 @@ export type Side = 'invoices' | 'statement'
 
 /** An invoice, the uninvoiced purchases or the statement of one person in one book. */
 export interface Item
-  extends Pick<OpenItem, 'kind' | 'amount' | 'invoiceId' | 'number' | 'waiting'>,
+  extends Pick<OpenItem, 'kind' | 'amount' | 'invoiceId' | 'number' | 'waiting' | 'carried'>,
     Pick<PositionView, 'personId' | 'disclosure'> {
   readonly book: BillingBookView
   readonly side: Side
@@ -60,6 +60,7 @@ function listItems(book: BillingBookView, position: PositionView): Item[] {
       kind: 'uninvoiced',
       amount: capSum(BigInt(uninvoiced)),
       atMs: uninvoicedAtMs,
+      ...(position.carried && { carried: Math.min(position.carried, uninvoiced) }),
       ...(position.uninvoicedWaiting && { waiting: position.uninvoicedWaiting }),
     },
     { ...about, kind: 'statement', side: 'statement', amount: statement, atMs: statementAtMs },
@@ -119,6 +120,7 @@ export const splitByCurrency = <One extends Pick<Item, 'book'>>(items: readonly 
 export function sumBalance([currency, items]: readonly [string, readonly Item[]]): CustomerBalance {
   const owed = sumAmounts(items.filter(isDebt))
   const credit = 0 - sumAmounts(items.filter((one) => !isDebt(one)))
+  const carried = items.reduce((sum, item) => addCapped(sum, item.carried ?? 0), 0)
   const waiting = items.reduce((sum, item) => addCapped(sum, item.waiting ?? 0), 0)
   return {
     currency,
@@ -126,6 +128,7 @@ export function sumBalance([currency, items]: readonly [string, readonly Item[]]
     credit,
     balance: owed - credit,
     ...(waiting > 0 && { waiting }),
+    ...(carried > 0 && { carried }),
     ...markCapped({ owed, credit }),
   }
 }

@@ -86,7 +86,7 @@ async function describeAccount(visit: Visit, items: readonly Item[]): Promise<Cu
   const { timeZone } = await readIssuer(call.cluster)
   const countDays = createAgeCounter(context.clock.nowMs(), timeZone)
   const describe = (item: Item): OpenItem => ({
-    ...pick(item, ['kind', 'amount', 'invoiceId', 'number', 'waiting']),
+    ...pick(item, ['kind', 'amount', 'invoiceId', 'number', 'waiting', 'carried']),
     ...pick(item.book, ['title', 'currency']),
     bookId: item.book.id,
     ...(hasDueDate(item) && { dueAt: item.atMs }),

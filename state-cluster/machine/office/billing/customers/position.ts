@@ -42,6 +42,8 @@ export const positionView = message('position', {
   statementAtMs: count,
   /** The part of `uninvoiced` that waits for staff. */
   uninvoicedWaiting: added(count),
+  /** The part of `uninvoiced` that credit on invoices will pay. */
+  carried: added(count),
   /** On invoices and on the statement. */
   writtenOff: added(count),
 })
@@ -98,10 +100,12 @@ export function viewPosition(book: Book, personId: SubjectId): PositionView {
   const covered = prepaidBy(book, personId) + freeDepositOf(book, personId)
   const next = waiting.length === 0 ? noPosition : findNextPosition(findPosition(book, personId))
   const invoices: PositionView['invoices'][number][] = []
+  let carried = 0
   let writtenOff = sumWrittenOffStatement(book, personId)
   for (const invoice of listPayable(book, personId)) {
     const { balance, id, issued } = invoice
     const share = findInvoicePosition(book, invoice)
+    carried = addCapped(carried, share.carried)
     writtenOff = addCapped(writtenOff, share.writtenOff)
     if (balance === 0) continue
     const open = { id, number: formatNumber(issued), balance, dueAtMs: findDueDate(book, issued) }
@@ -113,6 +117,7 @@ export function viewPosition(book: Book, personId: SubjectId): PositionView {
     invoices,
     uninvoiced: Math.max(0, sumOf(waiting, 'total') - covered),
     ...(next.waiting > 0 && { uninvoicedWaiting: next.waiting }),
+    ...(carried > 0 && { carried }),
     ...(writtenOff > 0 && { writtenOff }),
     uninvoicedAtMs: waiting[0]?.atMs ?? 0,
     statement: 0 - findAccount(book, personId).balance,
