@@ -39,6 +39,7 @@ import type { Holder } from '../limits/budget.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
 import { buildPrompt } from './older-clients.ts'
 import { OwnReads } from './own-reads.ts'
+import { Refreshes } from './refreshes.ts'
 import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { Audience, Snapshot, SubscriptionOf, TopicOf } from './subscription.ts'
@@ -74,10 +75,16 @@ export class FanOut {
   readonly #dropped = new Map<SocketSession, Published>()
   readonly #sections: Sections
   readonly #ownReads: OwnReads
+  readonly refreshes: Refreshes
   #subscriptionCount = 0
 
   constructor(context: FanOutContext) {
     this.#context = context
+    this.refreshes = new Refreshes(context.cluster, {
+      isAnyWatching: () => this.#subscriptionCount > 0,
+      ofBidder: (subject) => this.#sessionsOf.get(subject),
+      ofAuction: (auctionId) => this.#topics.get(auctionId)?.subscriptions,
+    })
     this.#ownReads = new OwnReads(context)
     this.#sections = new Sections({ ...context, settleDropped: () => this.#settleDropped() })
   }
@@ -301,6 +308,8 @@ export class FanOut {
 
   /** Delivers the events of one applied entry to the sessions concerned. */
   deliver(batch: FeedBatch): void {
+    // A direct send flushes the socket's section, which is cheapest before this batch's events are in it.
+    this.refreshes.deliver(batch)
     for (const event of batch.events) {
       if (isPublic(event)) {
         this.#publish(event)
