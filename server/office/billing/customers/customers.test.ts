@@ -303,10 +303,9 @@ test('INVOICE17: an invoice that uses up credit is mailed, also if the set-off t
     description: 'Gift',
     amount: 100,
   })
-  const commands: Command[] = []
-  interceptCommands((command) => void commands.push(command))
+  const propose = vi.spyOn(office.house.cluster, 'propose')
   expect((await office.ask(`${accountOf(id)}/set-offs`, {})).status).toBe(409)
-  expect(commands).toContainEqual(
-    expect.objectContaining({ type: 'queue_mail', kind: 'INVOICE', buyerId: id }),
+  expect(propose.mock.settledResults.map(({ value }) => value)).toContainEqual(
+    expect.objectContaining({ invoices: [expect.objectContaining({ payerId: id, isMailed: true })] }),
   )
 })
