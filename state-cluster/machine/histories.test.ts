@@ -40,6 +40,7 @@ import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
 import { saleId, standard } from './testing/room.ts'
 import { Sale } from './testing/sale.ts'
+import { recordSiteUsers } from './testing/site-users.ts'
 import { Stream } from './testing/streams.ts'
 import { TestGroup } from './testing/test-group.ts'
 import { playMovedDate, playWholeSale } from './testing/whole-sale.ts'
@@ -718,6 +719,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-incidents': incidents,
   'v1-shared-record': sharedRecord,
   'v1-staff-jobs': playStaffJobs,
+  'v1-site-users': () => withFeatures(35, recordSiteUsers),
 }
 
 if (process.env['MARTILLO_REWRITE'] === '1')
