@@ -48,11 +48,9 @@ export function listSharers(book: Book, personId: SubjectId): readonly SubjectId
 export const findPayerId = (book: Book, personId: SubjectId): SubjectId =>
   listSharers(book, personId)[0] as SubjectId
 
-/** Whether `personId` is another person on the payer's paddle, and not the payer under a merged id. */
+/** Whether `personId` is another account on the payer's paddle. A joined paddle's account keeps its own address, so it counts. */
 export function isPartner(book: Book, payerId: SubjectId, personId: SubjectId): boolean {
-  const payer = book.paddleOf(payerId)
-  const other = book.paddleOf(personId)
-  return other !== undefined && other.main === payer?.main && other.person !== payer.person
+  return personId !== payerId && listSharers(book, payerId).includes(personId)
 }
 
 /** The field `sharedWith` of a view. */

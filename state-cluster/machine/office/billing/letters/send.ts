@@ -12,12 +12,14 @@
 import { flag, id } from '../../../../../lib/wire/codec.ts'
 import { isLetterDue } from '../../../../../protocol/billing/letter-terms.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
-import type { ApplyContext, BookEvent, OutboxKind } from '../../../core/domain.ts'
+import type { ApplyContext, BookEvent, DomainState, OutboxKind } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
+import { cardsOf } from '../cards/records.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import type { PaymentRecorded } from '../invoices/events.ts'
 import { fundsOf } from '../invoices/funds.ts'
+import { invoicesOf } from '../invoices/invoice.ts'
 import {
   announcementQueued,
   findLetter,
@@ -106,15 +108,36 @@ export function mailAnnouncement(
   queueLetters(context, 'ANNOUNCEMENT', book.append(context, announcementQueued, { by, wording }), recipients)
 }
 
+/** The event with which the provider first accepted a refund. */
+const findAcceptance = (book: Book, refundId: string): BookEvent | undefined =>
+  book.events.find(
+    (event) => event.type === 'return_recorded' && event.id === refundId && (event.status === 'pending' || event.status === 'succeeded'),
+  )
+
+/** The books count a refund from its request, but the provider may refuse it. So its receipt waits until it is accepted. */
+function listDueRecords({ books, group }: DomainState, event: BookEvent): PaymentRecorded[] {
+  if (event.type === 'payment_recorded') {
+    if (event.source === undefined || !group.has('one_answer')) return [event]
+    const book = books.getAny(event.bookId)
+    const isRefund = cardsOf(book).returns.get(event.source)?.last.kind === 'refund'
+    return isRefund && findAcceptance(book, event.source) === undefined ? [] : [event]
+  }
+
+  if (event.type !== 'return_recorded' || !group.has('one_answer')) return []
+  const book = books.getAny(event.bookId)
+  if (findAcceptance(book, event.id) !== event) return []
+  return invoicesOf(book).payments.filter((record) => record.source === event.id && !books.written.includes(record))
+}
+
 /** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
 export function mailReceipts(context: ApplyContext): void {
-  const { books } = context.state
-  for (const event of books.written) {
-    if (event.type !== 'payment_recorded' || event.partOf !== undefined) continue
-    const isMoved = event.method === 'credit' || (event.method === 'set_off' && event.kind === 'refund')
-    const isSilent = event.request && findLegOfRecord(books.getAny(event.bookId), event.id)?.isSilent
-    if (!isMoved && !isSilent)
-      queueLetters(context, 'RECEIPT', event, listReceiptHolders(books.getAny(event.bookId), event))
+  const { state } = context
+  for (const record of state.books.written.flatMap((event) => listDueRecords(state, event))) {
+    if (record.partOf !== undefined) continue
+    const book = state.books.getAny(record.bookId)
+    const isMoved = record.method === 'credit' || (record.method === 'set_off' && record.kind === 'refund')
+    const isSilent = record.request && findLegOfRecord(book, record.id)?.isSilent
+    if (!isMoved && !isSilent) queueLetters(context, 'RECEIPT', record, listReceiptHolders(book, record))
   }
 }
 
