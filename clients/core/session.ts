@@ -431,7 +431,7 @@ export class Session {
   }
 
   #onResumed(frame: ServerFrameOf<'resumed'>): void {
-    this.#subscriptions.onResumed(frame)
+    if (!this.#subscriptions.onResumed(frame)) return
     const { auctionId, you, youSeq } = frame
     if (you !== undefined && youSeq !== undefined) this.#emit('standing', { auctionId, you, seq: youSeq })
   }

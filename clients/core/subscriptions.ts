@@ -194,10 +194,13 @@ export class Subscriptions {
     if (this.#isLive && watch.unconfirmedCount > 0 && !watch.isAsking) this.#enqueue(watch)
   }
 
-  onResumed(frame: ServerFrameOf<'resumed'>): void {
+  /** Returns false for the response to a quiet request, which has interrupted nothing. */
+  onResumed(frame: ServerFrameOf<'resumed'>): boolean {
     const watch = this.#answered(frame.replyTo)
+    const wasQuiet = watch?.isQuiet === true
     watch?.resumed(frame)
     this.#settle(watch)
+    return !wasQuiet
   }
 
   /** Returns whether the event is new. Only the events of watched auctions are ever replayed. */

@@ -159,6 +159,10 @@ export class Watch {
     return this.#isAsking
   }
 
+  get isQuiet(): boolean {
+    return this.#isQuiet
+  }
+
   /** Whether a quiet `subscribe` should be sent, to read the standing or the result again. */
   get needsRefresh(): boolean {
     return (this.#own.isInDoubt || this.#isViewInDoubt) && !this.#isAsking && this.#view !== undefined
