@@ -1,5 +1,5 @@
 /** Law 6 for amounts: what PDFs, pages, letters and card charges ask for or promise, against the observer's arithmetic. */
-import { sum, sumBy, uniq } from 'es-toolkit'
+import { sum, sumBy, uniq, uniqBy } from 'es-toolkit'
 import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { Json } from '../steps.ts'
 import {
@@ -198,11 +198,11 @@ export async function* amountsAreTrue(scene: Scene): AsyncGenerator<Breach> {
     yield* checkPdfs(scene, bill)
     yield* checkPages(scene, bill)
   }
-  for (const message of scene.mail) {
-    // Between two requests, a message may describe a state that the observer never saw.
+  // An earlier message may describe a state that lasted only until the next step of the same work.
+  const aboutBills = scene.mail.filter(({ text }) => findBalance(text) !== undefined)
+  for (const message of uniqBy(aboutBills.toReversed(), ({ to }) => to))
     if (scene.acts.length + scene.refusals.length === 1) yield* checkMessage(scene, message)
-    yield* checkAttachments(message)
-  }
+  for (const message of scene.mail) yield* checkAttachments(message)
   yield* checkRefundWords(scene)
   yield* checkCardCharges(scene)
 }

@@ -14,6 +14,8 @@ export interface Bill {
   /** All charges, invoiced or not, less all money. It includes what is written off. Negative if the payer is in credit. */
   readonly net: number
   readonly writtenOff: number
+  /** The lots and lines of cancelled invoices that wait for the next one. */
+  readonly corrected: number
   /** The part of the deposit that no invoice has used. */
   readonly deposit: number
 }
@@ -56,6 +58,9 @@ export function findBill(
   const isOwn = ({ bidderId }: Json): boolean => family.includes(bidderId)
   const invoices = sale.invoices.filter(isOwn)
   const buyers = sale.buyers.filter(isOwn)
+  const cancelled = sale.invoices.flatMap(({ lines }) => lines).filter(({ credited }) => credited)
+  const isCorrected = ({ auctionId, kind, total }: Json): boolean =>
+    total > 0 && cancelled.some((line) => line.kind === kind && line.auctionId === auctionId)
   const coming = sumBy(buyers, ({ prepaid = 0, uninvoiced }) => sumNextInvoice(uninvoiced) - prepaid)
   return {
     saleId,
@@ -64,6 +69,9 @@ export function findBill(
     invoices,
     net: sumBy(invoices, sumInvoice) + coming,
     writtenOff: sumBy(invoices, ({ writtenOff = 0 }) => writtenOff),
+    corrected: sumTotals(
+      buyers.flatMap(({ uninvoiced }) => [...uninvoiced.purchases, ...uninvoiced.lines]).filter(isCorrected),
+    ),
     deposit: sumBy(buyers, ({ deposit }) => deposit),
   }
 }
@@ -86,7 +94,15 @@ export class Unexplained {
   readonly #certainByBill: ReadonlyMap<string, number>
   readonly #possibleBySale: ReadonlyMap<string, number>
 
-  constructor(certainByBill = new Map<string, number>(), possibleBySale = new Map<string, number>()) {
+  /** The sales that have had a write-off. A corrected line may inherit it before it is on an invoice again. */
+  readonly #writtenOffIn: ReadonlySet<string>
+
+  constructor(
+    certainByBill = new Map<string, number>(),
+    possibleBySale = new Map<string, number>(),
+    writtenOffIn = new Set<string>(),
+  ) {
+    this.#writtenOffIn = writtenOffIn
     this.#certainByBill = certainByBill
     this.#possibleBySale = possibleBySale
   }
@@ -109,7 +125,8 @@ export class Unexplained {
       if (cause.name === 'refundAtStripe')
         certain.set(key, (certain.get(key) ?? 0) + Math.max(0, risen - sumCredit(earlier)))
     }
-    return new Unexplained(certain, possible)
+    const writtenOff = episode.after.invoices.filter((one) => one.writtenOff > 0).map(({ saleId }) => saleId)
+    return new Unexplained(certain, possible, new Set([...this.#writtenOffIn, ...writtenOff]))
   }
 
   findWaiting(bill: Bill): Range {
@@ -125,7 +142,7 @@ export class Unexplained {
    */
   findDue(bill: Bill): Range {
     const waiting = this.findWaiting(bill)
-    const expected = bill.net - bill.writtenOff
+    const expected = bill.net - bill.writtenOff - (this.#writtenOffIn.has(bill.saleId) ? bill.corrected : 0)
     return {
       min: Math.min(expected, Math.max(0, expected - waiting.max - bill.deposit)),
       max: Math.min(bill.net, Math.max(0, bill.net - waiting.min)),

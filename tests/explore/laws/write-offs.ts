@@ -66,7 +66,7 @@ async function* checkStatements({ after, before, stage }: Scene): AsyncGenerator
       if (!sale.statements.some(({ balance, consignorId }) => consignorId === bidderId && balance > 0))
         continue
       const { body } = await stage.deployment.read(`/sales/${sale.id}/statements/${bidderId}`)
-      if (!/"writtenOff":[1-9]/.test(JSON.stringify(body)))
+      if (!body.otherDebts?.writtenOff?.length)
         yield [
           'a statement shows a written-off debt',
           `${bidderId} is due ${body.balance} in ${sale.id}, which hides the ${writtenOff} of ${id}`,
