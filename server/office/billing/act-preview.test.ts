@@ -146,6 +146,16 @@ test('GUEST13 undoing a check-in restores the details from before it, except one
   expect([guest.phone, guest.table]).toEqual([undefined, undefined])
 })
 
+test('GUEST13 undoing the check-in of a guest whose paddle was joined to another restores their own details', async () => {
+  const { bob, sale } = await openGala()
+  await staff(`${sale}/paddles/merge`, { from: 13, into: 12, reason: 'Registered twice' })
+  await staff(`${sale}/arrivals`, { bidderId: bob, name: 'Bob Ray Ltd' })
+  expect(await staff(`/buyers/${bob}`)).toMatchObject({ name: 'Bob Ray Ltd' })
+
+  await staff(`${sale}/arrivals/${bob}`, undefined, 'DELETE')
+  expect(await staff(`/buyers/${bob}`)).toMatchObject({ name: 'Bob Ray' })
+})
+
 test('GUEST13 an address with which somebody has signed in stays', async () => {
   const gala = await venue.createSale()
   const bidderId = await venue.list(gala, { name: 'Cy Old', email: 'cy.old@example.org' })

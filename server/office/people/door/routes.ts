@@ -283,7 +283,7 @@ async function undoCheckIn(context: Context, call: Call, sale: SaleView): Promis
     })
     if (!ended.ok) return rejectionAnswer(ended)
     await context.revoked()
-    const refusal = await restoreDetails(context, call, sale, guest.id)
+    const refusal = await restoreDetails(context, call, sale, guestId)
     if (refusal !== undefined) return rejectionAnswer(refusal)
   }
   const absentId = (await readArrivals(call, sale)).absent.get(guest.id)
