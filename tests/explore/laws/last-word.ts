@@ -92,14 +92,13 @@ function* readBillClaims({ subject, text }: ReceivedMail, then: View): Generator
 const listSoldLots = ({ lots }: Json): string[] =>
   lots.filter(({ status }: Json) => status === 'sold').map(({ auctionId }: Json) => auctionId)
 
-/** Proceeds, less commission, expenses, their tax and the payouts. */
-function sumStatement({ expenses, lots, payouts, writtenOff = 0 }: Json): number {
+/** Proceeds, less commission, expenses, their tax and the payouts. Nobody is told of a write-off, so it does not count. */
+function sumStatement({ expenses, lots, payouts }: Json): number {
   const sold = lots.filter(({ status }: Json) => status === 'sold')
   return (
     sumBy<Json>(sold, ({ commission, price, tax }) => price - commission - (tax?.amount ?? 0)) -
     sumBy<Json>(expenses, ({ amount, tax }) => amount + (tax?.amount ?? 0)) -
-    sumBy<Json>(payouts, ({ amount, kind }) => (kind === 'repayment' ? -amount : amount)) +
-    writtenOff
+    sumBy<Json>(payouts, ({ amount, kind }) => (kind === 'repayment' ? -amount : amount))
   )
 }
 
@@ -111,7 +110,8 @@ function* readStatementClaims({ subject, text, to }: ReceivedMail, then: View): 
   // The message names its sale only by the title.
   if (direction === undefined || sale === undefined || sales.length > 1) return
   const mailed = sale.statements.find(isMailed)
-  const told = parseDollars(amount) * (direction === 'to' ? 1 : -1)
+  const writtenOff = parseDollars(/^Written off: (\S+)/m.exec(text)?.[1])
+  const told = parseDollars(amount) * (direction === 'to' ? 1 : -1) - writtenOff
   yield {
     topic: `statement in ${sale.id}`,
     rule: "a consignor's last statement has the balance",
