@@ -283,9 +283,11 @@ async function undoCheckIn(context: Context, call: Call, sale: SaleView): Promis
     })
     if (!ended.ok) return rejectionAnswer(ended)
     await context.revoked()
-    const refusal = await restoreDetails(context, call, sale, guestId)
-    if (refusal !== undefined) return rejectionAnswer(refusal)
   }
+  // After paddles were joined, the arrival is marked on the kept paddle, but the details are the named guest's own.
+  const refusal = await restoreDetails(context, call, sale, guestId)
+  if (refusal !== undefined) return rejectionAnswer(refusal)
+
   const absentId = (await readArrivals(call, sale)).absent.get(guest.id)
   const undo = { guestId, hasArrived: false, approves: false, again: false }
   const reply = await sendToBook(call, sale, 'check_in', { ...undo })
