@@ -131,7 +131,6 @@ test.runIf(here)(
     await waitForText(page, 'You are in the lead')
     await rival.send('POST', '/bids', { auctionId: `${saleId}:9`, amount: 90_000 })
     await waitForText(page, 'You have been outbid')
-    if (process.env['SHOT']) await page.screenshot({ path: process.env['SHOT'] })
     await page.close()
     proxy.close()
   },

@@ -72,7 +72,7 @@ export interface HouseOptions {
   /** The latest token of the same reader, if it can be renewed before the server refuses it. */
   readonly currentToken?: () => string | undefined
   /** See `SessionOptions`. */
-  readonly fallback: (url: string) => Promise<Transport>
+  readonly fallback?: (url: string) => Promise<Transport>
   /** The session that this one replaces. It may have moved away from `url`, whose server may be gone. */
   readonly before?: Session | undefined
 }
@@ -100,7 +100,7 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
     transport: platformTransport(),
     otherUrls: [...(before?.otherUrls ?? []), url],
     renewToken: renew,
-    fallback,
+    ...(fallback && { fallback }),
   })
   const onPossiblyStale = (): void => {
     unconfirmedCount += 1
