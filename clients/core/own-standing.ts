@@ -113,7 +113,8 @@ export class OwnStanding {
     if (you === undefined || !hasStake(you) || neutralEvents.includes(type)) return
 
     const mayBeOwn = type !== 'bid_placed' || (this.#alias ? event.bidder === this.#alias : !isTold)
-    if (mayBeOwn) this.onRefresh(seq)
+    // A rival's bid can use up the part of a maximum that the reader could still withdraw.
+    if (mayBeOwn || you.corrected?.mayWithdraw) this.onRefresh(seq)
     if (seq === this.#stated.status) this.#takeStatus(you.status, seq, after)
     if (seq <= this.#stated.status) return
 

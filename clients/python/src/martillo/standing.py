@@ -138,7 +138,9 @@ class OwnStanding:
         if you is None or not has_stake(you) or kind in _NEUTRAL_EVENTS:
             return
 
-        if kind != "bid_placed" or (event["bidder"] == self._alias if self._alias else not is_told):
+        may_be_own = kind != "bid_placed" or (event["bidder"] == self._alias if self._alias else not is_told)
+        # A rival's bid can use up the part of a maximum that the reader could still withdraw.
+        if may_be_own or "mayWithdraw" in you.get("corrected", {}):
             self.on_refresh(seq)
         if seq == self._stated_status:
             self._take_status(you["status"], seq, after)
