@@ -104,7 +104,7 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
     }
     case 'lot_reopened': {
       const { askingBid, buyNow = null, closesAt } = event
-      const { hammerPrice: _, winner: __, onPaper: ___, ...open } = moved
+      const { atClose, hammerPrice, onPaper, winner, ...open } = moved
       return { ...open, ...event.restored, status: 'open', closesAt, askingBid, buyNow }
     }
     case 'auction_edited':
@@ -123,10 +123,14 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
   }
 }
 
-/** A price that no bid has made may meet the reserve, and its undoing may miss it again. Neither event says so. */
-export function outdatesReserve({ price, reserve }: AuctionView, event: PublicEventFrame): boolean {
+/**
+ * Whether an event leaves out a change of the view. A price that no bid has made may meet the reserve, and its undoing may
+ * miss it again. A reopening also undoes any correction of the result.
+ */
+export function outdatesView({ atClose, price, reserve }: AuctionView, event: PublicEventFrame): boolean {
   if (event.type === 'auction_sold') return reserve === 'not_met' && event.hammerPrice !== price
-  return event.type === 'lot_reopened' && reserve === 'met' && event.restored !== undefined
+  if (event.type !== 'lot_reopened') return false
+  return atClose !== undefined || (reserve === 'met' && event.restored !== undefined)
 }
 
 /** Whether an auction has ended: sold, passed or cancelled. */

@@ -14,7 +14,7 @@ import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
 import { type AuctionId, timelineOf } from '../../protocol/ids.ts'
 import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import { applyEvent, isEnded, outdatesReserve } from './auction-state.ts'
+import { applyEvent, isEnded, outdatesView } from './auction-state.ts'
 import { type Notify, visitEach } from './listeners.ts'
 import { OwnStanding } from './own-standing.ts'
 
@@ -312,7 +312,7 @@ export class Watch {
     const after = applyEvent(before, frame)
     this.#last = { epoch: frame.epoch, seq: frame.seq }
     this.#own.onEvent(frame, before, after, isTold)
-    if (outdatesReserve(before, frame)) this.#isViewInDoubt = true
+    if (outdatesView(before, frame)) this.#isViewInDoubt = true
     this.#view = this.#own.addTo(after)
     this.#tell({ type: 'event', auction: this.#view, event: frame })
     this.#judge()

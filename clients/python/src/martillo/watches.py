@@ -89,6 +89,7 @@ def apply_event(view: Frame, event: Frame) -> Frame:
         after.pop("hammerPrice", None)
         after.pop("winner", None)
         after.pop("onPaper", None)
+        after.pop("atClose", None)
         after.update(event.get("restored", {}), status="open", buyNow=event.get("buyNow"))
     elif kind in ("auction_opened", "auction_resumed", "reveal_started"):
         after["status"] = "open"
@@ -109,11 +110,16 @@ def apply_event(view: Frame, event: Frame) -> Frame:
     return after
 
 
-def _outdates_reserve(view: Frame, event: Frame) -> bool:
-    """A price that no bid has made may meet the reserve, and its undoing may miss it again. Neither event says so."""
+def _outdates_view(view: Frame, event: Frame) -> bool:
+    """Whether an event leaves out a change of the view.
+
+    A price that no bid has made may meet the reserve, and its undoing may miss it again. A reopening also undoes any
+    correction of the result.
+    """
     if event["type"] == "auction_sold":
         return bool(view.get("reserve") == "not_met" and event["hammerPrice"] != view["price"])
-    return bool(event["type"] == "lot_reopened" and view.get("reserve") == "met" and "restored" in event)
+    is_undone = "atClose" in view or (view.get("reserve") == "met" and "restored" in event)
+    return bool(event["type"] == "lot_reopened" and is_undone)
 
 
 def _edited(view: Frame, event: Frame) -> Frame:
@@ -343,7 +349,7 @@ class Subscription:
         after = apply_event(before, frame)
         self._last = {"epoch": frame["epoch"], "seq": frame["seq"]}
         self.own.on_event(frame, before, after, is_told)
-        self._is_view_in_doubt |= _outdates_reserve(before, frame)
+        self._is_view_in_doubt |= _outdates_view(before, frame)
         self.auction = self.own.add_to(after)
         self._tell(Event(self.auction, frame))
         self._judge()
