@@ -65,16 +65,20 @@ describe('CLIENT30 the package of the client', () => {
     const outcomes = ['open null 100', 'winning', "[ 'A clock' ]", 'A clock']
     for (const [at, code] of examples.entries()) {
       const file = join(folder, 'example.mjs')
-      writeFileSync(file, code.replace('http://127.0.0.1:8080', house.server.url))
+      const providing = "globalThis.WebSocket ??= (await import('ws')).WebSocket\n"
+      writeFileSync(file, providing + code.replace('http://127.0.0.1:8080', house.server.url))
       expect(await firstLineOf(file, auctionId)).toBe(outcomes[at])
     }
     await house.close()
   })
 })
 
+/** The README imports the client from the server's package. */
 function readExamples(): string[] {
   const readme = readFileSync(join(own, 'README.md'), 'utf8')
-  return [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) => code)
+  return [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) =>
+    code.replaceAll('martillo/client', 'martillo-client'),
+  )
 }
 
 /** Runs a program and returns its first line of output. */

@@ -1,5 +1,5 @@
 /**
- * The entry point `martillo-client/live`: calls for running a silent or live sale. `http.direct` opens a lot,
+ * The entry point `martillo/client/live`: calls for running a silent or live sale. `http.direct` opens a lot,
  * sets the asking bid, retracts a bid and reopens a lot.
  *
  * A refused call throws a `ProblemError`. Each function names the codes that a page should turn into a question.

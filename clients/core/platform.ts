@@ -72,7 +72,7 @@ export interface ConnectOptions
    * watch.
    */
   readonly token?: string | TokenSource
-  /** Required on Node 20, which has no built-in WebSocket. Pass the class from the `ws` package. */
+  /** Default: the platform's. On Node 20, the package `martillo-client` needs the class from `ws`. */
   readonly WebSocket?: WebSocketClass
   /** Called when no leader has confirmed an HTTP response, which may therefore be out of date. */
   readonly onPossiblyStale?: () => void

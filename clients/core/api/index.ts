@@ -1,5 +1,5 @@
 /**
- * The entry point `martillo-client/api`: a typed call for each HTTP operation, named by its id in `/openapi.json`.
+ * The entry point `martillo/client/api`: a typed call for each HTTP operation, named by its id in `/openapi.json`.
  *
  * The types follow from `protocol/operations`, and `routes.ts` is generated from it. The office and the command line use
  * these calls. Bidders' pages use `call.ts` instead, so a new operation adds nothing to them.

@@ -1,4 +1,4 @@
-/** The entry point `martillo-client/billing`: calls for everything that happens after the hammer. */
+/** The entry point `martillo/client/billing`: calls for everything that happens after the hammer. */
 
 export type { AccountsFormat, SaleTotalsBody } from '../../../protocol/billing/accounts.ts'
 export type * from '../../../protocol/billing/cards.ts'
