@@ -69,5 +69,5 @@ export const dryRunPreview = previewBody
   .describe('With `dryRun`: all that the act moves or leaves')
 
 export const previewQuery = z.object({
-  act: z.enum(['block', 'undo_check_in'], { error: 'must be block or undo_check_in' }),
+  act: z.enum(['block', 'undo_check_in'], { error: 'must be block or undo_check_in' }).default('block'),
 })

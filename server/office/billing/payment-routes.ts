@@ -197,7 +197,12 @@ async function findPayer(call: Call, book: BillingBookView, bidderId: SubjectId)
     : paddle.linkedTo
 }
 
-async function isOnPaddle(call: Call, book: BillingBookView, bidderId: SubjectId, otherId: SubjectId): Promise<boolean> {
+async function isOnPaddle(
+  call: Call,
+  book: BillingBookView,
+  bidderId: SubjectId,
+  otherId: SubjectId,
+): Promise<boolean> {
   const paddle = await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId })
   return paddle?.linkedWith?.includes(otherId) === true
 }
@@ -213,7 +218,8 @@ async function payAccount(
   const payerId = await findPayer(call, book, bidderId)
   const before = await readPayable(call, book, payerId)
   const isPartner = paidBy !== payerId && (await isOnPaddle(call, book, payerId, paidBy))
-  if (!isPartner && paidBy !== payerId && paidBy !== bidderId) return invalid('paidBy must be somebody who shares this paddle')
+  if (!isPartner && paidBy !== payerId && paidBy !== bidderId)
+    return invalid('paidBy must be somebody who shares this paddle')
   const partner = isPartner && (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy }
   const command = {
     type: 'pay_account',

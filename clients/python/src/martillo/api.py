@@ -706,7 +706,7 @@ class Api:
         """Takes back a guest's arrival, with its sign-in code, that code's session and the details that the door changed. Bids stay, and a substitute gives the seat back."""
         return cast(models.CheckInResponse, await self._house.request("DELETE", path_of("sales", id, "arrivals", subject), result="json", key=idempotency_key, headers=headers))
 
-    async def preview_act(self, id: str, subject: str, *, act: Literal['block', 'undo_check_in']) -> models.PreviewActResponse:
+    async def preview_act(self, id: str, subject: str, *, act: Literal['block', 'undo_check_in'] | None = None) -> models.PreviewActResponse:
         """Lists the bids, pledges, payments and details that a block or an undone check-in changes or leaves."""
         return cast(models.PreviewActResponse, await self._house.request("GET", path_of("sales", id, "paddles", subject, "preview"), result="json", query={"act": act}))
 

@@ -111,7 +111,10 @@ export function mailAnnouncement(
 /** The event with which the provider first accepted a refund. */
 const findAcceptance = (book: Book, refundId: string): BookEvent | undefined =>
   book.events.find(
-    (event) => event.type === 'return_recorded' && event.id === refundId && (event.status === 'pending' || event.status === 'succeeded'),
+    (event) =>
+      event.type === 'return_recorded' &&
+      event.id === refundId &&
+      (event.status === 'pending' || event.status === 'succeeded'),
   )
 
 /** The books count a refund from its request, but the provider may refuse it. So its receipt waits until it is accepted. */
@@ -126,7 +129,9 @@ function listDueRecords({ books, group }: DomainState, event: BookEvent): Paymen
   if (event.type !== 'return_recorded' || !group.has('one_answer')) return []
   const book = books.getAny(event.bookId)
   if (findAcceptance(book, event.id) !== event) return []
-  return invoicesOf(book).payments.filter((record) => record.source === event.id && !books.written.includes(record))
+  return invoicesOf(book).payments.filter(
+    (record) => record.source === event.id && !books.written.includes(record),
+  )
 }
 
 /** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
