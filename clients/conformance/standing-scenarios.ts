@@ -1,8 +1,7 @@
 /** The scenarios for a bidder's own standing. Source: docs/reference/spec.md CLIENT51. */
 import { deepEqual, equal } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { Driver, Report } from './driver.ts'
-import type { Scenario } from './scenarios.ts'
+import type { Driver, Report, Scenario } from './driver.ts'
 import type { Line, ScriptedHouse } from './scripted-house.ts'
 
 const auctionId = 'k7q2mxa4tzlc5v3w6r1p'
@@ -76,7 +75,10 @@ export const standingScenarios: readonly Scenario[] = [
       line.send({ type: 'refresh', auctionId, seq: 2 })
       sendBid(line, 2, 'bidder-2')
       await resume(line, 2, winning)
-      const next = await driver.reports.next(({ said }) => said === 'snapshot' || said === 'current', 'report')
+      const next = await driver.reports.next(
+        ({ said }) => said === 'snapshot' || said === 'current',
+        'report',
+      )
       deepEqual([next.said, next.standing, next.missed], ['snapshot', 'leading', false])
     },
   },

@@ -197,14 +197,14 @@ async function findPayer(call: Call, book: BillingBookView, bidderId: SubjectId)
     : paddle.linkedTo
 }
 
-async function areLinked(
+async function isOnPaddle(
   call: Call,
   book: BillingBookView,
   bidderId: SubjectId,
   otherId: SubjectId,
 ): Promise<boolean> {
   const paddle = await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId })
-  return paddle?.partnerIds?.includes(otherId) === true
+  return paddle?.linkedWith?.includes(otherId) === true
 }
 
 async function payAccount(
@@ -217,9 +217,10 @@ async function payAccount(
   if (tender === undefined) return badDay()
   const payerId = await findPayer(call, book, bidderId)
   const before = await readPayable(call, book, payerId)
-  if (paidBy !== payerId && !(await areLinked(call, book, payerId, paidBy)))
+  const isPartner = paidBy !== payerId && (await isOnPaddle(call, book, payerId, paidBy))
+  if (!isPartner && paidBy !== payerId && paidBy !== bidderId)
     return invalid('paidBy must be somebody who shares this paddle')
-  const partner = paidBy !== payerId && (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy }
+  const partner = isPartner && (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy }
   const command = {
     type: 'pay_account',
     ...onBook(call, book),

@@ -149,3 +149,31 @@ it('LETTER1: a partner who did not pay gets no receipt', () => {
   const page = room.charge(room.invoice('ann'), { kind: 'checkout' })
   expect(listMail(() => room.paid(page, 'pi_1'))).toEqual([`RECEIPT ann ${saleId}`])
 })
+
+it('LETTER1: the account of a joined paddle gets the receipt when it pays', () => {
+  const room = new CardRoom()
+  room.sell('1', 'ann')
+  room.enter('bob')
+  must(room.onBook('link_paddles', { bidderId: 'bob', intoId: 'ann', isMerge: true }))
+  const page = room.charge(room.invoice('ann'), { kind: 'checkout', by: 'bob' })
+  expect(listMail(() => room.paid(page, 'pi_1'))).toContain(`RECEIPT bob ${saleId}`)
+})
+
+it.each([
+  ['failed', []],
+  ['succeeded', [`RECEIPT ann ${saleId}`]],
+])('LETTER1: a card refund is told only once the provider has accepted it (%s)', (status, wanted) => {
+  const room = new CardRoom()
+  room.sell('1', 'ann')
+  const invoice = room.invoice('ann')
+  room.paid(room.charge(invoice, { kind: 'checkout' }), 'pi_1')
+  room.credit(invoice, { amount: 300 })
+
+  const mail = listMail(() => {
+    const refundId = room.refund('pi_1', 'first').record?.id
+    expect(refundId).toBeDefined()
+    room.returned('pi_1', 're_1', status, 300, { refundId })
+  })
+  expect(mail).toEqual(wanted)
+  room.check()
+})
