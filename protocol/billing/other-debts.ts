@@ -2,9 +2,13 @@
 import { z } from 'zod'
 import { amount, currency, list } from '../fields.ts'
 
+const carried = amount.exactOptional().describe('The part of `amount` that credit in the same sale will pay')
+
 const otherDebtsBody = z.strictObject({
   status: z.enum(['owing', 'unknown']).describe('`unknown`: some sales could not be read'),
-  amounts: list(z.strictObject({ currency, amount })).describe('Empty for staff who may not read money'),
+  amounts: list(z.strictObject({ currency, amount, carried })).describe(
+    'Empty for staff who may not read money',
+  ),
   writtenOff: list(z.strictObject({ currency, amount }))
     .exactOptional()
     .describe('Present if a debt was written off. It is not in `amounts`, and is empty in the same way'),

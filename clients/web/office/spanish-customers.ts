@@ -3,6 +3,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Set-off': 'Compensación',
   'Debts from other sales could not be checked.': 'No se han podido comprobar las deudas de otros remates.',
   'A debt of {0} was written off.': 'Se dio por incobrable una deuda de {0}.',
+  'Their credit will pay {0} of that.': 'Su saldo a favor pagará {0} de esa cantidad.',
   'Owes money from another sale.': 'Debe dinero de otro remate.',
   'Also owes {0} on their account.': 'También debe {0} en su cuenta.',
   'Open account': 'Abrir la cuenta',

@@ -32,8 +32,10 @@ function describeDebts(debts: OtherDebts): string {
   const { amounts, status, writtenOff = [] } = debts
   if (status === 'unknown') return t`Debts from other sales could not be checked.`
   if (!hasAmounts(debts)) return t`Owes money from another sale.`
+  const carried = amounts.flatMap(({ carried: amount, currency }) => (amount ? { amount, currency } : []))
   return [
     amounts.length > 0 && t`Also owes ${joinAmounts(amounts)} on their account.`,
+    carried.length > 0 && t`Their credit will pay ${joinAmounts(carried)} of that.`,
     writtenOff.length > 0 && t`A debt of ${joinAmounts(writtenOff)} was written off.`,
   ]
     .filter(Boolean)

@@ -873,12 +873,18 @@ _PaddleBody_accepted = TypedDict("_PaddleBody_accepted", {
 _PaddleBody_otherDebts_amounts = TypedDict("_PaddleBody_otherDebts_amounts", {
     "currency": "str",
     "amount": "int",
+    "carried": "NotRequired[int]",
+})
+
+_PaddleBody_otherDebts_writtenOff = TypedDict("_PaddleBody_otherDebts_writtenOff", {
+    "currency": "str",
+    "amount": "int",
 })
 
 _PaddleBody_otherDebts = TypedDict("_PaddleBody_otherDebts", {
     "status": "Literal['owing', 'unknown']",
     "amounts": "list[_PaddleBody_otherDebts_amounts]",
-    "writtenOff": "NotRequired[list[_PaddleBody_otherDebts_amounts]]",
+    "writtenOff": "NotRequired[list[_PaddleBody_otherDebts_writtenOff]]",
 })
 
 SavedCardBody = TypedDict("SavedCardBody", {
@@ -3833,7 +3839,7 @@ AnswerOfferRequest = TypedDict("AnswerOfferRequest", {
 })
 
 ShowClearingAccountResponse = TypedDict("ShowClearingAccountResponse", {
-    "balances": "list[_PaddleBody_otherDebts_amounts]",
+    "balances": "list[_PaddleBody_otherDebts_writtenOff]",
     "isSettled": "bool",
 })
 

@@ -3,7 +3,6 @@
 import { chunk, TimeoutError, withTimeout } from 'es-toolkit'
 import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
 import type { OtherDebts } from '../../../../protocol/billing/other-debts.ts'
-import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
 import {
@@ -156,7 +155,7 @@ async function findOtherDebts(
   const except = isBuyers && !withOwnWriteOffs && { except: sale.id }
   const { items, writeOffs } = await readAccounts(cluster, { personIds: [...survivors.keys()], ...except })
   const open = items
-    .map((item) => ({ ...item, amount: measureUnmet(item) }))
+    .map(omitWaiting)
     .filter((item) => isDebt(item) && !(item.book.id === sale.id && (isBuyers || item.side === 'statement')))
   if (open.length + writeOffs.length === 0) return []
 
@@ -165,11 +164,11 @@ async function findOtherDebts(
   const isKnown = (debt: WriteOff): boolean => sellers.includes(debt.book.sellerId) || mayRead(identity, debt)
   const owing = splitByCustomer(open.filter(isKnown), survivors)
   const forgone = splitByCustomer(writeOffs.filter(isKnown), survivors)
-  const listAmounts = (debts: readonly WriteOff[] = []) =>
-    splitByCurrency(may(identity, 'money.read', sale) ? debts : []).map(([currency, part]) => ({
-      currency,
-      amount: sumAmounts(part),
-    }))
+  const listAmounts = (debts: readonly (WriteOff & Pick<Item, 'carried'>)[] = []) =>
+    splitByCurrency(may(identity, 'money.read', sale) ? debts : []).map(([currency, part]) => {
+      const carried = sumAmounts(part.map((one) => ({ amount: one.carried ?? 0 })))
+      return { currency, amount: sumAmounts(part), ...(carried > 0 && { carried }) }
+    })
   return rows.map((row): OtherDebts | undefined => {
     const personId = survivors.get(findPerson(row)) as SubjectId
     const debts = owing.get(personId)
