@@ -197,17 +197,38 @@ async function findPayer(call: Call, book: BillingBookView, bidderId: SubjectId)
     : paddle.linkedTo
 }
 
+async function isOnPaddle(
+  call: Call,
+  book: BillingBookView,
+  bidderId: SubjectId,
+  otherId: SubjectId,
+): Promise<boolean> {
+  const paddle = await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId })
+  return paddle?.linkedWith?.includes(otherId) === true
+}
+
 async function payAccount(
   context: PaymentContext,
   call: Call,
-  { bidderId, collect: collects = false, ...money }: HttpBodyOf<'payAccount'>,
+  { bidderId, collect: collects = false, paidBy = bidderId, ...money }: HttpBodyOf<'payAccount'>,
   book: BillingBookView,
 ): Promise<HttpAnswer> {
   const tender = await readTender(context, call, money)
   if (tender === undefined) return badDay()
   const payerId = await findPayer(call, book, bidderId)
   const before = await readPayable(call, book, payerId)
-  const command = { type: 'pay_account', ...onBook(call, book), payerId, collects, ...tender } as const
+  const isPartner = paidBy !== payerId && (await isOnPaddle(call, book, payerId, paidBy))
+  if (!isPartner && paidBy !== payerId && paidBy !== bidderId)
+    return invalid('paidBy must be somebody who shares this paddle')
+  const partner = isPartner && (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy }
+  const command = {
+    type: 'pay_account',
+    ...onBook(call, book),
+    payerId,
+    collects,
+    ...tender,
+    ...partner,
+  } as const
   const reply = await ((await isFeatureOn(call.cluster, 'corrections'))
     ? proposeToBook(call, command)
     : payOneByOne(call, command, before))

@@ -873,11 +873,18 @@ _PaddleBody_accepted = TypedDict("_PaddleBody_accepted", {
 _PaddleBody_otherDebts_amounts = TypedDict("_PaddleBody_otherDebts_amounts", {
     "currency": "str",
     "amount": "int",
+    "carried": "NotRequired[int]",
+})
+
+_PaddleBody_otherDebts_writtenOff = TypedDict("_PaddleBody_otherDebts_writtenOff", {
+    "currency": "str",
+    "amount": "int",
 })
 
 _PaddleBody_otherDebts = TypedDict("_PaddleBody_otherDebts", {
     "status": "Literal['owing', 'unknown']",
     "amounts": "list[_PaddleBody_otherDebts_amounts]",
+    "writtenOff": "NotRequired[list[_PaddleBody_otherDebts_writtenOff]]",
 })
 
 SavedCardBody = TypedDict("SavedCardBody", {
@@ -1091,11 +1098,45 @@ BlockBidderRequest = TypedDict("BlockBidderRequest", {
     "bidderId": "str",
     "blocked": "NotRequired[bool]",
     "reason": "NotRequired[str]",
+    "dryRun": "NotRequired[bool]",
+})
+
+_PreviewActResponse_items = TypedDict("_PreviewActResponse_items", {
+    "kind": "Literal['bid', 'purchase', 'donation', 'order', 'charge', 'payment', 'deposit', 'card', 'name', 'email', 'phone', 'postalAddress', 'table']",
+    "effect": "Literal['moves', 'stays', 'restored']",
+    "bidderId": "str",
+    "toId": "NotRequired[str]",
+    "id": "NotRequired[str]",
+    "saleId": "NotRequired[str]",
+    "title": "NotRequired[str]",
+    "restoredTo": "NotRequired[str]",
+    "lot": "NotRequired[str]",
+    "currency": "NotRequired[str]",
+    "amount": "NotRequired[int]",
+    "newAmount": "NotRequired[int]",
+    "method": "NotRequired[Literal['cash', 'cheque', 'transfer', 'card', 'deposit', 'credit', 'set_off']]",
+    "isCollected": "NotRequired[Literal[True]]",
+    "isWaiting": "NotRequired[Literal[True]]",
+    "isRemovable": "NotRequired[Literal[True]]",
+})
+
+_PreviewActResponse_people = TypedDict("_PreviewActResponse_people", {
+    "bidderId": "str",
+    "name": "NotRequired[str]",
+    "charged": "NotRequired[int]",
+    "paid": "NotRequired[int]",
+})
+
+PreviewActResponse = TypedDict("PreviewActResponse", {
+    "items": "list[_PreviewActResponse_items]",
+    "people": "list[_PreviewActResponse_people]",
+    "withheld": "int",
 })
 
 BlockBody = TypedDict("BlockBody", {
     "bidderId": "str",
     "blocked": "bool",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1431,6 +1472,14 @@ MergePaddlesRequest = TypedDict("MergePaddlesRequest", {
     "from": "int",
     "into": "int",
     "reason": "str",
+    "dryRun": "NotRequired[bool]",
+})
+
+MergeBody = TypedDict("MergeBody", {
+    "voided": "list[str]",
+    "created": "list[str]",
+    "preview": "NotRequired[PreviewActResponse]",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 LinkPeopleRequest = TypedDict("LinkPeopleRequest", {
@@ -1447,6 +1496,7 @@ LinkPeopleResponse = TypedDict("LinkPeopleResponse", {
     "pledges": "int",
     "invoices": "int",
     "amount": "int",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1472,6 +1522,7 @@ SwapPaddlesResponse = TypedDict("SwapPaddlesResponse", {
     "bidderId": "str",
     "withId": "str",
     "entries": "list[_SwapPaddlesResponse_entries]",
+    "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -1853,6 +1904,14 @@ _InvoiceBody_writeOff = TypedDict("_InvoiceBody_writeOff", {
     "at": "int",
 })
 
+_InvoiceBody_position = TypedDict("_InvoiceBody_position", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+    "carried": "int",
+})
+
 _InvoiceBody_payments_undone = TypedDict("_InvoiceBody_payments_undone", {
     "cause": "Literal['mistake', 'bounced', 'moved']",
     "reason": "str",
@@ -1958,6 +2017,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -1970,6 +2030,7 @@ InvoiceBody = TypedDict("InvoiceBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -2025,6 +2086,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2037,6 +2099,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "payment": "_InvoiceBody_payments",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -2044,6 +2107,7 @@ PaymentRecordedBody = TypedDict("PaymentRecordedBody", {
 
 PayAccountRequest = TypedDict("PayAccountRequest", {
     "bidderId": "str",
+    "paidBy": "NotRequired[str]",
     "amount": "int",
     "method": "Literal['cash', 'cheque', 'transfer', 'card']",
     "reference": "NotRequired[str]",
@@ -2135,6 +2199,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2147,6 +2212,7 @@ CreditNoteIssuedBody = TypedDict("CreditNoteIssuedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "creditNote": "_InvoiceBody_creditNotes",
     "repeated": "NotRequired[Literal[True]]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -2169,6 +2235,13 @@ _CheckoutBody_buyers_uninvoiced = TypedDict("_CheckoutBody_buyers_uninvoiced", {
     "total": "int",
 })
 
+_CheckoutBody_buyers_position = TypedDict("_CheckoutBody_buyers_position", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+})
+
 _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "bidderId": "str",
     "paddle": "NotRequired[int]",
@@ -2180,6 +2253,7 @@ _CheckoutBody_buyers = TypedDict("_CheckoutBody_buyers", {
     "deposit": "int",
     "prepaid": "NotRequired[int]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "capped": "NotRequired[Literal[True]]",
     "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "stillBidding": "bool",
@@ -2268,6 +2342,8 @@ _ListDebtorsResponse_debtors = TypedDict("_ListDebtorsResponse_debtors", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
     "personId": "str",
@@ -2282,6 +2358,8 @@ _ListDebtorsResponse_totals = TypedDict("_ListDebtorsResponse_totals", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "byAge": "list[int]",
 })
@@ -2291,6 +2369,8 @@ _ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
     "personId": "str",
     "name": "NotRequired[str]",
@@ -2309,7 +2389,17 @@ _ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
+})
+
+_ShowCustomerAccountResponse_positions = TypedDict("_ShowCustomerAccountResponse_positions", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "writtenOff": "int",
+    "waiting": "int",
+    "currency": "str",
 })
 
 _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_items", {
@@ -2322,6 +2412,8 @@ _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_ite
     "kind": "Literal['invoice', 'uninvoiced', 'statement']",
     "dueAt": "NotRequired[int]",
     "daysOverdue": "int",
+    "waiting": "NotRequired[int]",
+    "carried": "NotRequired[int]",
 })
 
 ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
@@ -2331,6 +2423,7 @@ ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
     "phone": "NotRequired[str]",
     "timeZone": "str",
     "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
     "pending": "NotRequired[Literal[True]]",
 })
@@ -2373,6 +2466,7 @@ PayCustomerAccountResponse = TypedDict("PayCustomerAccountResponse", {
     "phone": "NotRequired[str]",
     "timeZone": "str",
     "balances": "list[_ShowCustomerAccountResponse_balances]",
+    "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
     "pending": "NotRequired[Literal[True]]",
     "transferId": "str",
@@ -2461,6 +2555,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "writtenOff": "NotRequired[int]",
     "writeOff": "NotRequired[_InvoiceBody_writeOff]",
     "balance": "int",
+    "position": "_InvoiceBody_position",
     "status": "Literal['open', 'part_paid', 'paid', 'refund_due', 'credited', 'written_off']",
     "payments": "list[_InvoiceBody_payments]",
     "funds": "NotRequired[list[_InvoiceBody_funds]]",
@@ -2473,6 +2568,7 @@ InvoiceChargedBody = TypedDict("InvoiceChargedBody", {
     "card": "NotRequired[_InvoiceBody_card]",
     "disputes": "NotRequired[list[_InvoiceBody_disputes]]",
     "overpaid": "NotRequired[int]",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
     "outcome": "Literal['charged', 'pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'balance_changed', 'nothing_owed', 'parked', 'taken_back']",
 })
 
@@ -2509,7 +2605,7 @@ WebhookReceivedBody = TypedDict("WebhookReceivedBody", {
 
 _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "id": "str",
-    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed']",
+    "kind": "Literal['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'overpaid', 'unmatched', 'refund_pending', 'refund_failed', 'dispute', 'parked', 'page_failed', 'outside_refund']",
     "bookId": "str",
     "title": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
@@ -2527,8 +2623,9 @@ _PaymentProblemsBody_problems = TypedDict("_PaymentProblemsBody_problems", {
     "reference": "NotRequired[str]",
     "reason": "NotRequired[str]",
     "payBy": "NotRequired[int]",
-    "actions": "list[Literal['apply', 'refund', 'refunded', 'dismiss']]",
+    "actions": "list[Literal['apply', 'refund', 'refunded', 'dismiss', 'credit']]",
     "at": "int",
+    "otherDebts": "NotRequired[_PaddleBody_otherDebts]",
 })
 
 PaymentProblemsBody = TypedDict("PaymentProblemsBody", {
@@ -2551,7 +2648,7 @@ UnsentRefundsBody = TypedDict("UnsentRefundsBody", {
 })
 
 ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
-    "action": "Literal['apply', 'refund', 'refunded', 'dismiss']",
+    "action": "Literal['apply', 'refund', 'refunded', 'dismiss', 'credit']",
     "invoiceId": "NotRequired[str]",
     "note": "NotRequired[str]",
 })
@@ -2751,6 +2848,7 @@ _ListBillsResponse_bills = TypedDict("_ListBillsResponse_bills", {
     "currency": "str",
     "lines": "list[InvoiceLineBody]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "settled": "int",
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",
@@ -2783,6 +2881,7 @@ CheckOutResponse = TypedDict("CheckOutResponse", {
     "currency": "str",
     "lines": "list[InvoiceLineBody]",
     "balance": "int",
+    "position": "_CheckoutBody_buyers_position",
     "settled": "int",
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",
@@ -3740,7 +3839,7 @@ AnswerOfferRequest = TypedDict("AnswerOfferRequest", {
 })
 
 ShowClearingAccountResponse = TypedDict("ShowClearingAccountResponse", {
-    "balances": "list[_PaddleBody_otherDebts_amounts]",
+    "balances": "list[_PaddleBody_otherDebts_writtenOff]",
     "isSettled": "bool",
 })
 

@@ -33,6 +33,7 @@ import { useAreCardsOn } from '../cards/state.ts'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
 import { MoneyForm } from './money-form.tsx'
+import { PaidByField } from './paid-by.tsx'
 import {
   collectAll,
   hasUninvoiced,
@@ -66,12 +67,12 @@ export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
         )}
         <CappedWarning {...buyer} />
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
-        <Balance balance={buyer.balance} currency={currency} />
+        <Balance position={buyer.position} currency={currency} />
         {buyer.invoices.map((invoice) => (
           <CardWarnings key={invoice.id} invoice={invoice} />
         ))}
-        {sumWrittenOff(buyer) > 0 && (
-          <p class="office-warning">{t`${money(sumWrittenOff(buyer), currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
+        {buyer.position.writtenOff > 0 && (
+          <p class="office-warning">{t`${money(buyer.position.writtenOff, currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
         )}
         <Payment {...props} />
       </div>
@@ -93,35 +94,40 @@ interface Unconfirmed {
   readonly key: RequestId
 }
 
-const sumWrittenOff = ({ invoices }: CheckoutBuyerBody): number =>
-  invoices.reduce((sum, { writtenOff = 0 }) => sum + writtenOff, 0)
-
 async function confirmHandOver(app: App, buyer: CheckoutBuyerBody, currency: string): Promise<boolean> {
-  const unpaid = buyer.balance + sumWrittenOff(buyer)
+  const unpaid = buyer.balance + buyer.position.writtenOff + buyer.position.waiting
   const question = t`This buyer still owes ${money(Math.max(0, unpaid), currency)}. Hand over the lots anyway?`
   if (unpaid > 0 && !(await app.ask(question, t`Mark collected`))) return false
   return confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`)
 }
 
-function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): JSX.Element {
+/** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
+async function issueSeen(
+  http: App['http'],
+  { buyer, reload, saleId }: BuyerDeskProps,
+  mail: { readonly send?: false },
+): Promise<readonly InvoiceBody[]> {
+  let current = await reload()
+  if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
+    await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
+    current = await reload()
+  }
+  if (current.balance !== buyer.balance) throw balanceChanged()
+  return current.invoices
+}
+
+function Payment(props: BuyerDeskProps): JSX.Element {
+  const { saleId, currency, buyer, reload, onPaid } = props
   const app = useApp()
   const { http } = app
   const collects = useSignal(buyer.otherDebts === undefined)
+  const paidBy = useSignal('')
   const refusal = useSignal('')
   const hasCards = useAreCardsOn()
   const toScan = useSignal<readonly InvoiceBody[]>([])
   const unconfirmed = useRef<Unconfirmed | undefined>(undefined)
 
-  /** Issues what is not invoiced yet, unless the amount is no longer the one that the cashier saw. */
-  async function issue(mail: { readonly send?: false } = {}): Promise<readonly InvoiceBody[]> {
-    let current = await reload()
-    if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
-      await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
-      current = await reload()
-    }
-    if (current.balance !== buyer.balance) throw balanceChanged()
-    return current.invoices
-  }
+  const issue = (mail: { readonly send?: false } = {}) => issueSeen(http, props, mail)
   async function record(tender: Tender): Promise<readonly InvoiceBody[]> {
     if (unconfirmed.current?.tender !== JSON.stringify(tender)) {
       // The receipt follows in a moment. A mailed invoice would demand the money that is being paid.
@@ -134,7 +140,12 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
       }
     }
     const { collect, invoices, key } = unconfirmed.current
-    const request = { ...tender, bidderId: buyer.bidderId, collect }
+    const request = {
+      ...tender,
+      bidderId: buyer.bidderId,
+      collect,
+      ...(paidBy.value && { paidBy: paidBy.value }),
+    }
     return await payInvoices(http, saleId, invoices, request, key)
   }
   async function pay(tender: Tender, change: number): Promise<void> {
@@ -163,7 +174,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
     await reload()
   }
   async function showCodes(): Promise<void> {
-    toScan.value = (await issue()).filter(({ balance }) => balance > 0)
+    toScan.value = (await issue()).filter(({ position }) => position.toAsk > 0)
   }
   function closeCodes(): void {
     toScan.value = []
@@ -188,10 +199,11 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
           earlier={buyer.invoices.flatMap(({ payments }) => payments)}
           onSubmit={pay}
         >
+          <PaidByField saleId={saleId} buyer={buyer} value={paidBy} />
           {hasLots && <Checkbox label={t`Mark the lots collected once paid in full`} checked={collects} />}
         </MoneyForm>
       )}
-      {buyer.invoices.some(({ balance }) => balance < 0) && (
+      {buyer.invoices.some(({ position }) => position.toRefund > 0) && (
         <p>
           {t`Open the invoice to record the refund.`}{' '}
           {t`Until then, it is credit towards this buyer’s next invoice in the sale.`}

@@ -1,7 +1,9 @@
 /** Who owes money, by the age of the debt, and who is owed money. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
+import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
@@ -31,6 +33,13 @@ const showCustomer = ({ email, name, personId, phone }: Customer): JSX.Element =
       </AccountLink>
     </div>
     <Contact email={email} phone={phone} />
+  </div>
+)
+
+const showOwed = ({ carried = 0, currency, owed, waiting = 0 }: Debtor): JSX.Element => (
+  <div>
+    <strong>{money(measureUnmet({ amount: owed, carried, waiting }), currency)}</strong>
+    {waiting > 0 && <p class="hint">{`${t`Under review`}: ${money(waiting, currency)}`}</p>}
   </div>
 )
 
@@ -76,8 +85,12 @@ export function BalancesPage(): JSX.Element {
                         'end',
                       ] as const,
                   ),
-                  [t`Owes you`, ({ currency, owed }) => <strong>{money(owed, currency)}</strong>, 'end'],
-                  [t`You owe`, ({ credit, currency }) => showUnlessZero(credit, currency), 'end'],
+                  [t`Owes you`, showOwed, 'end'],
+                  [
+                    t`You owe`,
+                    ({ carried = 0, credit, currency }) => showUnlessZero(credit - carried, currency),
+                    'end',
+                  ],
                 ]}
               />
             </Panel>

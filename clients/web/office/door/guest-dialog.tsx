@@ -20,6 +20,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { findCode } from '../../invoices/giving-words.ts'
+import { ActPreview } from '../../staff/act-preview.tsx'
 import { LocalLinkWarning, SignInLink } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
@@ -83,6 +84,7 @@ export function GuestDialog({
           {takesCards.value && !sale.practice && (
             <p class="hint">{t`To skip the checkout, they then tap “Save a card”.`}</p>
           )}
+          <UndoPreview sale={sale} guest={guest} />
           <div class="actions">
             <ActionButton label={t`Edit`} onPress={goTo('details')} />
             <ActionButton label={t`Undo check-in`} onPress={undo} />
@@ -96,6 +98,25 @@ export function GuestDialog({
         )}
       </Permitted>
     </Dialog>
+  )
+}
+
+/** Shows nothing for an ordinary arrival, where an undo would leave only the guest's own address. */
+function UndoPreview({ sale, guest }: GuestProps): JSX.Element | null {
+  const { http } = useApp()
+  const preview = useLoad(
+    () => apiOf(http).previewAct({ id: sale.id, subject: guest.id, query: { act: 'undo_check_in' } }),
+    [guest],
+  ).data
+  const isPlain =
+    preview?.withheld === 0 &&
+    preview.items.every(({ effect, kind }) => kind === 'email' && effect === 'stays')
+  if (preview === undefined || isPlain) return null
+  return (
+    <>
+      <p class="hint">{t`If you undo the check-in:`}</p>
+      <ActPreview preview={preview} />
+    </>
   )
 }
 

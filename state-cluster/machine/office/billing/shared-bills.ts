@@ -48,6 +48,11 @@ export function listSharers(book: Book, personId: SubjectId): readonly SubjectId
 export const findPayerId = (book: Book, personId: SubjectId): SubjectId =>
   listSharers(book, personId)[0] as SubjectId
 
+/** Whether `personId` is another account on the payer's paddle. A joined paddle's account keeps its own address, so it counts. */
+export function isPartner(book: Book, payerId: SubjectId, personId: SubjectId): boolean {
+  return personId !== payerId && listSharers(book, payerId).includes(personId)
+}
+
 /** The field `sharedWith` of a view. */
 export function describeSharing(book: Book, personId: SubjectId): { sharedWith?: SubjectId[] } {
   const sharedWith = listSharers(book, personId).filter((one) => one !== personId)

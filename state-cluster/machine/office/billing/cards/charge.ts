@@ -22,12 +22,13 @@ import { bookId, recordId } from '../ids.ts'
 import { provider } from '../invoices/events.ts'
 import { type Invoice, invoicesOf, listPooledInvoices } from '../invoices/invoice.ts'
 import { mailInvoices } from '../sent-documents.ts'
-import { listSharers } from '../shared-bills.ts'
+import { isPartner, listSharers } from '../shared-bills.ts'
 import { type ChargeDecided, person, reason, reference, target } from './commands.ts'
 import { dueFor, findParking, lotOf } from './cover.ts'
 import { type AttemptRecorded, attemptKind, attemptRecorded, reportedCodes } from './events.ts'
 import { type Attempt, cardsOf, hasLeft, isUndecided, type Payment } from './records.ts'
 import { compact, invoiceFor, purchasesFor, viewAttempt } from './views.ts'
+import { mayBePaid, measureAsked } from './waiting.ts'
 import { listHolders } from './whereabouts.ts'
 
 type BeginCharge = CommandOf<'begin_charge'>
@@ -59,6 +60,7 @@ const beginChargeCommand = declareCommand('begin_charge', 304, {
   run(context, command) {
     return withAnyBook(context, command, (book) => {
       const { attempt, outcome } = decide(context, book, command)
+      if (attempt !== undefined) notePartner(context, book, attempt, command)
       return {
         ok: true,
         type: 'charge_decided',
@@ -69,6 +71,14 @@ const beginChargeCommand = declareCommand('begin_charge', 304, {
   },
 })
 
+/** Partners share one payment page, so a partner who is sent to the payer's page may be the one who pays on it. */
+function notePartner(context: ApplyContext, book: Book, attempt: Attempt, { by, kind }: BeginCharge): void {
+  const { last } = attempt
+  const isSharedPage = kind === 'checkout' && last.kind === 'checkout' && last.status !== 'pending'
+  if (!context.state.group.has('one_answer') || !isSharedPage || by === undefined || by === last.by) return
+  if (isPartner(book, last.payerId, by)) updateAttempt(context, book, attempt, { by })
+}
+
 /** The invoices on one bill: those of the payer's party, as far as credit moves between them. */
 export const listBilledInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
   listPooledInvoices(book, payerId).filter(({ issued }) =>
@@ -77,19 +87,24 @@ export const listBilledInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
 
 const listOpenInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
   listBilledInvoices(book, payerId).filter(
-    ({ balance, issued }) => balance > 0 && issued.payeeId === undefined,
+    (invoice) => invoice.issued.payeeId === undefined && measureAsked(book, invoice) > 0,
   )
 
 export const sumOpenInvoices = (book: Book, payerId: SubjectId): Amount =>
-  listOpenInvoices(book, payerId).reduce((sum, { balance }) => addCapped(sum, balance), 0)
+  listOpenInvoices(book, payerId).reduce((sum, invoice) => addCapped(sum, measureAsked(book, invoice)), 0)
 
-function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void' | 'paid' | 'parked' {
+function findDebt(
+  book: Book,
+  command: BeginCharge,
+): Debt | 'not_found' | 'void' | 'paid' | 'parked' | 'taken_back' {
   const invoice = invoiceFor(book, command)
   const purchase = book.purchase(command.purchaseId ?? '')
   const payerId = (purchase ?? invoice?.issued)?.payerId
   if (payerId === undefined || isPractice(book.id)) return 'not_found'
   if (purchase ? !isLive(purchase) : invoice?.isVoid) return 'void'
-  const amount = purchase ? dueFor(book, purchase) : (invoice as Invoice).balance
+  const amount = purchase ? dueFor(book, purchase) : measureAsked(book, invoice as Invoice)
+  if (amount === 0 && purchase === undefined && invoice !== undefined && invoice.balance > 0)
+    return mayBePaid(book, payerId, invoice.lines) ? 'parked' : 'taken_back'
   const isLost = invoicesOf(book).lost.has(purchase?.id ?? '')
   if (amount <= 0 && (isLost || (invoice?.writtenOff ?? 0) > 0)) return 'parked'
   if (amount > 0 && command.isWholeBill) {

@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md INVOICE4, INVOICE5, INVOICE11.
  */
 
-import { flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
+import { added, flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
 import { paymentReferenceLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
@@ -19,15 +19,17 @@ import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
 import { isFromStripe } from '../cards/whereabouts.ts'
 import { refuseField } from '../resale/admission.ts'
+import { isPartner } from '../shared-bills.ts'
 import { writeCollection } from './collect.ts'
 import { positive, type RecordPayment, tenderOptions } from './commands.ts'
 import { type PaymentRecorded, paymentMethod, signed } from './events.ts'
 import { fundsOf } from './funds.ts'
 import { type Invoice, invoicesOf } from './invoice.ts'
+import { findInvoicePosition } from './position.ts'
 import { type NewPayment, settleAccount, writePayment } from './settle.ts'
 import { refuseFull } from './with-invoice.ts'
 
-type Request = Omit<RecordPayment, 'type' | 'invoiceId'>
+type Request = Omit<RecordPayment, 'type' | 'invoiceId'> & Pick<PaymentRecorded, 'paidBy'>
 type Split = ReadonlyMap<Invoice, number>
 
 /** The invoices on which a buyer pays the auction house, oldest first. */
@@ -39,17 +41,22 @@ export const listPayable = (book: Book, payerId: SubjectId): Invoice[] =>
 export const sumTender = (parts: readonly PaymentRecorded[]): number =>
   parts.reduce((sum, { amount }) => sum + amount, 0)
 
-/** Fills the open invoices in order, and then those that were written off. With `keepsCredit`, the last one that gets money also takes the excess. */
+/**
+ * Fills the invoices in order: what is asked for, then what waits for staff, and then what was written off.
+ * With `keepsCredit`, the last one that gets money also takes the excess.
+ */
 export function splitPayment(
+  book: Book,
   invoices: readonly Invoice[],
   amount: number,
   keepsCredit = false,
 ): Split | Rejected {
   const split = new Map<Invoice, number>()
   let rest = amount
-  for (const debt of ['balance', 'writtenOff'] as const)
-    for (const invoice of invoices) {
-      const part = Math.min(rest, invoice[debt])
+  const positions = invoices.map((invoice) => [invoice, findInvoicePosition(book, invoice)] as const)
+  for (const debt of ['toAsk', 'waiting', 'writtenOff'] as const)
+    for (const [invoice, position] of positions) {
+      const part = Math.min(rest, position[debt])
       if (part <= 0) continue
       split.set(invoice, (split.get(invoice) ?? 0) + part)
       rest -= part
@@ -134,6 +141,7 @@ export function takeTender(
     kind,
     method,
     origin,
+    paidBy,
     reason,
     received,
     reference,
@@ -150,14 +158,14 @@ export function takeTender(
   if ((request.balance ?? balance) !== balance) return refuse('balance_changed')
   const split =
     kind === 'payment'
-      ? splitPayment(invoices, amount, keepsCredit)
+      ? splitPayment(book, invoices, amount, keepsCredit)
       : (refuseRefund(book, first, request) ?? refuseFull(first) ?? new Map([[first, amount]]))
   if ('ok' in split) return split
   const id = writeTender(
     context,
     book,
     split,
-    compact({ kind, method, reference, reason, received, by, origin, request: requestId }),
+    compact({ kind, method, reference, reason, received, by, origin, paidBy, request: requestId }),
   )
   if (keepsCredit || (book.isTraced && kind === 'refund')) settleAccount(context, book, payerId)
   return { ok: true, type: 'invoice_record', id }
@@ -176,14 +184,20 @@ export const payAccountCommand = declareBookCommand(
     /** Marks the lots as collected if nothing is left to pay. */
     collects: flag,
   },
-  tenderOptions,
+  {
+    ...tenderOptions,
+    /** The partner who pays this shared bill. */
+    paidBy: added(id<SubjectId>()),
+  },
 ).as({
-  feature: 'corrections',
+  feature: ({ paidBy }) => (paidBy ? 'one_answer' : 'corrections'),
   run(context, command) {
     return withStaffBook(context, command, (book) => {
       const invoices = listPayable(book, command.payerId)
       for (const { acts, lines } of invoices) context.searched(acts.length + lines.length)
-      const reply = takeTender(context, book, invoices, { ...command, kind: 'payment' })
+      const { paidBy, ...tender } = command
+      const partner = paidBy !== undefined && isPartner(book, command.payerId, paidBy) && { paidBy }
+      const reply = takeTender(context, book, invoices, { ...tender, kind: 'payment', ...partner })
       if (
         reply.ok &&
         !('isRepeat' in reply) &&

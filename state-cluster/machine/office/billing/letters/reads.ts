@@ -6,6 +6,7 @@ import {
   flag,
   id,
   list,
+  mark,
   message,
   optional,
   pair,
@@ -17,14 +18,17 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Book, isLive } from '../book.ts'
-import { isPrepaid } from '../cards/cover.ts'
+import { cardsOf } from '../cards/records.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import { disclosure } from '../events.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { divideWriteOff } from '../invoices/forgone.ts'
 import { fundsOf } from '../invoices/funds.ts'
-import { type Account, freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { type Account, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { findNextPosition, findPosition } from '../invoices/position.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
 import { findLetter, wordedKind, wording } from './records.ts'
+import { listReceiptHolders } from './send.ts'
 
 const accountsPerPage = 200
 
@@ -48,7 +52,7 @@ const supporter = message('supporter', {
   bidderId: id<SubjectId>(),
   paddle: optional(count),
   disclosure,
-  /** Lots, items and donations, at their prices after credits. */
+  /** Lots, items and donations, at their prices after credits and write-offs. */
   gifts: list(message('gift', { title: text(), isDonation: flag, price: count })),
   /** The amount that the next invoice will ask for. */
   uninvoiced: count,
@@ -59,11 +63,13 @@ function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> 
   // The owner of a reverse auction pays a supplier, and not the organiser.
   const isOwn = (line: Line): boolean => line.type !== 'purchase_recorded' || line.bidderId === line.payerId
   const waiting = account.waiting().filter(isOwn)
-  const invoiced = invoices.flatMap((invoice) =>
-    invoice.lines.flatMap((line, at) =>
-      invoice.cancelled.has(at) || !isOwn(line) ? [] : [{ line, price: invoice.leftOf(at).price }],
-    ),
-  )
+  const invoiced = invoices.flatMap((invoice) => {
+    const forgone = divideWriteOff(invoice)
+    return invoice.lines.flatMap((line, at) => {
+      const price = invoice.leftOf(at).price - (forgone.get(line.id) ?? 0)
+      return invoice.cancelled.has(at) || !isOwn(line) ? [] : [{ line, price }]
+    })
+  })
   const gifts = [...invoiced, ...waiting.map((line) => ({ line, price: line.price }))].flatMap(
     ({ line, price }) => {
       if (price <= 0) return []
@@ -72,15 +78,8 @@ function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> 
       return isDonation || line.kind === 'item' ? [{ title: line.description, isDonation, price }] : []
     },
   )
-  const unpaid = waiting.reduce((sum, { id, total }) => {
-    const purchase = book.purchase(id)
-    return purchase && isPrepaid(book, purchase) ? sum : addCapped(sum, total)
-  }, 0)
-  const credit = invoices.reduce(
-    (sum, { balance }) => sum - Math.min(0, balance),
-    freeDepositOf(book, payerId),
-  )
-  return { bidderId: payerId, ...holderIn(book, payerId), gifts, uninvoiced: Math.max(0, unpaid - credit) }
+  const uninvoiced = findNextPosition(findPosition(book, payerId)).toAsk
+  return { bidderId: payerId, ...holderIn(book, payerId), gifts, uninvoiced }
 }
 
 /** The people who bought or gave something, or only `payerId`. */
@@ -115,6 +114,7 @@ const letterCause = readOfGroup({
           isCorrection: flag,
           invoiceIds: list(recordId),
           transferId: added(text()),
+          isDispute: added(mark),
         }),
       ),
       wins: optional(message('wins', { title: text(), purchases: list(purchaseViewCodec) })),
@@ -137,7 +137,8 @@ const letterCause = readOfGroup({
       const won = book.purchasesOf(recipient).filter((one) => isLive(one) && lots.has(one.auctionId))
       return { wins: { title: event.title, purchases: won.map((one) => purchaseView(book, one)) } }
     }
-    if (event.type !== 'payment_recorded' || event.payerId !== recipient) return undefined
+    if (event.type !== 'payment_recorded' || !listReceiptHolders(book, event).includes(recipient))
+      return undefined
     const { byId, tenders } = invoicesOf(book)
     const parts = (tenders.get(event.id) ?? [event]).filter(
       (part) => !byId.get(part.invoiceId)?.undone.has(part.id),
@@ -149,8 +150,10 @@ const letterCause = readOfGroup({
       return counting.length === 0 ? [invoiceId] : counting.map((fund) => fund.invoiceId)
     })
     const transferId = findLegOfRecord(book, event.id)?.transferId
+    const isDispute = cardsOf(book).returns.get(event.source ?? '')?.last.kind === 'dispute'
     const tender = {
       ...(transferId && { transferId }),
+      ...(isDispute && { isDispute }),
       amount: parts.reduce((sum, { amount }) => addCapped(sum, amount), 0),
       isCorrection: event.kind === 'refund' || event.undoes === true,
       // The payer gets a receipt even if all the money has gone on to a joined paddle's invoices.
