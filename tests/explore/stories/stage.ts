@@ -1,5 +1,7 @@
 /** Plays the moves of one story on a deployment, as its people would, and keeps their devices and codes. */
+import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Deployment } from '../deployment.ts'
+import type { Browser } from '../pages/browser.ts'
 import { Pool } from '../pool.ts'
 import { repairBody } from '../requests.ts'
 import { type Json, operator, type Reply } from '../steps.ts'
@@ -27,11 +29,16 @@ export interface Refusal extends Omit<Act, 'response'> {
   readonly code: string
 }
 
+/** Plays a move that is not a single operation. */
+export type Play = (stage: Stage, move: Move, view: View) => Promise<void>
+
 const salesMax = 5
 
 export class Stage {
   readonly deployment: Deployment
   readonly cast: Cast
+  /** Absent for a build that has no pages. */
+  readonly browser: Browser | undefined
   /** What has happened since the observer last emptied these lists. */
   readonly acts: Act[] = []
   readonly refusals: Refusal[] = []
@@ -40,7 +47,8 @@ export class Stage {
   #sent = 0
   #mailRead: number
 
-  constructor(deployment: Deployment, cast: Cast) {
+  constructor(deployment: Deployment, cast: Cast, browser: Browser | undefined) {
+    this.browser = browser
     this.deployment = deployment
     this.cast = cast
     this.#mailRead = deployment.services.mail.messages.length
@@ -99,11 +107,9 @@ export class Stage {
     // The observer reads with Olga's token, so she leaves her own sessions alone.
     const member = operation.permission === 'token' ? move.colleague : move.staff
     const actor = allow.includes('bidder') && (values.random.chance(0.7) || !isForStaff) ? move.guest : member
-    const { body, method, path } = values.drawRequest(operation)
+    const { body, path } = values.drawRequest(operation)
     for (let isWorthSending = true; isWorthSending; ) {
-      const preview = hasField(operation, 'dryRun')
-        ? (await this.send(actor, method, path, { ...body, dryRun: true })).body
-        : undefined
+      const preview = await this.#preview(actor, operation, path, body)
       const response = await this.act(actor, move.name, path, body, preview)
       if (response !== undefined && move.name === 'mergePaddles') {
         const { id, paddles = [] } = view.findSale(this.cast.findId(move.sale)) ?? {}
@@ -114,6 +120,16 @@ export class Stage {
       if (response !== undefined) return await this.#followUp(move, actor, path, response)
       isWorthSending = repairBody(operation, body, this.refusals.at(-1)?.code ?? '', values)
     }
+  }
+
+  /** A request without a body has its preview at another address. */
+  async #preview(actor: Name, operation: Operation, path: string, body: Json): Promise<Json> {
+    if (hasField(operation, 'dryRun'))
+      return (await this.send(actor, operation.method, path, { ...body, dryRun: true })).body
+    if (operation !== registry['undoCheckIn']) return undefined
+    return (
+      await this.send(actor, 'GET', `${path.replace('/arrivals/', '/paddles/')}/preview?act=undo_check_in`)
+    ).body
   }
 
   /** Does what a person does with a response: pays on Stripe's page, keeps a code or a token, or publishes a copy. */
