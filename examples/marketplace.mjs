@@ -14,7 +14,11 @@ const page = `<!doctype html>
 </html>`
 
 const script = `import { MartilloAuction } from '${house}/martillo-auction.js'
-MartilloAuction.tokens = async () => (await fetch('/token', { method: 'POST' })).text()`
+MartilloAuction.tokens = async () => {
+  const response = await fetch('/token', { method: 'POST' })
+  if (!response.ok) throw new Error('no token')
+  return response.text()
+}`
 
 // The page may load scripts from, and connect to, only this site and Martillo.
 const sources = `'self' ${house} ${house.replace(/^http/, 'ws')}`
