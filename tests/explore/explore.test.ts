@@ -4,6 +4,7 @@ import { operations } from '../../protocol/operations/index.ts'
 import { type Outcome, runWalk } from './explore.ts'
 import { shorten } from './shorten.ts'
 import { Finding, type Step } from './steps.ts'
+import type { Move } from './stories/moves.ts'
 import { Coverage } from './stories/steering.ts'
 import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
@@ -12,11 +13,26 @@ import { Tally } from './tally.ts'
 /** One for each theme. */
 const stories = 11
 
+/** Ann's two records share a bill, which the second one holds. Her payment must get one receipt, not one for each. */
+const paymentAfterMerges = ['win', 'mergePaddles', 'mergePeople', 'payOwnBill'].map(
+  (name, at): Move => ({
+    name,
+    staff: 'olga',
+    colleague: 'vera',
+    guest: 'ann',
+    other: 'cy',
+    sale: 'gala',
+    seed: 10 ** 9 + at,
+    fixed: {},
+  }),
+)
+
 test('stories break no law', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()
   const reports: Report[] = []
   await Theatre.use({}, coverage, async (theatre) => {
     for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true)))
+    reports.push(...(await theatre.replay(paymentAfterMerges)))
   })
   expect(
     reports.map(formatReport).join('\n'),

@@ -10,6 +10,7 @@ import { isLetterMail } from '../../../../protocol/mail-kinds.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { type PurchaseView, reads } from '../../../../state-cluster/index.ts'
 import { theServer } from '../../../engine/access/policy.ts'
+import { readFamily } from '../../directory/aliases.ts'
 import { readLegs } from '../customers/origins.ts'
 import { composeReceipt, isSimulated, listMoney } from '../documents/invoice-sheets.ts'
 import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
@@ -123,6 +124,12 @@ async function writeReceipt(
     (one) => one?.invoice.bidderId === recipient || one?.invoice.sharedWith?.includes(recipient),
   )
   if (found === undefined) return undefined
+
+  // The partner who paid may be another record of the bill's holder, who gets the receipt anyway.
+  const holderIds = holders.flatMap((one) => one?.invoice.bidderId ?? [])
+  const family = holderIds.includes(recipient) ? [] : await readFamily(cluster, recipient)
+  if (holderIds.every((id) => family.includes(id))) return undefined
+
   const whole = await readReceipt(reader, found)
   const { invoice } = whole
   const legs = transferId === undefined ? [] : await readLegs(cluster, recipient, transferId)
