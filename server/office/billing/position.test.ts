@@ -278,3 +278,16 @@ test('PERMIT9: History shows what a buyer owed before and after any act that cha
   await send(sale.path, { title: 'Watches', reason }, 'PATCH')
   expect(await sale.readAmounts()).toBeUndefined()
 })
+
+test('INVOICE22 a sale’s totals do not set one payer’s refund against another’s debt', async () => {
+  const sale = await openSale()
+  const purchase = await sale.sell(3_000)
+  await send(`${await sale.issue()}/payments`, { amount: 3_000, method: 'cash' })
+  await send(`${purchase}/void`, { reason })
+  const other = await send('/people', { name: 'Cy', saleId: sale.path.slice('/sales/'.length) })
+  await send(`${sale.path}/invoice-lines`, { bidderId: other['id'], kind: 'other', amount: 3_000 })
+  expect(await send(`${sale.path}/totals`)).toMatchObject({
+    outstanding: 0,
+    unsettled: { toAsk: 3_000, toRefund: 3_000, waiting: 0 },
+  })
+})

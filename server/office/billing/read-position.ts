@@ -1,11 +1,14 @@
 /** Takes positions from the state's views. State nodes of earlier releases send none, so a balance then stands in. */
 import {
   type InvoicePosition,
+  noPosition,
   type Position,
   sumNextInvoice,
+  sumPositions,
   toPlainPosition,
 } from '../../../protocol/billing/position-terms.ts'
-import type { InvoiceView, PayerAccountView } from '../../../state-cluster/index.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { type Cluster, type InvoiceView, type PayerAccountView, reads } from '../../../state-cluster/index.ts'
 import { capSum } from './capped-sums.ts'
 
 export const readInvoicePosition = ({
@@ -24,4 +27,22 @@ export function readPayerPosition(account: PayerAccountView): Position {
   const next = sumUninvoiced(account)
   const owed = capSum(invoices.reduce((sum, { balance }) => sum + BigInt(balance), BigInt(next - prepaid)))
   return toPlainPosition(owed - Math.max(0, Math.min(deposit, next, owed)))
+}
+
+const payersPerRead = 100
+
+/** Adds up the positions of everybody whom the checkout lists. Rejects with `ClusterError`. */
+export async function readUnsettled(cluster: Cluster, bookId: string): Promise<Omit<Position, 'writtenOff'>> {
+  let sum = noPosition
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const wanted = { bookId, withOpen: true, after, limit: payersPerRead }
+    const page: { payerIds: readonly SubjectId[]; next?: number } = await cluster.read(
+      reads.waitingPayers,
+      wanted,
+    )
+    const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: page.payerIds })
+    sum = sumPositions([sum, ...accounts.map(readPayerPosition)])
+    after = page.next
+  }
+  return { toAsk: sum.toAsk, toRefund: sum.toRefund, waiting: sum.waiting }
 }

@@ -3872,6 +3872,12 @@ ShowTaxReportResponse = TypedDict("ShowTaxReportResponse", {
     "rows": "list[_ShowTaxReportResponse_rows]",
 })
 
+_SaleTotalsBody_unsettled = TypedDict("_SaleTotalsBody_unsettled", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "waiting": "int",
+})
+
 SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "capped": "NotRequired[Literal[True]]",
     "saleId": "str",
@@ -3901,6 +3907,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "testPayments": "NotRequired[int]",
     "writtenOff": "NotRequired[int]",
     "outstanding": "int",
+    "unsettled": "NotRequired[_SaleTotalsBody_unsettled]",
     "commission": "int",
     "incomplete": "int",
 })

@@ -203,15 +203,30 @@ function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
     <Loaded from={load}>
       {(data) => {
         const [totals, consignors] = data ?? []
-        const { outstanding = 0, uninvoiced = 0, unsold = 0 } = totals ?? {}
+        const { testPayments = 0, uninvoiced = 0, unsold = 0 } = totals ?? {}
+        const { toAsk = 0, toRefund = 0, waiting = 0 } = totals?.unsettled ?? {}
         const owed = consignors?.statements.filter((one) => !isSettled(one) || one.balance > 0).length ?? 0
         const steps = [
-          outstanding > 0 &&
+          toAsk > 0 &&
             step(
               t`Take the payments`,
-              t`Still to pay: ${money(outstanding, currency)}.`,
+              t`Still to pay: ${money(toAsk, currency)}.`,
               'checkout',
               t`Open the checkout`,
+            ),
+          toRefund > 0 &&
+            step(
+              t`Give the refunds`,
+              `${t`Refund due`}: ${money(toRefund, currency)}.`,
+              'checkout',
+              t`Open the checkout`,
+            ),
+          waiting + testPayments > 0 &&
+            step(
+              t`Check the card payments`,
+              t`Some are under review, or were tests.`,
+              'settlement',
+              t`Totals`,
             ),
           uninvoiced > 0 &&
             step(
@@ -222,7 +237,7 @@ function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
             ),
           owed > 0 && step(t`Pay the consignors`, t`Open statements: ${owed}.`, 'settlement', t`Statements`),
           unsold > 0 && step(t`Offer the unsold lots`, t`Unsold lots: ${unsold}.`, 'results', t`Results`),
-          outstanding + uninvoiced <= 0 &&
+          toAsk + toRefund + waiting + testPayments + uninvoiced <= 0 &&
             step(
               t`Finish the sale`,
               t`Nobody owes anything. Send your thanks, and export the accounts.`,

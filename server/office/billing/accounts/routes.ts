@@ -21,6 +21,7 @@ import { findHiddenConsignors } from '../consignor-scope.ts'
 import { toFileName } from '../file-name.ts'
 import { invoicesOffAnswer } from '../find-book.ts'
 import { readIssuer } from '../invoice-reader.ts'
+import { readUnsettled } from '../read-position.ts'
 import { linkConsignors } from '../statements.ts'
 import { readClearing } from './clearing.ts'
 import type { Bookkeeper, Entry } from './entries.ts'
@@ -108,7 +109,10 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
     exportTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
 
     showSaleTotals: (_call, _body, book) =>
-      withAccounts(book, async (reader) => jsonAnswer(200, computeTotals(await readRecords(reader, book)))),
+      withAccounts(book, async (reader) => {
+        const totals = computeTotals(await readRecords(reader, book))
+        return jsonAnswer(200, { ...totals, unsettled: await readUnsettled(cluster, book.id) })
+      }),
 
     exportSaleWorkbook: (call, _, book) =>
       withAccounts(book, async (reader) => {
