@@ -74,6 +74,7 @@ interface SaleFacts {
   readonly bidderId: SubjectId
   /** The hammer price of all the buyer's units, without charges. */
   readonly price: Amount
+  readonly currency: string
   readonly purchaseId?: string
 }
 
@@ -83,7 +84,12 @@ export type LotEvent = LotFacts &
     | ({ readonly kind: 'sold'; readonly quantity: number } & SaleFacts)
     | { readonly kind: 'unsold'; readonly reason: 'passed' | 'cancelled' }
     | ({ readonly kind: 'unsold'; readonly reason: 'undone' } & SaleFacts)
-    | { readonly kind: 'outbid'; readonly bidderId: SubjectId; readonly price: Amount }
+    | {
+        readonly kind: 'outbid'
+        readonly bidderId: SubjectId
+        readonly price: Amount
+        readonly currency: string
+      }
   )
 
 /** The `data` of a delivery to a site's webhook. */

@@ -94,7 +94,8 @@ export const marketplaceOperations = {
     ...changing,
     method: 'DELETE',
     path: '/marketplace/webhooks/:webhookId',
-    summary: 'Removes a webhook. The events that it has not received stay in the stream',
+    summary:
+      'Removes a webhook. Events of money that it has not received stay in their stream, but those of lots are dropped',
     answer: siteWebhooksBody,
     audit: byDispatcher(outsideSales, plain),
   },

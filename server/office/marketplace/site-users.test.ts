@@ -1,4 +1,5 @@
 /** A site with its own users: their tokens, their blocks, and its webhook. The server has three groups and admits no strangers. */
+import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { SiteEvent } from '../../../protocol/billing/marketplace.ts'
@@ -79,6 +80,13 @@ test('HTTP5 closed registration refuses strangers and removed people, but not th
   expect((await bid(await issue('shop:una', 'Una'), await list(), 1_000)).status).toBeLessThan(300)
 })
 
+test('HTTP5 registering does not give a longer token than the site issued', async () => {
+  const issued = await ask('/tokens', { subject: 'shop:hal', roles: ['bidder'], ttlSeconds: 3_600 })
+  const { token } = (await ask('/buyers', { name: 'Hal' }, String(issued.body['token']))).body
+  const { exp = Number.NaN, iat = 0 } = decodeJwt(String(token))
+  expect(exp - iat).toBeLessThanOrEqual(3_601)
+})
+
 test('PADDLE5 a blocked bidder cannot bid on a standalone auction until the block is lifted', async () => {
   const token = await issue('shop:bo', 'Bo')
   const auctionId = await list()
@@ -111,8 +119,8 @@ test('SELLER7 a webhook gets the kinds that it asks for in order, and one that n
 
   await expect.poll(() => received.get(mixed), { timeout: 60_000 }).toHaveLength(6)
   expect(about(sold)).toMatchObject([
-    { kind: 'outbid', bidderId: 'shop:ada', price: 2_000 },
-    { kind: 'sold', bidderId: 'shop:ben', price: 2_000, quantity: 1 },
+    { kind: 'outbid', bidderId: 'shop:ada', price: 2_000, currency: 'USD' },
+    { kind: 'sold', bidderId: 'shop:ben', price: 2_000, currency: 'USD', quantity: 1 },
     { kind: 'purchase_voided', purchaseId },
     { kind: 'unsold', reason: 'undone', bidderId: 'shop:ben', purchaseId },
   ])

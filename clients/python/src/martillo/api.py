@@ -471,7 +471,7 @@ class Api:
         return cast(models.AddSiteWebhookResponse, await self._house.request("POST", path_of("marketplace", "webhooks"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def remove_site_webhook(self, webhook_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ListSiteWebhooksResponse:
-        """Removes a webhook. The events that it has not received stay in the stream."""
+        """Removes a webhook. Events of money that it has not received stay in their stream, but those of lots are dropped."""
         return cast(models.ListSiteWebhooksResponse, await self._house.request("DELETE", path_of("marketplace", "webhooks", webhook_id), result="json", key=idempotency_key, headers=headers))
 
     async def list_consignors(self) -> models.ConsignorsBody:

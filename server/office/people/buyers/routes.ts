@@ -139,7 +139,7 @@ async function registerBuyer(
   if (isOwn) await noteErased(cluster, buyerId, false)
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
-  const ttlSeconds = ttlOf(context, identity)
+  const ttlSeconds = ttlOf(context, identity, isOwn)
   const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity)
   context.emailSignIn.tellOldAddress(call, known, person)
   context.emailSignIn.confirmNewAddress(call, known, person)
@@ -167,10 +167,14 @@ async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswe
 
 /**
  * The lifetime of a registered buyer's token. It never outlives the identity provider's token that was used
- * to register.
+ * to register, and a bidder who registers again gets no longer a lifetime than by renewing.
  */
-function ttlOf({ config, clock }: BuyerContext, identity: Identity | undefined): number {
-  if (identity === undefined || !isOutside(identity.subject)) return config.tokenTtlSeconds
+function ttlOf({ config, clock }: BuyerContext, identity: Identity | undefined, isOwn: boolean): number {
+  if (identity === undefined) return config.tokenTtlSeconds
+  if (!isOutside(identity.subject)) {
+    const lifeSeconds = Math.max(1, Math.floor((identity.expiresAtMs - identity.issuedAtMs) / 1000))
+    return isOwn ? Math.min(config.tokenTtlSeconds, lifeSeconds) : config.tokenTtlSeconds
+  }
   const leftSeconds = Math.floor((identity.expiresAtMs - clock.nowMs()) / 1000)
   // This is negative within the clock tolerance. A minimum lifetime would let a client extend its access
   // forever by registering again.

@@ -7,7 +7,7 @@
 import { count, id, optional, text, type VariantOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/practice.ts'
-import type { ApplyContext, StreamEvent } from '../../core/domain.ts'
+import type { ApplyContext, DomainState, StreamEvent } from '../../core/domain.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
 
 export const lotKind = word({ sold: 1, unsold: 2, outbid: 3 })
@@ -17,6 +17,7 @@ export const lotReported = eventOf<object>()('lot_reported', 560, {
   auctionId: id<AuctionId>(),
   bidderId: optional(id<SubjectId>()),
   price: optional(count),
+  currency: optional(text(3)),
   quantity: optional(count),
   purchaseId: optional(text()),
   reason: optional(word({ passed: 1, cancelled: 2, undone: 3 })),
@@ -37,25 +38,34 @@ export function reportLots(context: ApplyContext): void {
   if (lotKinds === undefined) return
 
   for (const event of [...context.events]) {
-    const report = describe(event)
+    const report = describe(context.state, event)
     if (report === undefined || !lotKinds.includes(report.kind) || isPractice(report.auctionId)) continue
     context.publish({ type: 'lot_reported', atMs: context.atMs, ...report })
   }
 }
 
 /** Sales are taken from the stream `sales`, which also has those that staff make or undo after the close. */
-function describe(event: StreamEvent): Omit<LotReported, 'type' | 'atMs'> | undefined {
+function describe(state: DomainState, event: StreamEvent): Omit<LotReported, 'type' | 'atMs'> | undefined {
   switch (event.type) {
-    case 'outbid':
-      return { kind: 'outbid', auctionId: event.auctionId, bidderId: event.bidderId, price: event.price }
+    case 'outbid': {
+      const { auctionId, bidderId, price } = event
+      const currency = state.auctions.inMemory(auctionId)?.terms.currency
+      return { kind: 'outbid', auctionId, bidderId, price, ...(currency && { currency }) }
+    }
     case 'auction_passed':
       return { kind: 'unsold', auctionId: event.auctionId, reason: 'passed' }
     case 'auction_cancelled':
       return { kind: 'unsold', auctionId: event.auctionId, reason: 'cancelled' }
     case 'sale_made':
     case 'sale_undone': {
-      const { auctionId, hammerPrice, purchaseId, winnerId } = event
-      const sale = { auctionId, bidderId: winnerId, price: hammerPrice, ...(purchaseId && { purchaseId }) }
+      const { auctionId, currency, hammerPrice, purchaseId, winnerId } = event
+      const sale = {
+        auctionId,
+        bidderId: winnerId,
+        price: hammerPrice,
+        currency,
+        ...(purchaseId && { purchaseId }),
+      }
       return event.type === 'sale_made'
         ? { ...sale, kind: 'sold', quantity: event.quantity ?? 1 }
         : { ...sale, kind: 'unsold', reason: 'undone' }
