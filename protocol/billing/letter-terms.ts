@@ -26,6 +26,10 @@ export function isLetterDue(kind: LetterKind, sinceMs: number | undefined, again
   return again ? Math.abs(sinceMs) >= repeatGapMs : kind === 'reminder' && Math.abs(sinceMs) >= reminderGapMs
 }
 
+/** Whether a letter of thanks stated another amount than a new one would. An amount that was not recorded outdates nothing. */
+export const isLetterOutdated = (queued: number | undefined, now: number | undefined): boolean =>
+  queued !== undefined && now !== undefined && queued !== now
+
 export const splitParagraphs = (text: string): string[] =>
   text
     .replace(/\r\n?/g, '\n')

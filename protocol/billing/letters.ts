@@ -54,6 +54,11 @@ export const letterBody = z.strictObject({
           "`in_credit`: no reminder is due, because credit on the customer's account covers their debts",
         ),
       queuedAt: instantMs.exactOptional(),
+      outdatedAmount: amount
+        .exactOptional()
+        .describe(
+          'The amount in the last letter of thanks, if it differs from `amount`. A new letter is then due',
+        ),
     }),
   ),
 })

@@ -98,3 +98,35 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   await findButton(office, /^Record/).click()
   expect([(await paid).status(), (await paid).request().postDataJSON().paidBy]).toEqual([201, paidBy])
 })
+
+test.runIf(here)('after a link is undone, a guest’s bids leave out what the former partner won', async () => {
+  const http = houseHttp(house.url, house.operatorToken())
+  const { id } = await http.createSale({ title: 'Fair', mode: 'silent', closesAt: Date.now() + 3_600_000 })
+  const tokens: string[] = []
+  for (const [lot, title] of [
+    ['1', 'Vase'],
+    ['2', 'Rug'],
+  ] as const) {
+    await http.createLot(id, { lot, title, openingBid: 4_000 })
+    const { token = '' } = await houseHttp(house.url).registerBuyer({
+      name: `Guest ${lot}`,
+      email: `guest${lot}@example.org`,
+    })
+    await houseHttp(house.url, token).send('POST', `/sales/${id}/paddle`, {})
+    await houseHttp(house.url, token).placeBid({ auctionId: lotIdOf(id, lot), amount: 4_000 })
+    tokens.push(token)
+  }
+  const [holder, partner] = (await http.paddles(id)).paddles
+  await http.send('POST', `/sales/${id}/links`, { bidderId: partner?.bidderId, withId: holder?.bidderId })
+  for (const lot of ['1', '2']) await http.manage(lotIdOf(id, lot), 'close')
+  const phone = await open(tokens[1] ?? '', 'bids', screens.phone)
+  const expectWins = (titles: readonly string[]) =>
+    expect
+      .poll(() => phone.locator('.my-bid:has([data-own=won]) bdi').allTextContents(), { timeout: 60_000 })
+      .toEqual(titles)
+  await expectWins(['Rug', 'Vase'])
+
+  await http.send('DELETE', `/sales/${id}/links/${partner?.bidderId}`)
+  await phone.reload()
+  await expectWins(['Rug'])
+})

@@ -106,10 +106,13 @@ function RunningLine({
   )
 }
 
-function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element {
+function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | null {
   const { http } = useApp()
   const { auctionId, atMs, status } = result
   const { data: auction, error } = useLoad(() => http.auction(auctionId), [status, atMs])
+  // The reader's events keep a partner's win after their link is undone.
+  if (status === 'won' && auction?.you?.status === 'none') return null
+
   const outcome = status === 'cancelled' ? undefined : auction?.outcome
   // Only the lot's outcome says whether anybody else has won it.
   const isAwaited = status === 'lost' && auction === undefined && error === undefined

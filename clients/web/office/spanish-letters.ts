@@ -12,6 +12,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'No lot names a donor. Give lots the staff-only fields “Donor” and “Donor e-mail”.':
     'Ningún lote tiene donante. Añada a los lotes los campos internos «Donante» y «Correo del donante».',
   'Not sent yet': 'Aún sin enviar',
+  'Out of date: the last letter was for {0}': 'Desactualizada: la última carta era por {0}',
+  'Letters that are out of date, because the amount has changed: {0}.':
+    'Cartas desactualizadas porque el importe ha cambiado: {0}.',
   'Has no e-mail address': 'No tiene correo',
   'Has not confirmed their address': 'No ha confirmado su dirección',
   'Has unsubscribed': 'Se ha dado de baja',

@@ -97,7 +97,8 @@ const english = {
   readShared: (names: string) =>
     `You share your paddle and your bill with ${names}. Each of you sees the other’s bids, and can add to the bill.`,
   unshared: (sale: string) => `You no longer share a paddle in ${sale}`,
-  readUnshared: 'You now have a paddle and a bill of your own.',
+  readUnshared:
+    'You now have a paddle of your own, and are billed separately from now on. Unpaid lots and pledges go to the person in whose name they were made. An invoice that already has a payment or a collected lot is not split: its lots, its payments and any balance stay with the person to whom it is addressed.',
   swapped: (sale: string) => `Your paddle number in ${sale} has changed`,
   readSwapped:
     'Your paddle was mixed up with another guest’s, and the organisers have corrected that. Bids and pledges that they entered by number may have moved, so please check your bill. What you did on your own phone is still yours.',
@@ -187,7 +188,8 @@ const spanish: typeof english = {
   readShared: (names) =>
     `Compartes tu paleta y tu cuenta con ${names}. Cada persona ve las pujas de las demás y puede añadir cargos a la cuenta.`,
   unshared: (sale) => `Ya no compartes paleta en ${sale}`,
-  readUnshared: 'Ahora tienes tu propia paleta y tu propia cuenta.',
+  readUnshared:
+    'Ahora tienes tu propia paleta, y en adelante se te factura por separado. Los lotes y donativos sin pagar pasan a la persona a cuyo nombre se hicieron. Una factura que ya tiene un pago o un lote recogido no se divide: sus lotes, sus pagos y su saldo se quedan con la persona a quien va dirigida.',
   swapped: (sale) => `Ha cambiado tu número de paleta en ${sale}`,
   readSwapped:
     'Tu paleta se confundió con la de otra persona, y la organización lo ha corregido. Las pujas y los donativos que anotó por número pueden haber cambiado de cuenta, así que revisa la tuya. Lo que hiciste desde tu teléfono sigue siendo tuyo.',

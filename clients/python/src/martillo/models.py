@@ -3723,6 +3723,7 @@ _ShowLetterResponse_recipients = TypedDict("_ShowLetterResponse_recipients", {
     "owed": "NotRequired[int]",
     "status": "Literal['due', 'queued', 'no_address', 'unverified', 'unsubscribed', 'practice', 'in_credit']",
     "queuedAt": "NotRequired[int]",
+    "outdatedAmount": "NotRequired[int]",
 })
 
 ShowLetterResponse = TypedDict("ShowLetterResponse", {

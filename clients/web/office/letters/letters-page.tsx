@@ -125,6 +125,7 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
     recipients.filter(({ status }) => status === wanted).length
   const [due, queued] = [count('due'), count('queued')]
   const unreached = recipients.length - due - queued - count('in_credit')
+  const outdated = recipients.filter(({ outdatedAmount }) => outdatedAmount !== undefined).length
   const debts = warnOfDebts(
     recipients.filter(({ status }) => status !== 'queued'),
     letter,
@@ -157,6 +158,9 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
       </p>
       {kind === 'reminder' && queued > 0 && (
         <p class="hint">{t`You can remind the same people again tomorrow.`}</p>
+      )}
+      {outdated > 0 && (
+        <p class="office-warning">{t`Letters that are out of date, because the amount has changed: ${outdated}.`}</p>
       )}
       {debts && <p class="office-warning">{debts}</p>}
       <SetOffOffer customers={recipients.filter(({ status }) => status === 'in_credit')} />
@@ -198,10 +202,13 @@ interface RecipientsProps {
 }
 
 function Recipients({ letter: { currency, recipients }, send }: RecipientsProps): JSX.Element {
-  const describe = ({ queuedAt = 0, status }: Recipient): string =>
-    status === 'queued' || (status === 'due' && queuedAt > 0)
+  function describe({ outdatedAmount, queuedAt = 0, status }: Recipient): string {
+    if (status === 'due' && outdatedAmount !== undefined)
+      return t`Out of date: the last letter was for ${money(outdatedAmount, currency)}`
+    return status === 'queued' || (status === 'due' && queuedAt > 0)
       ? t`Queued ${momentInWords(queuedAt, organisation.value?.timeZone)}`
       : statusWords[status]
+  }
   const offer = (one: Recipient) =>
     send &&
     (one.status === 'due' || one.status === 'queued') && (

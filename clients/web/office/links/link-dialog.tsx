@@ -115,7 +115,7 @@ function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Pe
   return (
     <Dialog title={person.name ?? person.bidderId} onClose={onClose}>
       <Form submit={t`Undo the link`} onSubmit={unlink}>
-        <p>{t`This person gets back their own paddle, bids and unpaid charges. Prices rise again on open lots where the two had competed. Paid invoices stay as they are.`}</p>
+        <p>{t`This person gets back their own paddle, bids and unpaid charges. Prices rise again on open lots where the two had competed. An invoice with any payment or a collected lot is not split: its lots, payments and balance stay with the holder of the paddle, whoever bid or paid. To split it, undo its payments first.`}</p>
       </Form>
     </Dialog>
   )

@@ -81,7 +81,8 @@ async function writeInvoice(
   { about = '', baseUrl, payUrl, recipient }: MailNotice,
 ): Promise<Letter | undefined> {
   const invoice = await readMailedInvoice(cluster, about)
-  if (invoice?.bidderId !== recipient) return undefined
+  if (invoice === undefined) return undefined
+  if (invoice.bidderId !== recipient && !invoice.sharedWith?.includes(recipient)) return undefined
   const { balance, credited, issuer, lines, number, position, replaces } = invoice
   const isAsked = position.toAsk > 0
   const words = wordsByLanguage[language]

@@ -541,3 +541,41 @@ it('INVOICE17: when a partner is merged with a duplicate, the holder of the bill
   await operate(`/buyers/${partner.bidderId}/merge`, { duplicateId: duplicate.bidderId })
   expect((await holder.next(/^Invoice/)).text).toContain('Balance due: $200.00')
 })
+
+it('LETTER1: a partner who has paid is told each later balance of the shared bill', async () => {
+  const { addGuest, path } = await openGala()
+  const holder = await addGuest()
+  const partner = await addGuest()
+  await operate(`${path}/links`, { bidderId: partner.bidderId, withId: holder.bidderId })
+  await holder.win()
+  const invoice = `/invoices/${await holder.invoice()}`
+  const cheque = { bidderId: holder.bidderId, paidBy: partner.bidderId, amount: 6_000, method: 'cheque' }
+  await operate(`${path}/payments`, cheque)
+  expect((await partner.next(/^Your receipt/)).text).toContain('Balance due: $40.00')
+
+  await operate(`${invoice}/payments`, { amount: 4_000, method: 'cash' })
+  expect((await partner.next(/^Invoice/)).text).toContain('Balance due: $0.00')
+
+  const { payments } = (await operate(invoice)) as InvoiceBody
+  await operate(`${invoice}/payments/${payments[0]?.id}/undo`, { reason: 'Returned', bounced: true })
+  for (const guest of [holder, partner])
+    expect((await guest.next(/^Correction/)).text).toContain('Balance due: $60.00')
+})
+
+it('LETTER3: thanks for an amount that has changed are out of date, and go out once more', async () => {
+  const { addGuest, path } = await openGala()
+  const ana = await addGuest()
+  const thank = async () => (await operate(`${path}/letters/buyers/send`, {}))['queued']
+  const list = async () => (await operate(`${path}/letters/buyers`))['recipients']
+  const { id } = await operate(`${path}/donations`, { paddle: 1, amount: 500_000 })
+  await ana.invoice()
+  expect(await thank()).toBe(1)
+  expect((await ana.next(/^Thank you/)).text).toContain('$5,000.00')
+
+  await operate(`${path}/donations/${id}`, undefined, 'DELETE')
+  await operate(`${path}/donations`, { paddle: 1, amount: 50_000 })
+  expect(await list()).toMatchObject([{ amount: 50_000, outdatedAmount: 500_000, status: 'due' }])
+  expect([await thank(), await thank()]).toEqual([1, 0])
+  expect((await ana.next(/^Thank you/)).text).toContain('$500.00')
+  expect(await list()).toEqual([expect.not.objectContaining({ outdatedAmount: expect.anything() })])
+})

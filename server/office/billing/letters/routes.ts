@@ -1,10 +1,11 @@
 /** Handlers that show, save, preview and send a sale's reminders and thank-you letters. Source: docs/guides/letters.md. */
 
-import { chunk } from 'es-toolkit'
+import { chunk, maxBy } from 'es-toolkit'
 import { layOutMail } from '../../../../lib/mail/layout.ts'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import {
   isLetterDue,
+  isLetterOutdated,
   type LetterKind,
   recipientsPerMailing,
 } from '../../../../protocol/billing/letter-terms.ts'
@@ -99,16 +100,23 @@ async function readMailing(
 ) {
   const kind = readKind(call)
   const all = await readAddressees(call, book, kind, recipientId as SubjectId | undefined)
-  const { nowMs, queuedAtMs, wording } = await call.cluster.read(reads.letter, { bookId: book.id, kind })
+  const { nowMs, queuedAmounts, queuedAtMs, wording } = await call.cluster.read(reads.letter, {
+    bookId: book.id,
+    kind,
+  })
   const times = new Map(queuedAtMs)
+  const amounts = new Map(queuedAmounts)
   const chosen = all.filter(({ obstacle }) => only === undefined || obstacle !== undefined)
   const addressees = chosen.map((one) => {
-    const queuedAt = Math.max(...(one.lotIds ?? [one.id]).map((id) => times.get(id) ?? 0)) || undefined
-    const isDue = isLetterDue(kind, queuedAt && nowMs - queuedAt, again)
+    const lastId = maxBy(one.lotIds ?? [], (id) => times.get(id) ?? 0) ?? one.id
+    const queuedAt = times.get(lastId)
+    const outdatedAmount = isLetterOutdated(amounts.get(lastId), one.amount) ? amounts.get(lastId) : undefined
+    const isDue = outdatedAmount !== undefined || isLetterDue(kind, queuedAt && nowMs - queuedAt, again)
     const obstacle = one.obstacle ?? (kind === 'donors' && isPractice(book.id) ? 'practice' : undefined)
     return {
       ...one,
       queuedAt,
+      outdatedAmount,
       status: isDue || obstacle === 'in_credit' ? (obstacle ?? 'due') : 'queued',
     } as const
   })
@@ -122,12 +130,13 @@ async function show(context: Context, call: LetterCall, book: BillingBookView): 
     ...(mailing.wording ?? letterWords[call.query.language ?? 'en'].standard[mailing.kind]),
     standard: mailing.wording === undefined,
     currency: book.currency,
-    recipients: addressees.map(({ amount, email, id, name, owed, queuedAt, status }) => ({
+    recipients: addressees.map(({ amount, email, id, name, outdatedAmount, owed, queuedAt, status }) => ({
       ...{ id, amount, status },
       ...(mailing.kind === 'buyers' && owed ? { owed } : {}),
       ...(name && { name }),
       ...(email && { email }),
       ...(queuedAt && { queuedAt }),
+      ...(outdatedAmount !== undefined && { outdatedAmount }),
     })),
   } satisfies LetterBody)
 }
@@ -223,11 +232,10 @@ async function send(
     const refusal = await noteSent(cluster, book.id, { invoiceIds: some.map(({ id }) => id) })
     if (refusal !== undefined) return rejectionAnswer(refusal)
   }
+  const recordsAmounts = kind !== 'reminder' && (await isFeatureOn(cluster, 'one_answer'))
   let queued = 0
-  for (const recipients of chunk(
-    due.map(({ id }) => id),
-    recipientsPerMailing,
-  )) {
+  for (const some of chunk(due, recipientsPerMailing)) {
+    const recipients = some.map(({ id }) => id)
     const requestId = sha256(Buffer.from(`${sender.requestId} ${recipients[0]}`)).slice(0, 32) as RequestId
     const reply = await proposeToBook(call, {
       type: 'send_letters',
@@ -237,6 +245,7 @@ async function send(
       again,
       recipients,
       serverId: config.serverId as ServerId,
+      ...(recordsAmounts && { amounts: some.map(({ amount }) => amount) }),
     })
     if (!reply.ok) return rejectionAnswer(reply)
     if (reply.type === 'letters_counted') queued += reply.queued

@@ -16,8 +16,10 @@ import { findAccount } from './consignors/accounts.ts'
 import { bookId, recordId } from './ids.ts'
 import { payersPerIssue } from './invoices/commands.ts'
 import { documentSent } from './invoices/events.ts'
+import { fundsOf } from './invoices/funds.ts'
 import { listPredecessors } from './invoices/inherit.ts'
 import { type Invoice, invoicesOf } from './invoices/invoice.ts'
+import { isPartner } from './shared-bills.ts'
 
 type NoteSent = CommandOf<'note_sent'>
 
@@ -53,9 +55,16 @@ function noteInvoices(context: ApplyContext, book: Book, ids: readonly string[])
     book.write(context, documentSent, { invoiceIds: unsent.slice(from, from + payersPerIssue) })
 }
 
+/** The payer's partners who paid towards the invoice. Their receipts have told them its balance. */
+export function listPayingPartners(book: Book, invoiceId: string, payerId: SubjectId): SubjectId[] {
+  const funds = fundsOf(book).byInvoice.get(invoiceId) ?? []
+  const partners = new Set(funds.flatMap(({ origin }) => origin.first.paidBy ?? []))
+  return [...partners].filter((one) => isPartner(book, payerId, one))
+}
+
 /**
  * Queues an e-mail for each invoice, and marks them as sent, so that a later reissue mails their replacements too. `invoices` maps
- * ids to recipients.
+ * ids to payers. A partner who has paid towards an invoice gets it too.
  */
 export function mailInvoices(
   context: ApplyContext,
@@ -65,8 +74,9 @@ export function mailInvoices(
   const { group, servers } = context.state
   const through = servers.leastLoaded()?.id
   if (through !== undefined)
-    for (const [about, recipient] of invoices)
-      queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
+    for (const [about, payerId] of invoices)
+      for (const recipient of [payerId, ...listPayingPartners(book, about, payerId)])
+        queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
   if (group.has('traced_money')) noteInvoices(context, book, [...invoices.keys()])
 }
 

@@ -14,7 +14,15 @@ import { payersPerIssue } from './invoices/commands.ts'
 import { documentSent } from './invoices/events.ts'
 import { type Invoice, invoicesOf, listPooledInvoices, Standing } from './invoices/invoice.ts'
 import { findInvoicePosition } from './invoices/position.ts'
-import { isWithPayer, listCorrectedInvoices, mailInvoices, noteStatement, sentOf } from './sent-documents.ts'
+import { listReceiptHolders } from './letters/send.ts'
+import {
+  isWithPayer,
+  listCorrectedInvoices,
+  listPayingPartners,
+  mailInvoices,
+  noteStatement,
+  sentOf,
+} from './sent-documents.ts'
 
 /** What one log entry wrote in one book, in order. */
 type Written = ReadonlySet<BookEvent>
@@ -80,12 +88,28 @@ function tellPayers(context: ApplyContext, book: Book, written: Written): void {
   // A credit note or an undone payment changes the document itself, even if its balance stays the same.
   const corrected = listCorrectedInvoices(context.state, book, [...written])
   const untold = listUntold(context, book, written, compared, corrected)
-  mailInvoices(
-    context,
-    book,
-    new Map([...corrected, ...untold.map(({ id, issued }) => [id, issued.payerId] as const)]),
-  )
+  const mailed = new Map([...corrected, ...untold.map(({ id, issued }) => [id, issued.payerId] as const)])
+  mailInvoices(context, book, mailed)
+  for (const { invoice, now, told } of compared)
+    if (now !== told && !mailed.has(invoice.id)) tellPartners(context, book, written, invoice)
   recordBalances(context, book, compared)
+}
+
+/** A receipt for somebody else's money does not reach a partner who paid earlier, so that partner gets the invoice. */
+function tellPartners(context: ApplyContext, book: Book, written: Written, invoice: Invoice): void {
+  const { acts, id: about, issued } = invoice
+  const withReceipt = acts.flatMap((act) =>
+    act.type === 'payment_recorded' && act.method !== 'credit' && written.has(act)
+      ? listReceiptHolders(book, act)
+      : [],
+  )
+  if (withReceipt.length === 0) return
+
+  const through = context.state.servers.leastLoaded()?.id
+  if (through === undefined) return
+  for (const recipient of listPayingPartners(book, about, issued.payerId))
+    if (!withReceipt.includes(recipient))
+      queueMailEntry(context, { kind: 'INVOICE', recipient, about, through })
 }
 
 /** The invoices whose payers hold them, and learn of the new balance from no other message. */

@@ -39,12 +39,18 @@ const letter = readOfGroup({
     wording: optional(wording),
     queuedAtMs: list(pair(id<SubjectId>(), count)),
     nowMs: count,
+    queuedAmounts: added(list(pair(id<SubjectId>(), count))),
   }),
   scope: ofBook,
   run({ state }, { bookId, kind }) {
     const book = state.books.get(bookId)
-    const { queuedAtMs = [], wording } = book === undefined ? {} : findLetter(book, kind)
-    return { ...(wording && { wording }), queuedAtMs: [...queuedAtMs], nowMs: state.group.lastAtMs }
+    const { queuedAmounts, queuedAtMs = [], wording } = book === undefined ? {} : findLetter(book, kind)
+    return {
+      ...(wording && { wording }),
+      queuedAtMs: [...queuedAtMs],
+      nowMs: state.group.lastAtMs,
+      ...(queuedAmounts?.size ? { queuedAmounts: [...queuedAmounts] } : {}),
+    }
   },
 })
 

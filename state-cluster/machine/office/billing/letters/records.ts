@@ -1,5 +1,6 @@
 /** The commands and events of a sale's letters, and what a book remembers of them. They name people and lots only by id. */
 import {
+  added,
   count,
   id,
   list,
@@ -36,11 +37,19 @@ const by = id<SubjectId>()
 export const letter = { kind: wordedKind, wording: optional(wording) }
 /** A donor of lots has no account, and is named by the id of one of these lots. */
 export const recipients = list(id<SubjectId>(), recipientsPerMailing)
+/** What each letter of thanks says was spent or raised, in the order of `recipients`. It needs the feature `one_answer`. */
+export const amounts = added(list(count, recipientsPerMailing))
 
 export const lettersCounted = accepted('letters_counted', 640, { queued: count })
 
 export const letterSet = bookEvent('letter_set', 640, { by, ...letter })
-export const lettersQueued = bookEvent('letters_queued', 641, { by, ...letter, kind: letterKind, recipients })
+export const lettersQueued = bookEvent('letters_queued', 641, {
+  by,
+  ...letter,
+  kind: letterKind,
+  recipients,
+  amounts,
+})
 export const announcementQueued = bookEvent('announcement_queued', 642, { by, wording })
 export const winsAnnounced = bookEvent('wins_announced', 643, { title: text(), purchaseIds: list(recordId) })
 
@@ -65,9 +74,11 @@ interface Letter {
   wording: Wording | undefined
   /** When each recipient's latest letter was queued. */
   readonly queuedAtMs: Map<SubjectId, number>
+  /** The amount in each recipient's latest letter, where it was recorded. */
+  readonly queuedAmounts: Map<SubjectId, number>
 }
 
-const createLetter = (): Letter => ({ wording: undefined, queuedAtMs: new Map() })
+const createLetter = (): Letter => ({ wording: undefined, queuedAtMs: new Map(), queuedAmounts: new Map() })
 
 const letters: BookPart<Record<WordedKind, Letter>> = {
   create: () => ({
@@ -80,7 +91,13 @@ const letters: BookPart<Record<WordedKind, Letter>> = {
     if (event.type === 'giving_cleared') Object.assign(part, letters.create())
     else if (event.type === 'letter_set') part[event.kind].wording = event.wording
     else if (event.type === 'letters_queued')
-      for (const recipient of event.recipients) part[event.kind].queuedAtMs.set(recipient, event.atMs)
+      for (const [at, recipient] of event.recipients.entries()) {
+        const { queuedAmounts, queuedAtMs } = part[event.kind]
+        const amount = event.amounts?.[at]
+        queuedAtMs.set(recipient, event.atMs)
+        if (amount === undefined) queuedAmounts.delete(recipient)
+        else queuedAmounts.set(recipient, amount)
+      }
   },
 }
 

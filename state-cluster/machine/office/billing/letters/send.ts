@@ -10,7 +10,7 @@
  */
 
 import { flag, id } from '../../../../../lib/wire/codec.ts'
-import { isLetterDue } from '../../../../../protocol/billing/letter-terms.ts'
+import { isLetterDue, isLetterOutdated } from '../../../../../protocol/billing/letter-terms.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, BookEvent, DomainState, OutboxKind } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
@@ -21,6 +21,7 @@ import type { PaymentRecorded } from '../invoices/events.ts'
 import { fundsOf } from '../invoices/funds.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import {
+  amounts,
   announcementQueued,
   findLetter,
   letter,
@@ -74,14 +75,17 @@ const sendLettersCommand = declareBookCommand('send_letters', 641, {
   recipients,
   again: flag,
   serverId: id<ServerId>(),
+  amounts,
 }).as({
-  feature: 'whole_gala',
-  ignored: ['recipients', 'serverId'],
+  feature: ({ amounts }) => (amounts ? 'one_answer' : 'whole_gala'),
+  ignored: ['recipients', 'serverId', 'amounts'],
   run(context, command) {
     const { again, kind, serverId, subject: by } = command
     return withStaffBook(context, command, (book) => {
-      const { queuedAtMs, wording } = findLetter(book, kind)
-      const recipients = [...new Set(command.recipients)].filter((recipient) => {
+      const { queuedAmounts, queuedAtMs, wording } = findLetter(book, kind)
+      const stated = new Map(command.recipients.map((recipient, at) => [recipient, command.amounts?.[at]]))
+      const recipients = [...stated.keys()].filter((recipient) => {
+        if (isLetterOutdated(queuedAmounts.get(recipient), stated.get(recipient))) return true
         const lastMs = queuedAtMs.get(recipient)
         return isLetterDue(kind, lastMs === undefined ? undefined : context.atMs - lastMs, again)
       })
@@ -91,6 +95,7 @@ const sendLettersCommand = declareBookCommand('send_letters', 641, {
           kind,
           recipients,
           ...(wording && { wording }),
+          ...(command.amounts && { amounts: recipients.map((recipient) => stated.get(recipient) ?? 0) }),
         })
         queueLetters(context, outboxKinds[kind], cause, recipients, serverId)
       }
