@@ -39,7 +39,11 @@ const billBody = z.strictObject({
   lines: list(invoiceLineBody).describe('Everything that the guest has bought or pledged, invoiced or not'),
   balance: z.int().describe('What the guest owes now, without `feeCover`. Negative if a refund is due'),
   position: positionBody,
-  settled: z.int().describe('What payments, deposits and credits take off the sum of the lines'),
+  settled: z.int().describe('What payments, deposits, credits and write-offs take off the sum of the lines'),
+  credited: amount.exactOptional().describe('The part of `settled` that comes from credit notes'),
+  depositToRefund: amount
+    .exactOptional()
+    .describe('The part of the deposit that goes back, once every lot has ended. It is not in `position`'),
   feeCover: amount
     .exactOptional()
     .describe('The donation that would cover the card fee. Absent if it is not offered'),

@@ -306,6 +306,9 @@ const checkoutBuyerBody = z.strictObject({
   }),
   invoices: list(invoiceBody),
   deposit: amount.describe('The part of the deposit that no invoice has used yet'),
+  depositToRefund: amount
+    .exactOptional()
+    .describe('The part of the deposit that goes back, once every lot has ended. It is not in `position`'),
   prepaid: amount
     .exactOptional()
     .describe('What a provider has taken for purchases that are not invoiced yet'),

@@ -294,6 +294,44 @@ describe.runIf(hasChromium())('card pages', () => {
     })
   })
 
+  test('INVOICE22 a guest reads a written-off debt, a lost lot and a spare deposit, and checkout refunds that', async () => {
+    const debt = await sell('Dan', 30_000, { title: 'Debt' })
+    await recordPayment(http, debt.invoiceId, { amount: 15_000, method: 'cash' })
+    await http.send('POST', `/invoices/${debt.invoiceId}/write-off`, { reason: 'Gone away' })
+    const loss = await sell('Dan', 50_000, { title: 'Loss' })
+    await recordPayment(http, loss.invoiceId, { amount: 50_000, method: 'cash' })
+    const { bidderId, lines } = await getInvoice(http, loss.invoiceId)
+    const lost = { lineId: lines[0]?.id, lost: true, reason: 'Dropped' }
+    await http.send('POST', `/invoices/${loss.invoiceId}/credit-notes`, lost)
+    const { id } = await http.createSale({ title: 'Cars', deposit: { least: 20_000, multiple: 10 } })
+    await houseHttp(house.url, tokens.Dan).enterSale(id)
+    await http.recordDeposit(id, { bidderId, kind: 'received', amount: 20_000, reference: 'in' })
+    await http.createLot(id, { lot: '1', title: 'Car', openingBid: 11_000, durationMs: 600_000 })
+    await http.manage(lotIdOf(id, '1'), 'close')
+
+    const page = await open(tokens.Dan, `invoice/${debt.invoiceId}`, 'phone')
+    await waitForText(page.locator('.invoice-balance'), '$150.00')
+    expect(await page.locator('main').textContent()).not.toMatch(/Written off|Gone away/i)
+    await page.goto(`${house.url}/#/bids`)
+    const findBill = (title: string) => page.getByRole('region', { name: `Your bill: ${title}` })
+    await waitForText(findBill('Debt'), /Payments\s*−\$150\.00\s*Still to pay\s*\$150\.00/)
+    await waitForText(findBill('Loss'), /Credit notes\s*−\$500\.00\s*Payments\s*−\$500\.00\s*Refund due/)
+    await waitForText(findBill('Cars'), '$200.00 of the deposit was not needed')
+    await inspect(page, 'own-bills')
+
+    await office.goto(`${house.url}/#/manage/${id}/checkout`)
+    await office.locator('input[name=buyer]').fill('Dan')
+    await office.keyboard.press('Enter')
+    await findButton(office, 'Record the deposit’s refund').waitFor()
+    await inspect(office, 'spare-deposit')
+    await findButton(office, 'Record the deposit’s refund').click()
+    await submitDialog(office, {}, 'Record refund')
+    await findButton(office, 'Record the deposit’s refund').waitFor({ state: 'detached' })
+    expect(await http.get(`/sales/${id}/deposits`)).toMatchObject({
+      deposits: [{ kind: 'received' }, { kind: 'refunded', amount: 20_000 }],
+    })
+  })
+
   async function payByCard(invoiceId: string): Promise<string> {
     const { url } = await http.send<{ url: string }>('POST', `/invoices/${invoiceId}/card-checkout`, {})
     stripe.submitPage(url)

@@ -1,6 +1,7 @@
 /** The invoices and the open offers on a buyer's account page. Each panel is hidden while it is empty. */
 
 import type { JSX } from 'preact'
+import { ignoreWriteOff } from '../../../protocol/billing/ignore-write-off.ts'
 import type { InvoiceBody, InvoicesBody } from '../../../protocol/billing/invoices.ts'
 import type { PurchaseOffer } from '../../../protocol/billing/resale.ts'
 import { listBuyerInvoices } from '../../core/billing/invoices.ts'
@@ -28,6 +29,7 @@ export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JS
     ])
     const invoices = pages
       .flatMap((page) => page.invoices.filter(({ id }) => isShownHere(id)))
+      .map(ignoreWriteOff)
       .sort((a, b) => Number(b.balance !== 0) - Number(a.balance !== 0) || b.issuedAt - a.issuedAt)
     return { offers: offers.filter(({ id, status }) => status === 'open' && isShownHere(id)), invoices }
   })

@@ -1,6 +1,7 @@
 /** A buyer's invoice: what is still owed, how to pay, and the documents. */
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
+import { ignoreWriteOff } from '../../../protocol/billing/ignore-write-off.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { checkCardPayment } from '../../core/billing/cards.ts'
 import { getInvoice } from '../../core/billing/invoices.ts'
@@ -67,7 +68,7 @@ function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
             link={t`Your account`}
           />
         ) : (
-          <Invoice invoice={invoice} />
+          <Invoice invoice={ignoreWriteOff(invoice)} />
         )
       }
     </Loaded>

@@ -74,18 +74,18 @@ interface LineRowProps {
 }
 
 export function LineRow({ line, currency, timeZone, children }: LineRowProps): JSX.Element {
-  const { collectedAt, credited, remaining } = line
+  const { collectedAt, credited, lost, remaining } = line
   const collected = collectedAt !== undefined && t`Collected ${momentInWords(collectedAt, timeZone)}`
   return (
     <AmountRow
       label={describeLine(line)}
       notes={[
         describeCharges(line, currency),
-        remaining && t`${money(remaining.total, currency)} after credits and discounts`,
-        credited ? t`Credited` : line.lost ? t`Lost or broken` : collected,
+        remaining && !lost && t`${money(remaining.total, currency)} after credits and discounts`,
+        credited ? t`Credited` : lost ? t`Lost or broken` : collected,
       ]}
       amount={formatSigned(line.total, currency)}
-      tone={credited ? 'void' : undefined}
+      tone={credited || lost ? 'void' : undefined}
     >
       {children}
     </AmountRow>

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { netPosition } from '../../../protocol/billing/position-terms.ts'
+import { netPosition, toPayerView } from '../../../protocol/billing/position-terms.ts'
 import type { BillBody } from '../../../protocol/door.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { openCardCheckout } from '../../core/billing/cards.ts'
@@ -52,8 +52,10 @@ interface BillProps {
 }
 
 function Bill({ bill, reload }: BillProps): JSX.Element {
-  const { card, collection, currency, id, lines, mayWinMore, title } = bill
-  const owed = netPosition(bill.position)
+  const { card, collection, credited = 0, currency, depositToRefund, id, lines, mayWinMore, title } = bill
+  const position = toPayerView(bill.position)
+  const owed = netPosition(position)
+  const paid = bill.settled - credited - bill.position.writtenOff
   return (
     <section class="panel stack" aria-label={`${t`Your bill`}: ${title}`}>
       <div>
@@ -64,11 +66,13 @@ function Bill({ bill, reload }: BillProps): JSX.Element {
         {lines.map((line) => (
           <LineRow key={line.id} line={line} currency={currency} />
         ))}
-        {bill.settled !== 0 && (
-          <AmountRow label={t`Payments and credits`} amount={formatSigned(-bill.settled, currency)} />
-        )}
+        {credited > 0 && <AmountRow label={t`Credit notes`} amount={formatSigned(-credited, currency)} />}
+        {paid !== 0 && <AmountRow label={t`Payments`} amount={formatSigned(-paid, currency)} />}
       </ul>
-      <Balance position={bill.position} currency={currency} />
+      <Balance position={position} currency={currency} />
+      {depositToRefund !== undefined && (
+        <p>{t`${money(depositToRefund, currency)} of the deposit was not needed, and will be refunded.`}</p>
+      )}
       {mayWinMore && (
         <p>{t`Your bids on open lots still stand. Anything more that you win will be added here, to pay later.`}</p>
       )}
@@ -127,7 +131,7 @@ function Payment({ bill, reload }: BillProps): JSX.Element {
           onPress={pay}
         />
       )}
-      {card === 'off' && (
+      {(card === 'off' || bill.position.writtenOff > 0) && (
         <p class="invoice-text">
           {paymentInstructions ?? t`Pay at the checkout desk, or ask the seller how to pay.`}
         </p>

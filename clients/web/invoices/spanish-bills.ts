@@ -2,7 +2,10 @@
 export const spanish: Readonly<Record<string, string>> = {
   'Waiting for staff': 'Pendiente del personal',
   'Where to collect': 'Dónde recoger',
-  'Payments and credits': 'Pagos y abonos',
+  'Credit notes': 'Notas de crédito',
+  Payments: 'Pagos',
+  '{0} of the deposit was not needed, and will be refunded.':
+    'Del depósito sobra un importe de {0}, que se reembolsará.',
   'Your bill': 'Tu total',
   'Your bids on open lots still stand. Anything more that you win will be added here, to pay later.':
     'Tus pujas en lotes abiertos siguen en pie. Lo que ganes se añadirá aquí, para pagarlo después.',

@@ -27,7 +27,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Recording a payment issues the invoice. Add any extra lines first.':
     'Al registrar un pago se emite la factura. Añade antes las líneas adicionales.',
   'This person has not bought anything.': 'Esta persona no ha comprado nada.',
-  'A deposit of {0} counts towards the invoice.': 'Un depósito de {0} se descuenta de la factura.',
+  'A deposit of {0} counts towards the next invoice.':
+    'Un depósito de {0} se descuenta de la próxima factura.',
+  '{0} of the deposit was not needed. Pay it back to this buyer.':
+    'Del depósito sobra un importe de {0}. Devuélvelo a este comprador.',
+  'Record the deposit’s refund': 'Registrar el reembolso del depósito',
+  'Have you paid {0} back? Recording it moves no money.': '¿Has devuelto {0}? Registrarlo no mueve dinero.',
   'This buyer is exempt from tax.': 'Este comprador está exento de impuestos.',
   'Add a line': 'Añadir una línea',
   'Issue invoice': 'Emitir factura',

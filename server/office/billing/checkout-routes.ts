@@ -92,6 +92,7 @@ async function searchCheckout(
       ...(name !== undefined && { name }),
       ...(email !== undefined && { email }),
       ...(prepaid > 0 && { prepaid }),
+      ...(account.depositToRefund !== undefined && { depositToRefund: account.depositToRefund }),
       ...markCapped({ balance, total }),
       position,
       ...{ taxExempt, uninvoiced: { purchases, lines, total }, invoices, deposit, balance, stillBidding },

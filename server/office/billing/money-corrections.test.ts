@@ -36,6 +36,14 @@ async function must<Body = InvoiceBody>(path: string, body?: object): Promise<Bo
   return JSON.parse(text)
 }
 
+const readInvoiceMail = async (recipient: string, about: string | undefined) =>
+  JSON.stringify(
+    await writeBillingMail(
+      { cluster, language: 'en' } as never,
+      { kind: 'INVOICE', recipient, about, baseUrl: '' } as never,
+    ),
+  )
+
 async function openSale(charges: object = {}) {
   const path = `/sales/${(await must('/sales', { title: 'Gala', charges })).id}`
   let lots = 0
@@ -122,13 +130,51 @@ test('INVOICE20: after a write-off and a reissue, the buyer is told of the debt 
   const { payments } = await must(`${path}/payments`, { amount: 400, ...cheque })
   await must(`${path}/reissue`, { reason, name: 'Ann Ltd' })
   const about = (await must(path)).replacedBy?.id
-  const notice = { kind: 'INVOICE', recipient: 'ann', about, baseUrl: '' }
-  const readMail = async () =>
-    JSON.stringify(await writeBillingMail({ cluster, language: 'en' } as never, notice as never))
+  const readMail = () => readInvoiceMail('ann', about)
   expect(await readMail()).toContain('"Balance due","amount":"$6.00"')
   expect(await readMail()).not.toMatch(/Written off|Nothing is due/)
   await must(`${path}/payments/${payments[0]?.id}/undo`, { reason, bounced: true })
   expect(await readMail()).toMatch(/Cheque 1001 .* was returned unpaid.*"Balance due","amount":"\$10\.00"/)
+})
+
+test('INVOICE22: what no purchase needs of a deposit goes back, once every lot has ended', async () => {
+  const path = `/sales/${(await must('/sales', { title: 'Cars', deposit: { least: 20_000, multiple: 10 } })).id}`
+  const addLot = async (lot: string) =>
+    (await must(`${path}/lots`, { lot, title: 'Car', openingBid: 11_000, durationMs: 600_000 })).id
+  const [first, last] = [await addLot('1'), await addLot('2')]
+  const tokens = { win: await house.tokenFor('win', 'bidder'), lose: await house.tokenFor('lose', 'bidder') }
+  for (const [bidderId, token] of Object.entries(tokens)) {
+    await house.ask(`${path}/paddle`, { token, body: {} })
+    await must(`${path}/deposits`, { bidderId, kind: 'received', amount: 20_000, reference: bidderId })
+  }
+  async function expectBack(id: keyof typeof tokens, amount: number | undefined): Promise<void> {
+    const { bills } = (await house.ask(`/buyers/${id}/bills`, { token: tokens[id] })).body
+    const { buyers } = (await ask(`${path}/checkout?bidderId=${id}`)).body
+    for (const rows of [bills, buyers] as { depositToRefund?: number }[][])
+      expect(rows[0]?.depositToRefund).toBe(amount)
+  }
+  await house.ask('/bids', { token: tokens.win, body: { auctionId: first, amount: 11_000 } })
+  await must(`/auctions/${first}/close`, {})
+  await expectBack('win', undefined)
+  await must(`/auctions/${last}/close`, {})
+  await expectBack('win', 9_000)
+  await expectBack('lose', 20_000)
+
+  const { invoices } = await must<{ invoices: InvoiceBody[] }>(`${path}/invoices`, {})
+  await expectBack('win', 9_000)
+  expect(await readInvoiceMail('win', invoices[0]?.id)).toContain('$90.00 of the deposit was not needed')
+  await must(`${path}/deposits`, { bidderId: 'win', kind: 'refunded', amount: 9_000, reference: 'back' })
+  await expectBack('win', undefined)
+})
+
+test('INVOICE22: the mail of a paid invoice names a refund that another invoice holds', async () => {
+  const sale = await openSale()
+  const [first, second] = [await sale.bill('rex', 1_000), await sale.bill('rex', 2_000)]
+  for (const { path, total } of [first, second])
+    await must(`${path}/payments`, { amount: total, method: 'cash' })
+  await must(`${first.path}/credit-notes`, { amount: 550, reason })
+  expect(await readInvoiceMail('rex', second.id)).toContain('$5.50 that you paid earlier')
+  expect(await readInvoiceMail('rex', first.id)).not.toContain('paid earlier')
 })
 
 test("LETTER1: a partner pays the shared bill, and the bill's receipt shows what is still unpaid", async () => {

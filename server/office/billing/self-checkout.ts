@@ -1,6 +1,6 @@
 /** HTTP handlers with which guests read their own total and have it invoiced. Source: docs/reference/spec.md GUEST6, GUEST7. */
 
-import { maxBy } from 'es-toolkit'
+import { maxBy, sumBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { findChargeFault } from '../../../lib/stripe/amounts.ts'
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
@@ -46,6 +46,10 @@ export function selfCheckoutHandlers(context: Context) {
   } satisfies Partial<Handlers>
 }
 
+/** What credit notes take off the lines that a bill lists. It leaves out cancelled lines, and so their credits too. */
+const measureAllowances = ({ credited, lines }: InvoiceView): number =>
+  Math.max(0, credited - sumBy(lines, (line) => (line.credited ? line.total : 0)))
+
 async function readBill(
   { cards }: Context,
   call: Call,
@@ -64,6 +68,8 @@ async function readBill(
     ...account.invoices.flatMap((one) => one.lines).filter(({ credited }) => !credited),
     ...waiting,
   ]
+  const credited = capSum(account.invoices.reduce((sum, one) => sum + BigInt(measureAllowances(one)), 0n))
+  const { depositToRefund } = account
   const position = readPayerPosition(account)
   const balance = netPosition(position) - unpaidCover
   const takesCard =
@@ -81,6 +87,8 @@ async function readBill(
       ),
     ),
     position,
+    ...(credited > 0 && { credited }),
+    ...(depositToRefund !== undefined && { depositToRefund }),
     hasUninvoiced: sumUninvoiced(account) > 0,
     card: isPending ? 'pending' : takesCard ? 'offered' : 'off',
     ...(feeCover > 0 && { feeCover }),
@@ -96,15 +104,19 @@ async function listBills(context: Context, call: Call): Promise<HttpAnswer> {
   if (params['id'] !== subject) return problemAnswer('not_found')
   if (!(await isFeatureOn(cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
   const all: BillBody[] = []
-  for (const bookId of await readBookIdsOf(cluster, subject)) {
+  const sales = await readJoinedSales(cluster, subject)
+  // No book names somebody who has paid a deposit and bought nothing.
+  const withDeposits = sales.filter(({ terms }) => terms.deposit !== undefined).map(({ id }) => id)
+  for (const bookId of new Set([...(await readBookIdsOf(cluster, subject)), ...withDeposits])) {
     const { book } = await cluster.read(reads.billingBook, { bookId })
     const found = book?.kind === 'sale' && !book.isDraft && (await readBill(context, call, book))
     if (found) all.unshift(found.bill)
   }
-  const isOpen = ({ balance, position }: BillBody): boolean => balance !== 0 || position.waiting > 0
+  const isOpen = ({ balance, depositToRefund, position }: BillBody): boolean =>
+    balance !== 0 || position.waiting + position.writtenOff > 0 || depositToRefund !== undefined
   const settled = all.filter((bill) => !isOpen(bill) && bill.lines.length > 0)
   const bills = [...all.filter(isOpen), ...settled.slice(0, settledShown)]
-  const cardSales = await listCardSales(context, call)
+  const cardSales = await listCardSales(context, call, sales)
   return jsonAnswer(200, { bills, ...(cardSales.length > 0 && { cardSales }) } satisfies BillsBody)
 }
 
@@ -116,12 +128,16 @@ function isCurrent({ madeMs, terms }: SaleView, nowMs: number): boolean {
 }
 
 /** A shared bill is charged only to the card of its payer, so a partner is offered none. */
-async function listCardSales(context: Context, call: Call): Promise<CardSaleBody[]> {
+async function listCardSales(
+  context: Context,
+  call: Call,
+  sales: readonly SaleView[],
+): Promise<CardSaleBody[]> {
   const { cluster } = call
   const { subject: bidderId } = identityOf(call)
   if (context.cards === undefined || !(await areCardsOn(cluster))) return []
   const found: CardSaleBody[] = []
-  for (const sale of await readJoinedSales(cluster, bidderId)) {
+  for (const sale of sales) {
     const { id, stage, terms } = sale
     if (stage === 'draft' || findCards(context, id) === undefined || !isCurrent(sale, context.clock.nowMs()))
       continue

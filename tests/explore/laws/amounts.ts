@@ -18,12 +18,12 @@ import {
 import { type Breach, isCarried, listNew, listPayments, type Scene } from './episode.ts'
 import { findAmount, findBalance, linksTo, readPdf, visitAs } from './reading.ts'
 
-/** What all invoices of a bill may ask for together. They leave out what is not invoiced yet. */
+/** What all invoices of a bill may ask for together. They leave out what is not invoiced yet, but not what is written off. */
 function findInvoiced({ unexplained }: Scene, bill: Bill): Range {
   const open = sumBy(bill.invoices, (one) => Math.max(0, sumInvoice(one)))
   const waiting = unexplained.findWaiting(bill)
   return {
-    min: Math.max(0, open - sumCredit(bill) - bill.writtenOff - waiting.max),
+    min: Math.max(0, open - sumCredit(bill) - waiting.max),
     max: Math.max(0, open - waiting.min),
   }
 }
@@ -94,7 +94,8 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
   // A linked guest sees the shared bill, and no longer their own.
   const [payerId = '', ...others] = uniq(family.map((id) => after.findPayer(saleId, id)))
   if (others.length > 0 || !family.includes(payerId)) return
-  const due = scene.unexplained.findDue(bill)
+  // A write-off releases nobody, so the payer still reads the debt.
+  const due = scene.unexplained.findDue({ ...bill, writtenOff: 0 })
   yield* await visitAs(scene, payerId, 'bids', function* (page) {
     const [panel] = page.findAll(
       (node) =>

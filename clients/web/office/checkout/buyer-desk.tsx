@@ -31,6 +31,7 @@ import { CardWarnings } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
 import { CorrectPaymentButton } from './correct-payment.tsx'
+import { DepositRefund } from './deposit-refund.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
 import { MoneyForm } from './money-form.tsx'
 import { PaidByField } from './paid-by.tsx'
@@ -74,6 +75,7 @@ export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
         {buyer.position.writtenOff > 0 && (
           <p class="office-warning">{t`${money(buyer.position.writtenOff, currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
         )}
+        <DepositRefund {...props} />
         <Payment {...props} />
       </div>
       <div class="stack">
@@ -250,7 +252,8 @@ function IssuedInvoice({
 
 function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.Element {
   const app = useApp()
-  const { bidderId, deposit, prepaid = 0, taxExempt, uninvoiced } = buyer
+  const { bidderId, depositToRefund = 0, prepaid = 0, taxExempt, uninvoiced } = buyer
+  const deposit = buyer.deposit - depositToRefund
   const isAdding = useSignal(false)
   async function switchExemption(): Promise<void> {
     const label = taxExempt ? t`Charge tax` : t`Exempt from tax`
@@ -295,7 +298,7 @@ function Uninvoiced({ saleId, currency, buyer, reload }: BuyerDeskProps): JSX.El
       {!hasUninvoiced(buyer) && buyer.invoices.length === 0 && (
         <p>{t`This person has not bought anything.`}</p>
       )}
-      {deposit > 0 && <p>{t`A deposit of ${money(deposit, currency)} counts towards the invoice.`}</p>}
+      {deposit > 0 && <p>{t`A deposit of ${money(deposit, currency)} counts towards the next invoice.`}</p>}
       {prepaid > 0 && <p>{t`A payment of ${money(prepaid, currency)} counts towards the invoice.`}</p>}
       {taxExempt && <p>{t`This buyer is exempt from tax.`}</p>}
       <div class="actions">

@@ -1,6 +1,7 @@
 /** The content of an invoice, a receipt and a credit note. Every charge is copied from the invoice, never computed again. */
 
 import type { Block, Column, Row, Sheet, Total } from '../../../../lib/pdf/index.ts'
+import { ignoreWriteOff } from '../../../../protocol/billing/ignore-write-off.ts'
 import type {
   CreditNoteBody,
   FundBody,
@@ -11,7 +12,7 @@ import type {
 import { computeTax, type PremiumBand } from '../../../../protocol/charges.ts'
 import { parseLocalTime } from '../../../../protocol/local-time.ts'
 import { placeOfLot } from '../../../../protocol/lots.ts'
-import { ignoreWriteOff, listBalance } from './mailed-balance.ts'
+import { listBalance } from './mailed-balance.ts'
 import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
 import type { Receipt } from './receipts.ts'
 import { type Stationery, sum } from './stationery.ts'

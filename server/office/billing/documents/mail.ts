@@ -3,6 +3,7 @@
 import { isolate, type MailBlock, type MailDraft } from '../../../../lib/mail/layout.ts'
 import type { Mail, MailAttachment } from '../../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
+import { ignoreWriteOff } from '../../../../protocol/billing/ignore-write-off.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { createAmountFormat, formatTime } from '../../../../protocol/local-formats.ts'
@@ -14,7 +15,7 @@ import { findInvoice, readIssuer } from '../invoice-reader.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
-import { ignoreWriteOff, listBalanceRows, readIsContinued } from './mailed-balance.ts'
+import { listBalanceRows, readIsContinued, readOtherRefunds } from './mailed-balance.ts'
 import { type Printer, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
@@ -135,6 +136,7 @@ async function writeInvoice(
     ...(isAsked && !isWaiting && payUrl !== undefined ? [{ button: words.payByCard, url: payUrl }] : []),
     ...(isAsked && !isWaiting ? [{ heading: words.howToPay, lines: instructions }] : []),
     ...(balance === 0 && !isContinued ? [words.nothingDue] : []),
+    ...(await readOtherRefunds(cluster, invoice, words, money)),
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
     ...(issuer?.email === undefined ? [] : [words.mail.questions(issuer.email)]),
   ]

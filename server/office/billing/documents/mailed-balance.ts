@@ -1,7 +1,7 @@
 /** Puts a position into words for an invoice or a receipt, in e-mail and PDF. */
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { type InvoicePosition, netPosition } from '../../../../protocol/billing/position-terms.ts'
-import { type Cluster, reads } from '../../../../state-cluster/index.ts'
+import { type Cluster, type PayerAccountView, reads } from '../../../../state-cluster/index.ts'
 import type { Words } from './words.ts'
 
 interface BalanceRow {
@@ -10,19 +10,32 @@ interface BalanceRow {
   readonly isStrong?: true
 }
 
-/** A write-off is the house's own affair and releases nobody, so the payer's documents still show the debt. */
-export const ignoreWriteOff = ({ position, writtenOff = 0, ...invoice }: InvoiceBody): InvoiceBody => ({
-  ...invoice,
-  balance: invoice.balance + writtenOff,
-  position: { ...position, toAsk: position.toAsk + position.writtenOff, writtenOff: 0 },
-})
+async function readAccount(
+  cluster: Cluster,
+  { bidderId, bookId }: InvoiceBody,
+): Promise<PayerAccountView | undefined> {
+  return (await cluster.read(reads.payerAccounts, { bookId, payerIds: [bidderId] }))[0]
+}
 
 /** Whether some cancelled charges return, corrected, on another invoice. */
 export async function readIsContinued(cluster: Cluster, invoice: InvoiceBody): Promise<boolean> {
-  const { bidderId, bookId, credited, id } = invoice
-  if (credited === 0) return false
-  const [account] = await cluster.read(reads.payerAccounts, { bookId, payerIds: [bidderId] })
-  return account?.corrected?.continuedIds.includes(id) === true
+  if (invoice.credited === 0) return false
+  return (await readAccount(cluster, invoice))?.corrected?.continuedIds.includes(invoice.id) === true
+}
+
+/** Sentences about money that goes back to the payer, and that this invoice does not show. */
+export async function readOtherRefunds(
+  cluster: Cluster,
+  invoice: InvoiceBody,
+  words: Words,
+  money: (amount: number) => string,
+): Promise<string[]> {
+  const { depositToRefund = 0, position } = (await readAccount(cluster, invoice)) ?? {}
+  const elsewhere = (position?.toRefund ?? 0) - invoice.position.toRefund
+  return [
+    ...(elsewhere > 0 ? [words.mail.refundElsewhere(money(elsewhere))] : []),
+    ...(depositToRefund > 0 ? [words.mail.depositBack(money(depositToRefund))] : []),
+  ]
 }
 
 /** The last rows of a document: what comes off its balance, and then what is to pay or to refund. */

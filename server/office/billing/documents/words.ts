@@ -162,6 +162,8 @@ const english = {
     continued:
       'The corrected charges go on a new invoice. Anything that you have paid for them counts towards it.',
     carried: 'Carried over to your next invoice',
+    refundElsewhere: (amount: string) => `${amount} that you paid earlier in this sale will be refunded.`,
+    depositBack: (amount: string) => `${amount} of the deposit was not needed, and will be refunded.`,
     corrected: (number: string) => `Correction to invoice ${number}`,
     moreLines: (count: number) => `${count} more lines`,
     openInvoice: 'Open the invoice',
@@ -351,6 +353,8 @@ const spanish: Words = {
     continued:
       'Los cargos corregidos pasan a una nueva factura. Lo que hayas pagado por ellos se aplica a esa factura.',
     carried: 'Traspasado a tu próxima factura',
+    refundElsewhere: (amount) => `Se te reembolsará un importe de ${amount} que pagaste antes en esta venta.`,
+    depositBack: (amount) => `Del depósito sobra un importe de ${amount}, que se reembolsará.`,
     corrected: (number) => `Corrección de la factura ${number}`,
     moreLines: (count) => `${count} líneas más`,
     openInvoice: 'Abrir la factura',

@@ -3,6 +3,7 @@
 import { sumBy } from 'es-toolkit'
 import { isolate, nameMail } from '../../../../lib/mail/layout.ts'
 import type { MailAttachment } from '../../../../lib/mail/mailer.ts'
+import { ignoreWriteOff } from '../../../../protocol/billing/ignore-write-off.ts'
 import { splitParagraphs } from '../../../../protocol/billing/letter-terms.ts'
 import { formatMoney } from '../../../../protocol/local-formats.ts'
 import type { MailNotice } from '../../../../protocol/mail.ts'
@@ -13,7 +14,7 @@ import { theServer } from '../../../engine/access/policy.ts'
 import { readLegs } from '../customers/origins.ts'
 import { composeReceipt, isSimulated, listMoney } from '../documents/invoice-sheets.ts'
 import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
-import { ignoreWriteOff, listBalanceRows } from '../documents/mailed-balance.ts'
+import { listBalanceRows, readOtherRefunds } from '../documents/mailed-balance.ts'
 import { printSheet } from '../documents/print.ts'
 import { type Receipt, readReceipt } from '../documents/receipts.ts'
 import { Stationery } from '../documents/stationery.ts'
@@ -144,6 +145,7 @@ async function writeReceipt(
     tender.isDispute ? disputed : isCorrection ? updated : received(money(amount)),
     ...(isSimulated(invoice) ? [words.noMoneyMoved] : []),
     { amounts },
+    ...(await readOtherRefunds(cluster, invoice, words, money)),
     { button: words.mail.openInvoice, url: `${baseUrl}/#/invoice/${encodeURIComponent(invoice.id)}` },
   ]
   const subject = (isCorrection ? updatedReceipt : receipt)(isolate(invoice.title))

@@ -15,6 +15,7 @@ import {
 } from '../../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import type { DomainState } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { listPrepaid } from '../cards/cover.ts'
 import {
@@ -39,6 +40,11 @@ export interface PayerPosition extends Position {
   readonly uninvoiced: readonly Uninvoiced[]
   /** For each prepayment, by id, and for each overpaid invoice of the payer and of merged accounts: what goes back. */
   readonly refunds: ReadonlyMap<string, Amount>
+}
+
+interface Outlook extends Pick<PayerPosition, 'refunds' | 'uninvoiced'> {
+  /** What the next invoice will take from the payer's deposit. */
+  readonly depositNeeded: Amount
 }
 
 /** Money that the next invoices may use. */
@@ -88,7 +94,7 @@ function shareInvoice(book: Book, invoice: Invoice, toRefund: Amount): InvoicePo
 }
 
 /** Credit moves freely between merged accounts, so they are worked out together. */
-function lookAhead(book: Book, payerId: SubjectId): Pick<PayerPosition, 'refunds' | 'uninvoiced'> {
+function lookAhead(book: Book, payerId: SubjectId): Outlook {
   const family = invoicesOf(book).byPayer.get(payerId)?.family ?? []
   const credits = family
     .flatMap(({ invoices }) => invoices.filter(({ balance }) => balance < 0))
@@ -96,21 +102,25 @@ function lookAhead(book: Book, payerId: SubjectId): Pick<PayerPosition, 'refunds
     .map(({ balance, id, issued }): Credit => ({ id, payeeId: issued.payeeId, left: -balance }))
   const refunds = new Map<string, Amount>()
   const uninvoiced: Uninvoiced[] = []
+  let depositNeeded = 0
 
   for (const account of family) {
     const prepayments = listPrepaid(book, account.payerId).map(
       ({ net, recorded }): Credit => ({ id: recorded.id, payeeId: undefined, left: net }),
     )
-    const deposit: Credit = { id: '', payeeId: undefined, left: freeDepositOf(book, account.payerId) }
+    const free = freeDepositOf(book, account.payerId)
+    const deposit: Credit = { id: '', payeeId: undefined, left: free }
     for (const [payeeId, lines] of listNextInvoices(account)) {
       const unpaid = spend([...prepayments, ...credits, deposit], payeeId, sumNextInvoice(lines))
       if (account.payerId === payerId)
         uninvoiced.push({ ...divideUnpaid(book, payerId, lines, unpaid), payeeId })
     }
-    if (account.payerId === payerId) for (const { id, left } of prepayments) refunds.set(id, left)
+    if (account.payerId !== payerId) continue
+    for (const { id, left } of prepayments) refunds.set(id, left)
+    depositNeeded = free - deposit.left
   }
   for (const { id, left } of credits) refunds.set(id, left)
-  return { refunds, uninvoiced }
+  return { depositNeeded, refunds, uninvoiced }
 }
 
 export function findPosition(book: Book, payerId: SubjectId): PayerPosition {
@@ -122,6 +132,17 @@ export function findPosition(book: Book, payerId: SubjectId): PayerPosition {
   for (const [id, toRefund] of refunds)
     if (!byId.has(id)) position = addPositions(position, { ...noPosition, toRefund })
   return { ...position, refunds, uninvoiced }
+}
+
+/** What goes back of a deposit: nothing while a lot is still to be sold, and then all that no debt of the payer needs. */
+export function findDepositToRefund({ auctions }: DomainState, book: Book, payerId: SubjectId): Amount {
+  const { sale } = book
+  const free = freeDepositOf(book, payerId)
+  if (free === 0 || sale === undefined || sale.lots.size === 0 || sale.drafts.size > 0) return 0
+  if (sale.lotsAfter(undefined, sale.lots.size).some((id) => auctions.inMemory(id)?.hasEnded === false))
+    return 0
+  const { toAsk, waiting, writtenOff } = findPosition(book, payerId)
+  return Math.max(0, free - lookAhead(book, payerId).depositNeeded - toAsk - waiting - writtenOff)
 }
 
 /** One invoice's share of its payer's position. Only credit depends on the rest of the account. */

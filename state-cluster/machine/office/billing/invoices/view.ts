@@ -191,6 +191,8 @@ export const accountView = message('account', {
   ),
   /** State nodes of earlier releases leave it out. */
   position: added(message('position of a payer', positionShape)),
+  /** The part of `deposit` that the payer can no longer use. */
+  depositToRefund: added(count),
 })
 export type PayerAccountView = ValueOf<typeof accountView>
 

@@ -14,7 +14,7 @@ import { holderIn } from '../view.ts'
 import { viewCorrections } from './corrected-account.ts'
 import type { CreditNoteIssued, PaymentRecorded } from './events.ts'
 import { freeDepositOf, type Invoice, invoicesOf, isDiscount, type Line, Standing } from './invoice.ts'
-import { findInvoicePosition, findPosition } from './position.ts'
+import { findDepositToRefund, findInvoicePosition, findPosition } from './position.ts'
 import { formatNumber } from './series.ts'
 import { findTaxBase, type Share, sumGross, sumNet, sumShares, toShare } from './shares.ts'
 import { sumTender } from './tenders.ts'
@@ -248,6 +248,7 @@ export function viewAccount(
       const bidder = findOwnRow(state, lot, payerId)
       return bidder !== undefined && !lot.hasEnded && isKnownToBid(bidder)
     })
+  const depositToRefund = findDepositToRefund(state, book, payerId)
   return {
     ...viewPayer(book, payerId),
     taxExempt: paddle?.isTaxExempt === true,
@@ -259,5 +260,6 @@ export function viewAccount(
     invoices: account?.invoices.map((invoice) => viewInvoice(state, book, invoice)) ?? [],
     ...(account && viewCorrections(state, book, account)),
     position: sumPositions([findPosition(book, payerId)]),
+    ...(depositToRefund > 0 && { depositToRefund }),
   }
 }
