@@ -150,7 +150,7 @@ describe('WIRE22 bodies that are refused', () => {
     [
       'registerBuyer',
       { name: 'A', endpoint: 'http://user:pass@x/' },
-      'endpoint must be an http or https address of up to 2048 characters',
+      'endpoint must not contain a user name or password: check the signature of each delivery instead',
     ],
     ['registerBuyer', { name: 'A', interests: 'art' }, 'interests must be an array of tags'],
     [

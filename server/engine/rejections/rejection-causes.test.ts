@@ -1,5 +1,5 @@
 /** A rejection keeps its code and status, and its text names the true cause. */
-import { beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test, vi } from 'vitest'
 import { ClusterError } from '../../../state-cluster/index.ts'
 import { openMarket } from '../../testing/market.ts'
 import { ann, bob, client, house, openOneHouse, seller } from '../../testing/one-house.ts'
@@ -117,8 +117,11 @@ test('an upgrade is advised only while the feature is off', async () => {
 })
 
 test('a rejection is still reported when its cause cannot be read', async () => {
-  house.cluster.readFailure = new ClusterError('unavailable', 'no leader')
-  // An operator's command on a lot needs no read before it is proposed.
+  const propose = house.cluster.propose.bind(house.cluster)
+  vi.spyOn(house.cluster, 'propose').mockImplementationOnce((...args) => {
+    house.cluster.readFailure = new ClusterError('unavailable', 'no leader')
+    return propose(...args)
+  })
   expect(
     await post(`/auctions/${lot}/floor-bid`, { paddle: 9, amount: 1_000 }, house.operatorToken),
   ).toMatchObject({

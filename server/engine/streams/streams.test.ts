@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../../protocol/ids.ts'
 import { streamsPerSocketMax } from '../../../protocol/limits.ts'
+import { amountsAct } from '../../../protocol/operations/history-lines.ts'
 import { ann, bob, client, house, openOneHouse } from '../../testing/one-house.ts'
 import { StandingClock } from '../../testing/standing-clock.ts'
 import { eventually, type Frame, type TestClient, TestHouse } from '../../testing/test-server.ts'
@@ -127,10 +128,11 @@ describe('reading', () => {
     })
     const acts = (await pages('house', house.operatorToken)).events.map(({ event }) => event)
     const operator = { actor: 'operator', role: 'operator' }
-    expect(acts.slice(-4)).toMatchObject([
+    expect(acts.slice(-5)).toMatchObject([
       { act: 'pause_auction', object: auctionId, reason, ...operator },
       { act: 'resume_auction', object: auctionId, ...operator },
       { act: 'close_auction', object: auctionId, ...operator },
+      { act: amountsAct, object: auctionId, ...operator },
       { act: 'configure_house', reason: 'calm', ...operator },
     ])
     expect(acts.find(({ act, object }) => act === 'issue_token' && object === 'ann')).toMatchObject(operator)

@@ -30,10 +30,15 @@ function settle(room: Room) {
   room.manage('close_auction', 'sam', id)
   room.check()
   const bought = room.state.books.get(saleId)?.purchases.filter(isLive) ?? []
+  // A winner's standing has `held` only once the books have changed the lot. Without it, they hold the lot at its price.
+  const readStanding = (guest: string) => {
+    const standing = room.standing(guest, id)
+    return standing?.status === 'won' ? { held: { quantity: 1, total: price }, ...standing } : standing
+  }
   return {
     ...{ askingBid, bidCount, highBidder, price, reserve },
     bills: bought.map(({ bidderId, total }) => [bidderId, total]),
-    standings: guests.map((guest) => [room.standing(guest, id), room.paddle(guest)?.exposure]),
+    standings: guests.map((guest) => [readStanding(guest), room.paddle(guest)?.exposure]),
   }
 }
 

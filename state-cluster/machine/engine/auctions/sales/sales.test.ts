@@ -799,10 +799,10 @@ describe('the auctioneer', () => {
     expect(room.enter('ann')).toMatchObject({ code: 'bidder_blocked' })
     expect(room.admit('ann', 'approved')).toMatchObject({ code: 'bidder_blocked' })
     expect(room.paddle('ann')).toMatchObject({ status: 'blocked', paddle: 1 })
-    // What it had bid stands, and so does what it bids elsewhere.
+    // Earlier bids stand, but the block covers standalone auctions too.
     expect(room.view(lot('1'))).toMatchObject({ highBidder: 'bidder-1' })
     room.auction('a1')
-    room.accept('ann', 300)
+    expect(room.refuse('ann', 300)).toMatchObject({ code: 'bidder_blocked' })
     room.restart()
     expect(room.refuse('ann', 800, 'max', lot('1'))).toMatchObject({ code: 'bidder_blocked' })
     for (const reason of ['a', undefined]) expect(block('zoe', true, reason)).toMatchObject({ ok: true })
