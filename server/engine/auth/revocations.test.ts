@@ -6,7 +6,7 @@ import { ClusterError, type HouseView } from '../../../state-cluster/index.ts'
 import { Tokens } from './auth.ts'
 import { Revocations } from './revocations.ts'
 
-function scene() {
+function scene(write: () => Promise<void> | void = () => undefined) {
   const clock = new ManualClock()
   const tokens = new Tokens({
     secret: new Uint8Array(32),
@@ -32,6 +32,7 @@ function scene() {
     keepOperatorToken: async () => {
       counts.kept++
       clock.advance(5)
+      await write()
     },
     fault: () => counts.faults++,
   })
@@ -50,6 +51,23 @@ describe('revocations', () => {
     expect(counts.kept).toBe(3)
     await revocations.look()
     expect(counts).toEqual({ changed: 2, kept: 3, faults: 0 })
+  })
+
+  test('AUTH11 that is so even if an earlier check ends after the revocation', async () => {
+    const held: (() => void)[] = []
+    const { clock, revocations, counts, say } = scene(() =>
+      held.length === 0 ? new Promise((resolve) => held.push(resolve)) : undefined,
+    )
+    clock.advance(1)
+    const earlier = revocations.look()
+    await expect.poll(() => held).toHaveLength(1)
+    say({ allUntilMs: clock.nowMs(), subjects: [] })
+    await revocations.look()
+    held[0]?.()
+    await earlier
+
+    await revocations.look()
+    expect(counts.kept).toBe(3)
   })
 
   test("AUTH8 a running server checks the operator's token every hour, and after a jump of the clock", async () => {

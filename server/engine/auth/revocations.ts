@@ -94,6 +94,7 @@ export class Revocations {
       ...subjects.map(([, ms]) => ms),
       ...signOuts.map(({ atMs }) => atMs),
     )
-    this.#isTokenDue = madeMs <= latestMs
+    // A slow check of earlier revocations must not call off the one that later revocations need.
+    this.#isTokenDue = madeMs <= latestMs || known !== this.#known
   }
 }
