@@ -594,6 +594,7 @@ export class Auditor {
     this.#settings = { ...command.settings }
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.invoices)
+    this.sales.blocksEverywhere ||= command.features.includes(featureNumbers.site_users)
     this.#restoresLastMinutes ||= command.features.includes(featureNumbers.lost_time)
     this.recovery.isOn ||= command.features.includes(featureNumbers.fair_closes)
     this.#followsStandings ||= command.features.includes(featureNumbers.own_records)

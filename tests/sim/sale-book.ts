@@ -56,6 +56,8 @@ export class SaleBook {
   readonly #sales = new Map<string, ModelSale>()
   /** Bidders who are blocked from all sales. */
   readonly #blocked = new Set<string>()
+  /** Whether a block covers standalone auctions too. */
+  blocksEverywhere = false
 
   get all(): readonly ModelSale[] {
     return [...this.#sales.values()]
@@ -201,7 +203,8 @@ export class SaleBook {
   }
 
   refuseStranger(lot: SaleLot, subject: string): Refusal | undefined {
-    if (lot.isLot !== true) return undefined
+    if (lot.isLot !== true)
+      return this.blocksEverywhere && this.#blocked.has(subject) ? refusal('bidder_blocked') : undefined
     const sale = this.ofLot(lot)
     if (sale !== undefined && sale.seller !== subject && this.#blocked.has(subject))
       return refusal('bidder_blocked')
