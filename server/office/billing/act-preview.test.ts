@@ -94,6 +94,13 @@ test('GUEST12 a link leaves what is paid, and a joining of paddles moves it with
   expect(await readOwed(bob)).toBe(700)
 })
 
+test('GUEST12 linking the holder of a shared bill to their partner again leaves everything, and says so', async () => {
+  const { ann, bob, sale } = await openGala()
+  await staff(`${sale}/links`, { bidderId: bob, withId: ann })
+  const { preview } = await staff(`${sale}/links`, { bidderId: ann, withId: bob, dryRun: true })
+  expect(summarise(preview)).toEqual(expect.arrayContaining(['purchase 30000 stays', 'payment 40000 stays']))
+})
+
 test('GUEST12 a block lists what stays and what can be removed, without a hidden maximum or money that the job may not see', async () => {
   const { ann, sale } = await openGala()
   const path = `${sale}/paddles/${ann}/preview?act=block`

@@ -102,8 +102,10 @@ function ruleOfSwap({ book, from, into, move, state }: Scene): Rule {
 function ruleOfLink({ book, from, into, state }: Scene, isMerge: boolean): Rule {
   const main = chooseMain(from, into, isMerge)
   return {
-    members: from.party.filter((member) => member !== main),
+    members: from.party.filter((member) => member !== main || member === from),
     decide({ charge, isWaiting, kind }, member) {
+      // The person holds the shared bill already, and keeps everything on it.
+      if (member === main) return {}
       const isMerged = isMerge && member === from
       const movesMoney = isMerged && into === main
       if (charge !== undefined) return moveIf(movesWithLink(book, charge, movesMoney), main)
