@@ -206,7 +206,8 @@ test('AUDIT1: pages of one entry give what one page gives', async () => {
     pages.push(page['entries'])
     after = page['next']
   }
-  expect(pages.flat()).toHaveLength(7)
+  expect(pages.flat()).toHaveLength(8)
+  expect(JSON.stringify(pages)).toContain('note_amounts')
   expect(pages.flat()).toEqual((await must('aude', path))['entries'])
 })
 
