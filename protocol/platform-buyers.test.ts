@@ -50,3 +50,7 @@ test('a bare name that fits two buyers gets the details of neither', () => {
   expect(rows[0]?.buyer).toEqual({ name: 'Tia Twice' })
   expect([...unclear]).toEqual([0])
 })
+
+test('an e-mail address that fits two buyer numbers is given to neither', () => {
+  expect(countBuyers({ email: 'tia@example.org' }, { buyerNumber: '1' }, { buyerNumber: '2' })).toBe(3)
+})

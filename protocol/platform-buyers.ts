@@ -34,7 +34,29 @@ function readDetails({ buyer, buyerNumber }: PlatformResult): Details {
 }
 
 interface Buyer {
-  details: Details
+  readonly details: Details
+  /** The indexes of the buyer's rows. */
+  readonly rows: readonly number[]
+}
+
+const join = (one: Buyer, other: Buyer): Buyer => ({
+  details: { ...other.details, ...one.details },
+  rows: [...one.rows, ...other.rows],
+})
+
+/** Joins the namesakes that share a detail. The others are joined only if nothing shows that the name has several buyers. */
+function findBuyers(namesakes: readonly Buyer[]): readonly Buyer[] {
+  const buyers: Buyer[] = []
+  for (const next of namesakes) {
+    const at = buyers.findIndex(({ details }) => compare(details, next.details) === true)
+    if (at === -1) buyers.push(next)
+    else buyers[at] = join(buyers[at] as Buyer, next)
+  }
+
+  const areSeveral = buyers.some((one) =>
+    buyers.some((other) => compare(one.details, other.details) === false),
+  )
+  return areSeveral ? buyers : [buyers.reduce(join)]
 }
 
 export interface CompletedRows<Row> {
@@ -47,31 +69,25 @@ export interface CompletedRows<Row> {
 export function completeBuyers<Row extends PlatformResult>(given: readonly Row[]): CompletedRows<Row> {
   const rows = [...given]
   const unclear = new Set<number>()
-  const numbered = given.map((row, at) => ({ at, details: readDetails(row), row }))
+  const single = given.map((row, at): Buyer => ({ details: readDetails(row), rows: [at] }))
 
   for (const namesakes of Object.values(
-    groupBy(numbered, ({ details }) => `name ${orderedNameKey(details.name)}`),
+    groupBy(single, ({ details }) => `name ${orderedNameKey(details.name)}`),
   )) {
-    // Rows with more details go first, so that a bare name is compared with every buyer who has it.
-    namesakes.sort((one, other) => Object.keys(other.details).length - Object.keys(one.details).length)
-    const buyers: Buyer[] = []
-    const placed = namesakes.map(({ at, details, row }) => {
-      const possible = buyers.filter((buyer) => compare(buyer.details, details) !== false)
-      const proven = possible.find((buyer) => compare(buyer.details, details) === true)
-      if (proven === undefined && possible.length > 1) {
-        unclear.add(at)
-        return { at, row, buyer: { details } }
-      }
-
-      const buyer = proven ?? possible[0] ?? { details }
-      if (!buyers.includes(buyer)) buyers.push(buyer)
-      buyer.details = { ...details, ...buyer.details }
-      return { at, row, buyer }
-    })
-
-    for (const { at, buyer, row } of placed) {
+    const buyers = findBuyers(namesakes)
+    for (const buyer of buyers) {
       const { buyerNumber, ...details } = buyer.details
-      rows[at] = { ...row, buyer: details, ...(buyerNumber !== undefined && { buyerNumber }) }
+      const fitting = buyers.filter(
+        (other) => other !== buyer && compare(buyer.details, other.details) === undefined,
+      )
+      for (const at of buyer.rows) {
+        rows[at] = {
+          ...(given[at] as Row),
+          buyer: details,
+          ...(buyerNumber !== undefined && { buyerNumber }),
+        }
+        if (fitting.length > 1) unclear.add(at)
+      }
     }
   }
   return { rows, unclear }

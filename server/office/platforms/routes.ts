@@ -32,7 +32,7 @@ import { enrolBuyers } from './buyers.ts'
 import { compareUnsold, findRecordedBuyer, planResult, refuseRow } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
-const unclearBuyer = 'several buyers in this file have this name, so this row gets a bill of its own'
+const unclearBuyer = 'several buyers in this file have this name, so this row is not added to their bills'
 
 type PlatformContext = PeopleContext & Pick<InvoiceSender, 'config'>
 
