@@ -50,11 +50,12 @@ function readAll(folder: string): string {
 test('MEMBERS17, MEMBERS18 the backup outlives its writer, restores to one server, and silences all members', {
   timeout: 600_000,
 }, async () => {
+  // Clean-ups run in reverse order, and the members must stop writing before this folder is removed.
+  const copies = folderForTest()
+  const location = join(copies, 'continuous')
   const members = new Members({ MARTILLO_BACKUP_INTERVAL_MS: '200' })
   onTestFinished(() => members.close())
   const all = await members.startThree()
-  const copies = folderForTest()
-  const location = join(copies, 'continuous')
   const bidder = await registerBidder(all[0].url)
 
   expect((await all[2].ask('POST', '/house/setup/backup', { location })).status).toBe(200)
