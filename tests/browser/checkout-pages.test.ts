@@ -275,7 +275,9 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await findButton(page, 'Undo $10.00').click()
     await findButton(page, /^Undo$/).click()
     await findButton(page, 'Record payout').waitFor()
-    expect(await http.get(`/sales/${id}/statements`)).toMatchObject({ statements: [{ paidOut: 0 }] })
+    await expect
+      .poll(() => http.get(`/sales/${id}/statements`))
+      .toMatchObject({ statements: [{ paidOut: 0 }] })
   })
 
   test('a lot that was corrected to another buyer is no longer called won', async () => {
