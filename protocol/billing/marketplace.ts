@@ -103,7 +103,7 @@ export const siteEventKinds = z
   })
   .min(1, { error: 'must name at least one kind' })
   .max(allKinds.length, { error: `must name at most ${allKinds.length} kinds` })
-  .describe('The kinds of events that the webhook gets. Without it, the webhook gets all events of money')
+  .describe('The kinds of events that the webhook gets. Without it, a new webhook gets all events of money')
 
 export const moneyEventsBody = z.object({ events: z.array(moneyEvent), next: z.string(), isEnd: z.boolean() })
 export type MoneyEventsBody = z.output<typeof moneyEventsBody>

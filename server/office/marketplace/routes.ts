@@ -161,12 +161,14 @@ async function addWebhook(
   for (let attempt = 0; attempt < saveAttempts; attempt++) {
     // A site may add its webhook at every start, and must not get each event several times.
     const known = (await readSiteWebhooks(cluster)).find(({ url }) => url === wanted.url)
-    if (known !== undefined && xor(known.kinds ?? [], wanted.kinds ?? []).length === 0) {
+    // The office adds an address without kinds, also just to show its secret.
+    const isUnchanged = wanted.kinds === undefined || xor(known?.kinds ?? [], wanted.kinds).length === 0
+    if (known !== undefined && isUnchanged) {
       await alignLotFeeds(cluster)
       return jsonAnswer(201, { ...describeWebhook(known), secret: sitePoster.deriveSecret(known.id) })
     }
 
-    const { kinds: _, ...old } = known ?? (await createWebhook(call, wanted.url))
+    const old = known ?? (await createWebhook(call, wanted.url))
     const webhook = { ...old, ...wanted, version: old.version + 1 }
     const reply = await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook })
     if (!reply.ok && reply.code !== 'state_changed')

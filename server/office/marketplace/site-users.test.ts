@@ -104,6 +104,7 @@ test('SELLER7 a webhook gets the kinds that it asks for in order, and one that n
   const kinds = ['sold', 'unsold', 'outbid', 'purchase_voided']
   const added = await ask('/marketplace/webhooks', { url: mixed, kinds })
   expect(added.body).toMatchObject({ secret: first.body['secret'], kinds })
+  expect((await ask('/marketplace/webhooks', { url: mixed })).body).toMatchObject({ kinds })
 
   const ada = await issue('shop:ada', 'Ada')
   const ben = await issue('shop:ben', 'Ben')
