@@ -16,7 +16,8 @@ const complete = (...rows: Given[]) =>
 const countBuyers = (...given: Given[]) =>
   new Set(complete(...given).rows.map(({ buyer, buyerNumber }) => JSON.stringify([buyer, buyerNumber]))).size
 
-const [mill, quay] = [{ postalAddress: '1 Mill Lane' }, { postalAddress: '2 The Quay' }]
+const mill = { postalAddress: '1 Mill Lane' }
+const quay = { postalAddress: '2 The Quay' }
 
 test.each<[Given, Given]>([
   [{}, mill],

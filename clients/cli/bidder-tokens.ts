@@ -35,7 +35,7 @@ export class BidderTokens {
     this.#isSeparate = isDataDirGiven && !this.#isServersFolder
   }
 
-  /** Returns the first stored token that the server accepts. The data folder's may be for another server. */
+  /** Returns the first stored token that the server accepts. The one in the data folder may be for another server. */
   async find(isAccepted: (token: string) => Promise<boolean>): Promise<string | undefined> {
     const inData = readToken(this.#dataFile)
     if (inData !== undefined && (await isAccepted(inData))) {
@@ -61,7 +61,7 @@ export class BidderTokens {
     )
   }
 
-  /** Makes the data folder's bidder the user's in all folders, unless the user has one already. */
+  /** Copies a token to the user's configuration folder, unless a valid one is there already. */
   async #adopt(token: string, isAccepted: (token: string) => Promise<boolean>): Promise<void> {
     const ofUser = readToken(this.#userFile)
     if (ofUser === token || (ofUser !== undefined && (await isAccepted(ofUser)))) return

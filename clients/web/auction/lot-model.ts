@@ -63,7 +63,7 @@ export interface LotState {
 export type LotAction =
   | { readonly type: 'snapshot'; readonly auction: AuctionView }
   | { readonly type: 'event'; readonly auction: AuctionView; readonly event: PublicEventFrame }
-  /** The watch has a new standing, which may be ahead of its event. */
+  /** The reader's standing has changed. This can arrive before the public event that caused it. */
   | { readonly type: 'standing'; readonly you: Standing }
   | { readonly type: 'history'; readonly bids: readonly BidEntry[]; readonly hasEarlier?: boolean }
   | { readonly type: 'history_removed' }

@@ -141,7 +141,8 @@ test('INVOICE22: what no purchase needs of a deposit goes back, once every lot h
   const path = `/sales/${(await must('/sales', { title: 'Cars', deposit: { least: 20_000, multiple: 10 } })).id}`
   const addLot = async (lot: string) =>
     (await must(`${path}/lots`, { lot, title: 'Car', openingBid: 11_000, durationMs: 600_000 })).id
-  const [first, last] = [await addLot('1'), await addLot('2')]
+  const first = await addLot('1')
+  const last = await addLot('2')
   const tokens = { win: await house.tokenFor('win', 'bidder'), lose: await house.tokenFor('lose', 'bidder') }
   for (const [bidderId, token] of Object.entries(tokens)) {
     await house.ask(`${path}/paddle`, { token, body: {} })

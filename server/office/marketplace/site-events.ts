@@ -1,5 +1,5 @@
 /**
- * Reads the events that one of the site's webhooks asks for: those of money and those of lots, in the order of their group.
+ * Reads the money events and lot events that a site's webhook asks for, merged in the order of their Raft group.
  *
  * Source: docs/reference/spec.md SELLER4, SELLER7.
  */

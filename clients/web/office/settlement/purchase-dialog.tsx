@@ -186,7 +186,8 @@ export function JoinDialog({
   const app = useApp()
   const sendOnce = useCreateOnce()
   const [from, into, reason] = [useSignal(''), useSignal(''), useSignal('')]
-  const [fromNumber, intoNumber] = [from, into].map(({ value }) => Number(value.normalize('NFKC')))
+  const fromNumber = Number(from.value.normalize('NFKC'))
+  const intoNumber = Number(into.value.normalize('NFKC'))
   const preview = useLoad(async () => {
     if (!fromNumber || !intoNumber || fromNumber === intoNumber) return undefined
     const body = { from: fromNumber, into: intoNumber, reason: t`Preview`, dryRun: true }
