@@ -108,8 +108,7 @@ async function command(fields: object) {
   })
 }
 
-async function addPerson(fields: object = {}) {
-  const id = `guest${++made}`
+async function addPerson(fields: object = {}, id = `guest${++made}`) {
   const email = `${id}.private@example.org`
   const request = { type: 'register_buyer', subject: 'operator', requestId: id, serverId: 'server-1' }
   await command({ ...request, buyerId: id, name: 'Ana', interests: [], email, byStaff: true, ...fields })
@@ -685,6 +684,32 @@ it('NOTICE3: a merged guest gets each message once, and a held win waits through
   expect(await enter({ requestId: 'confirmed', paddle: 1 })).toMatchObject({ ok: true })
   await smtp.next('twice@example.org', /^You won Vase 3/)
 })
+
+it.each([
+  ['lost', 0],
+  ['holds', 1],
+])(
+  'NOTICE3: a lot that was moved to a duplicate is announced when the record that %s it is kept',
+  async (_, kept) => {
+    // Only ids of the shape that the server generates can be merged away.
+    const records = [
+      await addPerson({}, `${kept}`.padStart(20, 'p')),
+      await addPerson({}, `${kept}`.padStart(20, 'q')),
+    ]
+    const [first, duplicate] = records
+    const { lot, sale } = await openSale(records)
+    await first.bid(lot, 1_000)
+    await operate(`/auctions/${lot}/close`, {})
+    await first.next(/^You won/)
+    const [purchase] = (await operate(`${sale}/purchases`)).purchases
+    await operate(`/purchases/${purchase.id}/correction`, { bidderId: duplicate.id, reason: 'Wrong paddle' })
+    await first.next(/not the buyer/)
+    await duplicate.next(/^You won/)
+
+    await operate(`/buyers/${records[kept].id}/merge`, { duplicateId: records[1 - kept].id })
+    await records[kept].next(/^You won/)
+  },
+)
 
 it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and of links', async () => {
   const [ana, listed] = [await addPerson(), await addPerson({ name: 'Lou Listed' })]
