@@ -693,8 +693,8 @@ it.each([
   async (_, kept) => {
     // Only ids of the shape that the server generates can be merged away.
     const records = [
-      await addPerson({}, `${kept}`.padStart(20, 'p')),
-      await addPerson({}, `${kept}`.padStart(20, 'q')),
+      await addPerson({}, `${kept + 2}`.padStart(20, 'p')),
+      await addPerson({}, `${kept + 2}`.padStart(20, 'q')),
     ]
     const [first, duplicate] = records
     const { lot, sale } = await openSale(records)
