@@ -52,6 +52,8 @@ export interface Effects {
   readonly concerns: readonly (FieldName | 'owner')[]
   readonly amounts: AmountsKind | 'none'
   readonly voids: PurchaseReach | 'nothing'
+  /** The act can sell any lot of its sale, and not only a lot that the path names. */
+  readonly sellsAnyLot?: true
   /** The record that the event names. Default: the first parameter of the path. */
   readonly record?: FieldName
   /** The sale or lot in whose History the event appears. Default: the one that the resource belongs to. */

@@ -51,7 +51,7 @@ export const wholeSaleOperations = {
     path: '/sales/:id/close',
     summary: 'Closes every open, paused or uncalled lot now',
     body: 'closeSale',
-    audit: byCommand({ close_sale: 'Closed the sale' }, plain),
+    audit: byCommand({ close_sale: 'Closed the sale' }, { ...plain, sellsAnyLot: true }),
   },
   reopenSale: {
     ...onSale,

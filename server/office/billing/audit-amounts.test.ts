@@ -64,3 +64,23 @@ test('PERMIT9 a merge names both people, in the History of each sale that it rea
   await office.send(`/buyers/${kept}/merge`, { duplicateId })
   expect(await readActs(sale, 'merge_people')).toMatchObject([{ object: kept, person: duplicateId }])
 })
+
+test("PERMIT9 the close of a whole sale shows what its lots add to each buyer's bill", async () => {
+  const { id: saleId } = await office.send('/sales', { title: 'Clocks' })
+  const sale = { path: `/sales/${saleId}` }
+  await office.send('/people', { name: 'Dee', saleId, paddle: 7 })
+  for (const lot of ['1', '2']) {
+    const { id } = await office.send(`${sale.path}/lots`, {
+      lot,
+      title: 'A clock',
+      openingBid: 100,
+      durationMs: 3_600_000,
+    })
+    await office.send(`/auctions/${id}/floor-bid`, { paddle: 7, amount: 300 })
+  }
+
+  await office.send(`${sale.path}/close`, {})
+  expect(await readActs(sale, 'close_sale')).toMatchObject([
+    { amounts: [{ name: 'owed7', before: 0, after: 600 }] },
+  ])
+})

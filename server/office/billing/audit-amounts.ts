@@ -76,10 +76,15 @@ const meterTransfer =
 const buyersListed = 20
 
 /** `owed12` is what paddle 12 owes, `owed` what a buyer without a paddle owes, and `owedTotal` the sum over several buyers. */
-export const owedMeter: OwedMeter = async (call, bookId, { voids }) => {
+export const owedMeter: OwedMeter = async (call, bookId, { sellsAnyLot, voids }) => {
   const { cluster } = call
   if (!(await isFeatureOn(cluster, 'one_answer'))) return undefined
-  const wanted = { bookId, actor: identityOf(call).subject, withPaper: voids === 'imported-lots' }
+  const wanted = {
+    bookId,
+    actor: identityOf(call).subject,
+    withPaper: voids === 'imported-lots',
+    withHammers: sellsAnyLot === true,
+  }
   const { position: since } = await cluster.read(reads.owedChanges, wanted)
   return async () => {
     const object = idOf(call)

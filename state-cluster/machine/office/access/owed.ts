@@ -70,13 +70,15 @@ export const owedChanges = readOfGroup({
     object: optional(recordId),
     /** The act may enter paper results. Their purchases name no actor. */
     withPaper: optional(flag),
+    /** The act may close any lot. Those purchases name no actor either. */
+    withHammers: optional(flag),
   }),
   answer: message('changes of what is owed', {
     position: count,
     changes: list(message('change', { paddle: optional(count), before: number, after: number })),
   }),
   scope: ofBook,
-  run({ state }, { actor, bookId, object, since, withPaper }) {
+  run({ state }, { actor, bookId, object, since, withHammers, withPaper }) {
     const book = state.books.get(bookId)
     const position = book?.events.length ?? 0
     if (book === undefined || since === undefined) return { position, changes: [] }
@@ -89,7 +91,9 @@ export const owedChanges = readOfGroup({
       moved.set(payerId, (moved.get(payerId) ?? 0) + amount)
       const isSoldByAct =
         event.type === 'purchase_recorded' &&
-        (event.auctionId === object || (withPaper && event.via === 'paper'))
+        (event.auctionId === object ||
+          (withPaper && event.via === 'paper') ||
+          (withHammers && event.via === 'hammer'))
       if (isSoldByAct || ('by' in event && event.by === actor)) concerned.add(payerId)
     }
 
