@@ -29,7 +29,7 @@ export const billing = {
     invoiceHandlers,
     checkoutHandlers,
     selfCheckoutHandlers,
-    () => paymentProblemHandlers,
+    paymentProblemHandlers,
     cardHandlers,
     resaleHandlers,
     linkHandlers,

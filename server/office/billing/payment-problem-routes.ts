@@ -3,7 +3,7 @@
 import { paymentProblemsMax } from '../../../protocol/billing/card-terms.ts'
 import type { PaymentProblemBody, PaymentProblemsBody } from '../../../protocol/billing/payment-problems.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { AuctionId } from '../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { paymentProblemOperations } from '../../../protocol/operations/payment-problems.ts'
 import {
   type BillingBookView,
@@ -17,18 +17,23 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/an
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import type { Cards } from './cards/cards.ts'
+import { recallSetOffs } from './cards/outcomes.ts'
 import { readUnsentRefunds } from './cards/unsent-refunds.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { disclose, readRecipients } from './invoice-reader.ts'
 import { areCardsOn } from './provider-payments.ts'
+import { readPages } from './read-pages.ts'
 
-export const paymentProblemHandlers: Pick<Handlers, keyof typeof paymentProblemOperations> = {
+export const paymentProblemHandlers = (context: {
+  readonly cards: Cards | undefined
+}): Pick<Handlers, keyof typeof paymentProblemOperations> => ({
   listPaymentProblems: (call) => listProblems(call),
   listSalePaymentProblems: (call, _, book) => listProblems(call, book.id),
   listUnsentRefunds: async ({ cluster }) => jsonAnswer(200, { refunds: await readUnsentRefunds(cluster) }),
-  resolvePaymentProblem: resolveProblem,
-}
+  resolvePaymentProblem: (call, body) => resolveProblem(context.cards, call, body),
+})
 
 /** Only operators see the problems of a sale that the state does not know, because nothing says who ran it. */
 async function listProblems(call: Call, bookId?: string): Promise<HttpAnswer> {
@@ -84,17 +89,43 @@ async function warnOfDebts(
   return problems.map((one) => warned.get(one.id) ?? one)
 }
 
-async function resolveProblem(call: Call, body: HttpBodyOf<'resolvePaymentProblem'>): Promise<HttpAnswer> {
+/** The payer, if the problem is a refund from outside that waits for a decision. */
+async function findRefundedPayer(
+  { cluster }: Call,
+  bookId: string,
+  problemId: string,
+): Promise<SubjectId | undefined> {
+  const groupId = cluster.groupOf(bookId as AuctionId)
+  const pages = await readPages((after = '') =>
+    cluster.read(reads.paymentProblems, { groupId, bookId, after }),
+  )
+  return pages
+    .flatMap(({ problems }) => problems)
+    .find(({ id, kind }) => id === problemId && kind === 'outside_refund')?.payerId
+}
+
+async function resolveProblem(
+  cards: Cards | undefined,
+  call: Call,
+  body: HttpBodyOf<'resolvePaymentProblem'>,
+): Promise<HttpAnswer> {
   const problemId = call.params['id'] ?? ''
   const id = bookIdOfRecord(problemId)
   if (id === undefined || !(await areCardsOn(call.cluster))) return problemAnswer('not_found')
+
+  const refundedId = await findRefundedPayer(call, id, problemId)
   const reply = await proposeToBook(call, {
     type: 'resolve_problem',
     ...onBook(call, { id }),
     problemId,
     ...body,
   })
-  if (reply.ok) return listProblems(call, id)
+  if (reply.ok) {
+    // A set-off that used the refunded money has stood until this decision.
+    if (cards !== undefined && refundedId !== undefined) await recallSetOffs(cards.link, refundedId)
+    return listProblems(call, id)
+  }
+
   if (reply.code === 'sale_not_found') return problemAnswer('not_found')
   const details = {
     state_changed: 'there is no such problem: it may have been settled in the meantime',

@@ -87,6 +87,13 @@ test.each(['on its invoice', 'on the account', 'at Stripe'])(
     if (typeof paid === 'string') {
       fake.refund({ payment_intent: paid, amount: 50_000 })
       await fake.deliver(fake.all('event').at(-1) as Json, `${office.house.server.url}/stripe/webhook`)
+      // CARD13: no sale asks for the money until staff decide.
+      expect((await office.readAccount(id)).positions).toMatchObject([{ toAsk: 0, waiting: 50_000 }])
+      const problem = (await send('/payment-problems'))['problems'].find(
+        ({ bidderId }: Json) => bidderId === id,
+      )
+      expect(problem).toMatchObject({ kind: 'outside_refund', amount: 50_000, actions: ['dismiss'] })
+      await send(`/payment-problems/${problem.id}/resolution`, { action: 'dismiss' })
     } else {
       const payment = paid['payment']
         ? `${first}/payments/${paid['payment'].id}`

@@ -114,7 +114,9 @@ export function* moneyKeepsOrigin(scene: Scene): Generator<Breach> {
       listPayments([invoice]).filter((one) => one.kind === 'payment' || isCarried(one) || isFromStripe(one)),
     )
     const passedOn = invoice.payments.some((one: Json) => one.kind === 'refund' && isCarried(one))
-    if (held < 0 && passedOn)
+    // A set-off stands while staff have not decided about a refund from Stripe's dashboard, or have written it off.
+    const excused = (invoice.position?.waiting ?? 0) + (invoice.writtenOff ?? 0)
+    if (held + excused < 0 && passedOn)
       yield [
         'money that is taken back leaves the invoice that it moved to',
         `${invoice.id} has passed on ${-held} more than it holds`,

@@ -85,7 +85,7 @@ export async function recordPayment(
 }
 
 /** A lost dispute, or a refund in Stripe's dashboard, can take money that a set-off has used in another sale. */
-async function recallSetOffs({ cluster, parts }: StripeLink, payerId: SubjectId): Promise<void> {
+export async function recallSetOffs({ cluster, parts }: StripeLink, payerId: SubjectId): Promise<void> {
   if ((await isFeatureOn(cluster, 'customer_accounts')) && (await findUncoveredSetOff(cluster, payerId)))
     await parts.transfers.run(newRequestId(), planRecall(payerId, 'stripe' as SubjectId))
 }

@@ -5,6 +5,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../../engine/access/features.ts'
 import { readFamily } from '../../directory/aliases.ts'
+import { readInvoicePosition } from '../read-position.ts'
 import { type Entry, readEntries } from './account.ts'
 
 /** A payment in another sale. `amount` is how much of it the traced money can be. */
@@ -50,7 +51,10 @@ export function listLegs(parts: readonly Entry[]): { bookId: string; leg: number
   )
 }
 
-/** The customer's latest set-off that drew on an invoice which has now given away more than it received. Rejects with `ClusterError`. */
+/**
+ * The customer's latest set-off that drew on an invoice which has now given away more than it received. A shortfall that waits for
+ * staff, or that they wrote off, does not count: undoing the set-off would ask for it in the other sale. Rejects with `ClusterError`.
+ */
 export async function findUncoveredSetOff(
   cluster: Cluster,
   personId: SubjectId,
@@ -60,7 +64,10 @@ export async function findUncoveredSetOff(
   for (const { book, invoiceId, kind, transferId } of standing.toReversed()) {
     if (kind !== 'refund' || invoiceId === undefined || transferId === undefined) continue
     const invoice = await cluster.read(reads.invoice, { bookId: book.id, invoiceId })
-    if (invoice !== undefined && invoice.refunded > invoice.paid)
+    if (invoice === undefined) continue
+
+    const { waiting, writtenOff } = readInvoicePosition(invoice)
+    if (invoice.refunded - invoice.paid > waiting + writtenOff)
       return { transferId, legs: listLegs(standing.filter((one) => one.transferId === transferId)) }
   }
   return undefined

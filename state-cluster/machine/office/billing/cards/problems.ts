@@ -144,12 +144,14 @@ function findOutsideRefunds(book: Book, payerId: SubjectId): Iterable<Problem> {
       const { begunAtMs, last, payment } = refund
       const earlier = found.get(refund)
       const invoiceId = earlier?.invoiceId ?? invoice?.id
+      // After a set-off, the debt can exceed what is left of the invoice to credit.
+      const canCredit = invoice !== undefined && amount <= invoice.total - invoice.credited
       found.set(refund, {
         ...viewAbout(compact({ ...last, invoiceId, reference: payment.recorded.reference }), begunAtMs),
         payerId,
         amount: Math.min(last.amount, (earlier?.amount ?? 0) + amount),
         kind: 'outside_refund',
-        actions: invoice !== undefined ? ['credit', 'dismiss'] : ['dismiss'],
+        actions: canCredit ? ['credit', 'dismiss'] : ['dismiss'],
       })
     }
   return found.values()
