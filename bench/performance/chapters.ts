@@ -3,6 +3,7 @@
  *
  * Every figure comes from a result file. The text says what was measured, and names any setting that is not the default.
  */
+import { sum } from 'es-toolkit'
 import { z } from 'zod'
 import type { Spread } from '../report.ts'
 import type { Picture } from './picture.ts'
@@ -89,23 +90,30 @@ function compare<Sample extends { readonly name: string }>(
 }
 
 const lastMinute = z.object({ ms: count, cpuMs: count, generatorCpuMs: count, bytes: count, bidP99Ms: count })
-const phase = z.object({ cpuMs: count })
+const phase = z.object({ cpuMs: count, failedReads: count })
+const recovery = z.object({ current: spread, visits: spread, failedVisits: count })
+const restart = phase.extend({ requests: z.record(z.string(), count), recovery: recovery.optional() })
+
+function describeRestart({ cpuMs, failedReads, recovery: pages, requests }: z.infer<typeof restart>): string {
+  const cost = `${format(sum(Object.values(requests)))} requests, of which ${format(failedReads)} failed, and ${formatTime(cpuMs)} of CPU`
+  if (pages === undefined) return `After a restart, while nobody bid, reconnecting took ${cost}.`
+  const { current, failedVisits, visits } = pages
+  return `Then the server was killed and started again, and the guests went on bidding for a minute. That minute took ${cost}. Half of the pages were current after ${formatTime(current.p50Ms)}, and 99% after ${formatTime(current.p99Ms)}. Opening a lot and bidding took ${formatTime(visits.p99Ms)} at p99, and failed ${format(failedVisits)} times.`
+}
 
 const room = defineChapter(
   z.object({
-    ...{
-      guests: count,
-      lots: count,
-      ownBytes: count,
-      failedReads: count,
-      bare: lastMinute,
-      pages: lastMinute,
-    },
+    guests: count,
+    lots: count,
+    ownBytes: count,
+    bare: lastMinute,
+    pages: lastMinute,
     ratios: z.object({ cpu: count, bytes: count, bidP99: count, tenTimes: count }),
     phone: z.object({ firstVisitBytes: count, returnBytes: count, idleRequests: count }),
-    phases: z.object({ arrival: phase, close: phase, invoices: phase }),
+    phases: z.object({ arrival: phase, restart, close: phase, invoices: phase }).catchall(phase),
   }),
-  ({ bare, failedReads, guests, lots, ownBytes, pages, phases, phone, ratios }) => {
+  ({ bare, guests, lots, ownBytes, pages, phases, phone, ratios }) => {
+    const failedReads = sum(Object.values(phases).map((one) => one.failedReads))
     const runs = [
       { name: 'Bare sockets', ...bare },
       { name: 'Pages', ...pages },
@@ -115,6 +123,7 @@ const room = defineChapter(
       text: `The last minute of a silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and
 returns to the catalogue. A few hundred guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
 Each guest cost ${formatTime(phases.arrival.cpuMs / guests)} of CPU on arrival, ${formatTime(phases.close.cpuMs / guests)} at the close and ${formatTime(phases.invoices.cpuMs / guests)} for the invoice.
+${describeRestart(phases.restart)}
 Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.
 The load generator used ${format((100 * pages.generatorCpuMs) / pages.ms)}% of a core for the pages, and ${format((100 * bare.generatorCpuMs) / bare.ms)}% for the bare sockets.`,
       comparison: {
@@ -239,6 +248,51 @@ then the median and p99 response time in ms with one bid in flight. ${formatRoun
       'with 10,000 watchers, at most $1 times the p99 without watchers',
     ],
   ],
+)
+
+const stack = defineChapter(
+  z.object({
+    ...rounds,
+    inFlight: count,
+    poolSize: count,
+    samples: z.array(
+      z.object({
+        name: z.string(),
+        workload: z.string(),
+        perSecond: count,
+        acceptedPerSecond: count,
+        p99Ms: count,
+      }),
+    ),
+  }),
+  ({ inFlight, poolSize, samples, ...run }) => {
+    const workloads = distinct(samples.map(({ workload }) => workload))
+    const systems = distinct(samples.map(({ name }) => name)).map((name) => ({
+      name,
+      own: samples.filter((one) => one.name === name),
+    }))
+    return {
+      title: 'Compared with Socket.IO and PostgreSQL',
+      text: `The other stack has one Socket.IO process, a pool of ${poolSize} connections and one prepared statement for each bid. It has no tokens, maximum bids, history for reconnecting or ledger.
+On three nodes, both sides answer once two of three disks have the bid. Each cell gives bids answered per second with ${inFlight} in flight, then those that were accepted, and the p99 response time in ms.
+A pool reorders the bids on one lot, so more of them arrive too low, and PostgreSQL writes nothing for those. ${formatRounds(run)}`,
+      comparison: {
+        heads: ['System', ...workloads],
+        rows: systems.map(({ name, own }) => [
+          name,
+          ...own.map(
+            (one) => `${format(one.perSecond)} (${format(one.acceptedPerSecond)}, ${format(one.p99Ms)})`,
+          ),
+        ]),
+        picture: {
+          title: 'Bids answered per second',
+          placeName: 'workload',
+          places: workloads,
+          series: systems.map(({ name, own }) => ({ name, values: own.map(({ perSecond }) => perSecond) })),
+        },
+      },
+    }
+  },
 )
 
 const latency = defineChapter(
@@ -463,6 +517,7 @@ export const chapters: Readonly<Record<string, Write>> = {
   room,
   commit,
   fanout,
+  stack,
   guard,
   latency,
   close,

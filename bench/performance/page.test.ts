@@ -36,12 +36,40 @@ const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
 const figures = {
   room: {
-    ...{ guests: 50, lots: 30, ownBytes: 2 ** 27, failedReads: 0 },
+    guests: 50,
+    lots: 30,
+    ownBytes: 2 ** 27,
     bare: { ms: 1_000, cpuMs: 100, generatorCpuMs: 300, bytes: 1_000, bidP99Ms: 2 },
     pages: { ms: 1_000, cpuMs: 200, generatorCpuMs: 300, bytes: 2_000, bidP99Ms: 4 },
     ratios: { cpu: 2, bytes: 2, bidP99: 2, tenTimes: 5 },
     phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0 },
-    phases: { arrival: { cpuMs: 300 }, close: { cpuMs: 100 }, invoices: { cpuMs: 50 } },
+    phases: {
+      arrival: { cpuMs: 300, failedReads: 0 },
+      restart: {
+        cpuMs: 900,
+        failedReads: 45,
+        requests: { '/bids': 50 },
+        recovery: { current: waits, visits: waits, failedVisits: 0 },
+      },
+      close: { cpuMs: 100, failedReads: 0 },
+      invoices: { cpuMs: 50, failedReads: 0 },
+    },
+  },
+  stack: {
+    ...good,
+    rounds: 5,
+    seconds: 4,
+    inFlight: 64,
+    poolSize: 16,
+    samples: [
+      {
+        name: 'Martillo, one node',
+        workload: '1,000 lots',
+        perSecond: 900,
+        acceptedPerSecond: 890,
+        p99Ms: 12,
+      },
+    ],
   },
   commit: {
     ...good,

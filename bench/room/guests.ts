@@ -9,8 +9,16 @@ import type { Fetch } from '../../clients/core/ports.ts'
 import { keepNextTickFast } from '../../lib/runtime/next-tick.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { cardsMax } from '../../protocol/lot-ranges.ts'
+import { spreadOf } from '../report.ts'
 import { type Account, areReplayersIdle, Replayer } from './replay.ts'
-import { CountedSocket, countedFetch, countRequests, takeTraffic } from './traffic.ts'
+import {
+  CountedSocket,
+  countedFetch,
+  countRequests,
+  forgetUnreachable,
+  type Recovery,
+  takeTraffic,
+} from './traffic.ts'
 
 export interface Setting {
   readonly url: string
@@ -28,6 +36,12 @@ interface Guest {
   browse(ids: readonly string[], search?: string): Promise<void>
   bid(id: string, nextAmount: () => number): Promise<void>
   openInvoice?(): Promise<void>
+}
+
+interface Seat {
+  readonly guest: Guest
+  readonly token: string
+  readonly cards: readonly string[]
 }
 
 const cardsShown = 20
@@ -54,10 +68,19 @@ const lotsPerCopy = Math.floor((lots - cardsMax) / copies / cardsMax) * cardsMax
 /** Each guest's replayers, by that guest's token. */
 const replayers = new Map<string, readonly Replayer[]>()
 
+/** The requests and steps that each guest is waiting for, by token. */
+const pendingCounts = new Map<string, number>()
+
+async function whilePending<Result>(token: string, work: Promise<Result>): Promise<Result> {
+  const add = (step: number): unknown => pendingCounts.set(token, (pendingCounts.get(token) ?? 0) + step)
+  add(1)
+  return await work.finally(() => add(-1))
+}
+
 const recordedFetch: Fetch = (address, init) => {
   const token = init.headers['authorization']?.slice('Bearer '.length) ?? ''
   for (const replayer of replayers.get(token) ?? []) replayer.request(address, init)
-  return countedFetch(address, init)
+  return whilePending(token, countedFetch(address, init))
 }
 
 class RecordedSocket extends CountedSocket {
@@ -127,7 +150,7 @@ async function connectBare(token: string): Promise<Guest> {
 
 const listCards = (from: number): string[] =>
   Array.from({ length: cardsShown }, (_, at) => `${saleId}:${from + at + 1}`)
-const seats: { readonly guest: Guest; readonly cards: readonly string[] }[] = []
+const seats: Seat[] = []
 const prices = new Map<string, number>()
 /** With their replayers, at least 60 guests act at the same time. */
 const limit = pLimit(Math.ceil(60 / copies))
@@ -157,7 +180,7 @@ async function registerWithCopies(): Promise<string> {
   return original.token
 }
 
-function bidOnAny({ cards, guest }: (typeof seats)[number]): Promise<void> {
+function bidOnAny({ cards, guest }: Seat): Promise<void> {
   const id = cards[randomInt(cardsShown)] as string
   return guest.bid(id, () => prices.set(id, (prices.get(id) ?? 0) + 100_000).get(id) as number)
 }
@@ -175,13 +198,63 @@ async function untilQuiet(): Promise<void> {
   } while (seen !== countRequests() || !areReplayersIdle())
 }
 
+/** Every 30 s, each guest opens a lot, bids and returns to the catalogue. */
+async function bidForMinute(visit: (seat: Seat) => Promise<void>): Promise<void> {
+  const startMs = performance.now()
+  const bids = seats.map(async (seat, at) => {
+    for (let dueMs = (at / originals) * bidEveryMs; dueMs < seconds * 1_000; dueMs += bidEveryMs) {
+      await sleep(Math.max(0, startMs + dueMs - performance.now()))
+      await visit(seat)
+      await sleep(onLotMs)
+      await whilePending(seat.token, seat.guest.browse(seat.cards))
+    }
+  })
+  await Promise.all(bids)
+}
+
+/** The guests bid as in the last minute, while their pages reconnect. */
+async function recover(): Promise<{ readonly recovery: Recovery }> {
+  forgetUnreachable()
+  const startMs = performance.now()
+  const visitsMs: number[] = []
+  let failedVisits = 0
+
+  async function visit(seat: Seat): Promise<void> {
+    const sinceMs = performance.now()
+    try {
+      await whilePending(seat.token, bidOnAny(seat))
+      visitsMs.push(performance.now() - sinceMs)
+    } catch {
+      failedVisits += 1
+    }
+  }
+
+  async function timeUntilCurrent({ guest, token }: Seat): Promise<number> {
+    while (!guest.isCurrent || pendingCounts.get(token)) await sleep(50)
+    return performance.now() - startMs
+  }
+
+  const [currentMs] = await Promise.all([Promise.all(seats.map(timeUntilCurrent)), bidForMinute(visit)])
+  return { recovery: { current: spreadOf(currentMs), visits: spreadOf(visitsMs), failedVisits } }
+}
+
+async function runPhase(phase: Phase): Promise<object> {
+  try {
+    const result = await phases[phase]()
+    await untilQuiet()
+    return { ...takeTraffic(), ...(phase === 'restart' && result) }
+  } catch (error) {
+    return { fault: `${(error as Error).stack}\n${JSON.stringify(takeTraffic())}` }
+  }
+}
+
 const phases = {
   arrival: () =>
     limit.map(Array.from({ length: originals }), async () => {
       const token = await registerWithCopies()
       const guest = isBare ? await connectBare(token) : new RoomGuest(url, token, saleId)
       await guest.browse(listCards(0))
-      seats.push({ guest, cards: listCards(cardsMax + randomInt(lotsPerCopy - cardsShown + 1)) })
+      seats.push({ guest, token, cards: listCards(cardsMax + randomInt(lotsPerCopy - cardsShown + 1)) })
     }),
   async browsing() {
     await limit.map(seats, ({ cards, guest }) => guest.browse(cards, 'license work'))
@@ -190,19 +263,8 @@ const phases = {
     await limit.map(seats, (seat) => bidOnAny(seat).then(() => seat.guest.browse(seat.cards)))
     await sleep(onLotMs)
   },
-  lastMinute() {
-    const startMs = performance.now()
-    const bids = seats.map(async (seat, at) => {
-      for (let dueMs = (at / originals) * bidEveryMs; dueMs < seconds * 1_000; dueMs += bidEveryMs) {
-        await sleep(Math.max(0, startMs + dueMs - performance.now()))
-        await bidOnAny(seat)
-        await sleep(onLotMs)
-        await seat.guest.browse(seat.cards)
-      }
-    })
-    return Promise.all(bids)
-  },
-  restart: () => untilAll(({ isCurrent }) => isCurrent),
+  lastMinute: () => bidForMinute(bidOnAny),
+  restart: recover,
   close: () => untilAll(({ seesEnd }) => seesEnd),
   invoices: () => limit.map(seats, ({ guest }) => guest.openInvoice?.()),
 }
@@ -215,9 +277,7 @@ process.on('message', (phase: Phase) => {
     () => process.send?.({ fault: `${phase} did not finish` }),
     (seconds + 600) * 1_000,
   )
-  phases[phase]()
-    .then(untilQuiet)
-    .then(takeTraffic, (error: Error) => ({ fault: `${error.stack}\n${JSON.stringify(takeTraffic())}` }))
+  runPhase(phase)
     .then((report) => process.send?.(report))
     .finally(() => clearTimeout(timer))
 })

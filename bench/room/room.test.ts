@@ -16,6 +16,14 @@ it('a run whose load generator kept up has ratios', () => {
   expect(compare({ cpuMs: 30_000 })).toMatchObject({ ratios: { cpu: 1.5, bidP99: 1 } })
 })
 
+it('a read that fails after the restart counts', () => {
+  const phases = { lastMinute: minute, restart: { ...minute, failedReads: 45 } }
+  expect(compareEvenings({ lastMinute: minute, phases }, minute, minute)).toMatchObject({
+    failedReads: 45,
+    missed: expect.arrayContaining(['no failed read']),
+  })
+})
+
 it.each([
   ['filled a core', { generatorCpuMs: 58_000 }, {}],
   ['fell behind', { lateP99Ms: 400 }, {}],

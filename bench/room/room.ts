@@ -17,7 +17,7 @@ import { cpuMsOf, ownBytesOf } from '../usage.ts'
 import { createClosingAuctions, createGala } from './gala.ts'
 import type { Phase, Setting } from './guests.ts'
 import { measurePhone, openPhone, type PhoneFigures } from './phone.ts'
-import type { Traffic } from './traffic.ts'
+import type { Recovery, Traffic } from './traffic.ts'
 
 /** The defaults admit 2,500 guests from one address. */
 const env = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
@@ -28,12 +28,18 @@ const generatorShareMax = 0.7
 const lateMsMax = 50
 /** Eleven pages of cards: the first, which all guests see, and one each for a guest and at least nine replayers. */
 const lotsMin = 264
+const memorySampleMs = 250
+/** By default, a restart keeps every lot open for this long. */
+const recoveryMsMax = 30_000
 
 interface PhaseFigures extends Traffic {
   readonly ms: number
   readonly cpuMs: number
   readonly generatorCpuMs: number
+  /** The server's peak memory. */
   readonly ownBytes: number
+  /** Present for the restart. */
+  readonly recovery?: Recovery
 }
 
 interface Evening {
@@ -69,13 +75,21 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
     const { pid } = house.process
     const [sinceMs, server, generator] = [performance.now(), readCpu(pid), readCpu(child?.pid)]
     process.stderr.write(`room: ${size.guests} ${size.isBare ? 'bare sockets' : 'pages'}, ${phase}\n`)
+
+    const memory: number[] = []
+    const sampleMemory = (): unknown => memory.push(ownBytesOf([pid]) ?? Number.NaN)
+    const sampler = setInterval(sampleMemory, memorySampleMs).unref()
     await first?.()
+    const traffic = await (child as Child).ask<Traffic>(phase)
+    clearInterval(sampler)
+    sampleMemory()
+
     phases[phase] = {
-      ...(await (child as Child).ask<Traffic>(phase)),
+      ...traffic,
       ms: Math.round(performance.now() - sinceMs),
       cpuMs: readCpu(pid) - server,
       generatorCpuMs: readCpu(child?.pid) - generator,
-      ownBytes: ownBytesOf([pid]) ?? Number.NaN,
+      ownBytes: Math.max(...memory),
     }
     return phases[phase]
   }
@@ -151,10 +165,13 @@ export function compareEvenings(evening: Evening, bare: PhaseFigures, tenth: Pha
     tenTimes: divide(pages.cpuMs, tenth.cpuMs),
   }
   const ownBytes = Math.max(...Object.values(phases).map((one) => one.ownBytes))
-  // Requests fail while the server is down.
-  const failedReads = sum(Object.values(phases).map((one) => (one === phases.restart ? 0 : one.failedReads)))
+  const failedReads = sum(Object.values(phases).map((one) => one.failedReads))
+  const recovery = phases.restart?.recovery
   const missed = [
     failedReads > 0 && 'no failed read',
+    (recovery?.failedVisits ?? 0) > 0 && 'no bid that the restart makes fail',
+    (recovery?.current.p99Ms ?? 0) > recoveryMsMax &&
+      '99% of the pages current before an extended lot closes',
     (closes?.moved ?? 0) > 0 && 'no close that moves without a failure',
     ratios.cpu > 2 && 'at most twice the CPU of bare sockets',
     ratios.bytes > 2 && 'at most twice the bytes of bare sockets',

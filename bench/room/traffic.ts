@@ -2,9 +2,10 @@
 import { Agent, type IncomingMessage, request } from 'node:http'
 import type { Socket } from 'node:net'
 import { gunzipSync } from 'node:zlib'
+import { pickBy } from 'es-toolkit'
 import WebSocket from 'ws'
 import type { Fetch } from '../../clients/core/ports.ts'
-import { spreadOf } from '../report.ts'
+import { type Spread, spreadOf } from '../report.ts'
 
 export interface Traffic {
   readonly bytes: number
@@ -22,6 +23,16 @@ export interface Traffic {
   readonly bidP99Ms: number
   /** How late the load generator sent what it replays. */
   readonly lateP99Ms: number
+}
+
+/** How the guests who run the pages' code came through a restart. Times count from when the server was listening again. */
+export interface Recovery {
+  /** Until a page's socket is live, its lots are current, and none of its requests is in flight. */
+  readonly current: Spread
+  /** From opening a lot until the response to the bid, including any wait for the connection. */
+  readonly visits: Spread
+  /** Visits to a lot that ended without a response to the bid. */
+  readonly failedVisits: number
 }
 
 /** Replaces the id in `/sales/ID/paddle`, and drops the query. */
@@ -110,6 +121,11 @@ export const countedFetch: Fetch = async (url, init) => {
 
 const total = (counts: Record<string, number>): number =>
   Object.values(counts).reduce((sum, times) => sum + times, 0)
+
+/** Forgets the requests that found no server. Call this when a stopped server is back; every response still counts. */
+export function forgetUnreachable(): void {
+  tally.failures = pickBy(tally.failures, (_, failure) => /^\d/.test(failure)) as Record<string, number>
+}
 
 export const countRequests = (): number => total(tally.requests)
 
