@@ -22,7 +22,6 @@ const targets: readonly Target[] = [
   { inFlight: 64, figure: 'p99Ms', times: 1, peer: 'etcd' },
   { inFlight: 256, figure: 'perSecond', times: 1.3, peer: 'etcd' },
   { inFlight: 256, figure: 'p99Ms', times: 1, peer: 'etcd' },
-  { inFlight: 256, names: [hot], figure: 'perSecond', times: 20, peer: 'postgres, one auction' },
   { inFlight: 256, names: [many], figure: 'perSecond', times: 0.85, peer: hot },
 ]
 

@@ -10,7 +10,6 @@ import { missedTargets } from './commit-targets.ts'
 import { type Contender, findPeers, type Peer } from './contender.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { etcd } from './peers/etcd.ts'
-import { postgres } from './peers/postgres.ts'
 import { openPrototype } from './prototype/prototype.ts'
 import type { BenchOptions } from './report.ts'
 import { contenderOf, type Figure, inTurn } from './rounds.ts'
@@ -21,7 +20,7 @@ const auctionCount = 1_000
 const defaultRounds = 5
 const defaultSeconds = 4
 const warmUpMs = 3_000
-const peers: readonly Peer[] = [etcd, postgres]
+const peers: readonly Peer[] = [etcd]
 
 export interface CommitFigures {
   readonly passed: boolean

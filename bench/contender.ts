@@ -33,7 +33,7 @@ export interface Peer {
   open(): Promise<readonly Contender[]>
 }
 
-const isMissing = (program: string): boolean =>
+export const isMissing = (program: string): boolean =>
   spawnSync(program, ['--version'], { stdio: 'ignore' }).error !== undefined
 
 /** The chosen peers that can run here, and a message for each of the others. */

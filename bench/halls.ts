@@ -2,17 +2,14 @@
  * Sets up the systems that the `fanout` benchmark compares: Martillo, plain uWebSockets.js and Socket.IO.
  *
  * A `Hall` is one such system, with its bidder and watcher processes and one auction per watcher count.
- * Socket.IO is not a dependency of this project, and is loaded from the global npm packages.
  */
-import { spawnSync } from 'node:child_process'
-import { createRequire } from 'node:module'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EdgeUnavailableError, loadNative } from '../server/engine/transport/uws.ts'
 import { Child } from './child.ts'
 import type { Dialect } from './load/frame-socket.ts'
 import { LoadedHouse, type Rare } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'
+import { findSocketIo, socketIoMissing } from './peers/socket-io.ts'
 import { cpuMsOf } from './usage.ts'
 
 export interface Hall {
@@ -72,13 +69,8 @@ export async function openUws(sizes: Sizes): Promise<Hall | string> {
 
 /** Starts Socket.IO, or returns a message if it is not installed. */
 export async function openSocketIo(sizes: Sizes): Promise<Hall | string> {
-  const { stdout } = spawnSync('npm', ['root', '--global'], { encoding: 'utf8' })
-  let file: string
-  try {
-    file = createRequire(join((stdout ?? '').trim(), 'any.js')).resolve('socket.io')
-  } catch {
-    return 'socket.io: not installed (npm install --global socket.io)'
-  }
+  const file = findSocketIo()
+  if (file === undefined) return socketIoMissing
   return await openPeer('Socket.IO', sizes, [socketIoServer, file], 'socket.io')
 }
 

@@ -19,7 +19,7 @@ const benches: readonly Bench[] = [
     name: 'commit',
     description:
       'bids committed by a cluster, from WebSocket to three disks, beside its prototype (needs a build)',
-    peers: ['etcd', 'postgres'],
+    peers: ['etcd'],
     run: async (options) => (await import('./commit.ts')).commit(options),
   },
   {
@@ -46,6 +46,12 @@ const benches: readonly Bench[] = [
       'an auction with a thousand and with ten thousand watchers, beside uWebSockets.js alone (needs a build)',
     peers: ['socket.io'],
     run: async (options) => (await import('./fanout.ts')).fanout(options),
+  },
+  {
+    name: 'stack',
+    description:
+      'bids beside Socket.IO in front of PostgreSQL, on one node and on three (needs a build, and both)',
+    run: async (options) => (await import('./stack.ts')).stack(options),
   },
   {
     name: 'latency',
@@ -194,11 +200,11 @@ Options:
   --json         one line of JSON a bench: figures, rounds, parameters, Node version, number of cpus
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
-  --seconds N    how long each run takes: commit, fanout and members 4,
+  --seconds N    how long each run takes: commit, fanout, members and stack 4,
                  exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
   --guests N     for room and failover: 5,000 by default
   --lots N       for room: 3,000 by default
-  --rounds N     how often each is measured: failover 3, commit and fanout 5, members 6, guard 7 by default
+  --rounds N     how often each is measured: failover 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it

@@ -14,10 +14,15 @@ export interface ClientFrame {
 
 const seqs = new Map<string, number>()
 
-/** Returns the response to a bid, and the event to publish. */
-export function takeBid({ id, auctionId, amount, requestId }: ClientFrame) {
-  const seq = (seqs.get(auctionId) ?? 0) + 1
-  seqs.set(auctionId, seq)
+/** Accepts any bid. */
+export function takeBid(frame: ClientFrame): ReturnType<typeof describeBid> {
+  const seq = (seqs.get(frame.auctionId) ?? 0) + 1
+  seqs.set(frame.auctionId, seq)
+  return describeBid(frame, seq)
+}
+
+/** Returns the response to an accepted bid, and the event to publish. */
+export function describeBid({ id, auctionId, amount, requestId }: ClientFrame, seq: number) {
   const prices = { price: amount, askingBid: amount + 10_000 }
   return {
     answer: {

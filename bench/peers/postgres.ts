@@ -1,142 +1,94 @@
-/** Runs PostgreSQL for comparison, with `pgbench` as the load generator. Each bid locks its auction's row. */
+/** Runs PostgreSQL for comparison: alone, or with two standbys, one of which must have each commit on its disk. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { chownSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import pg from 'pg'
+import { cpuMicrosOfTree } from '../../tests/support/process-tree.ts'
 import { freePort, removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
-import type { Contender, Peer } from '../contender.ts'
-import { spreadOf } from '../report.ts'
-import { cpuMsOf } from '../usage.ts'
 
-const auctionCounts = [1, 1_000]
-const connectionsMax = 300
+export const postgresPrograms = ['postgres', 'initdb']
+
 /** PostgreSQL refuses to run as root, so use the unprivileged user `nobody`. */
 const nobody = { uid: 65_534, gid: 65_534 }
+const user = process.getuid?.() === 0 ? nobody : {}
 
-const tables = `CREATE TABLE auctions (id int PRIMARY KEY, price bigint NOT NULL, bids int NOT NULL);
-CREATE TABLE bids (auction int NOT NULL, seq int NOT NULL, price bigint NOT NULL, PRIMARY KEY (auction, seq));
-INSERT INTO auctions SELECT id, 0, 0 FROM generate_series(1, ${Math.max(...auctionCounts)}) AS id;`
-
-const bidOn = (auctions: number): string => `\\set auction random(1, ${auctions})
-BEGIN;
-SELECT price FROM auctions WHERE id = :auction FOR UPDATE;
-UPDATE auctions SET price = price + 1, bids = bids + 1 WHERE id = :auction;
-INSERT INTO bids SELECT id, bids, price FROM auctions WHERE id = :auction;
-COMMIT;
-`
-
-export const postgres: Peer = {
-  name: 'postgres',
-  programs: ['postgres', 'initdb', 'psql', 'pgbench'],
-  async open() {
-    const folder = temporaryFolder()
-    const server = new Server(folder, await freePort())
-    try {
-      await server.start()
-      return auctionCounts.map((auctions) => server.contender(auctions))
-    } catch (error) {
-      await server.close()
-      throw error
-    }
-  },
+function run(program: string, argv: readonly string[]): void {
+  const { status, stderr, error } = spawnSync(program, argv, { ...user, cwd: '/', encoding: 'utf8' })
+  if (status !== 0) throw new Error(`${program} failed: ${error?.message ?? stderr}`)
 }
 
-class Server {
-  readonly #folder: string
+export class Postgres {
+  readonly url: string
+  readonly #folder = temporaryFolder()
   readonly #port: number
-  readonly #user = process.getuid?.() === 0 ? nobody : {}
-  #child: ChildProcess | undefined
+  readonly #children: ChildProcess[] = []
 
-  constructor(folder: string, port: number) {
-    this.#folder = folder
-    this.#port = port
-  }
-
-  async start(): Promise<void> {
-    if ('uid' in this.#user) chownSync(this.#folder, nobody.uid, nobody.gid)
-    const data = join(this.#folder, 'data')
-    this.#run('initdb', ['--pgdata', data, '--username', 'bench', '--auth', 'trust'])
-    const argv = ['-D', data, '-p', String(this.#port), '-k', this.#folder, '-N', String(connectionsMax)]
-    this.#child = spawn('postgres', argv, { ...this.#user, stdio: 'ignore' })
-    await until('PostgreSQL answers', () => this.#psql('SELECT 1').status === 0)
-    const made = this.#psql(tables)
-    if (made.status !== 0) throw new Error(`PostgreSQL made no tables: ${made.stderr}`)
-  }
-
-  contender(auctions: number): Contender {
-    return {
-      name: `postgres, ${auctions === 1 ? 'one auction' : `${auctions} auctions`}`,
-      run: async (inFlight, ms) => {
-        const pids = [this.#child?.pid]
-        const before = cpuMsOf(pids)
-        const seconds = Math.max(1, Math.round(ms / 1_000))
-        const waits = await this.#bids(auctions, inFlight, seconds)
-        const after = cpuMsOf(pids)
-        return {
-          committed: waits.length,
-          seconds,
-          waits: spreadOf(waits),
-          cpuMs: before === undefined || after === undefined ? undefined : after - before,
-        }
-      },
-      close: async () => await this.close(),
+  static async start(nodes: number): Promise<Postgres> {
+    const postgres = new Postgres(await freePort())
+    try {
+      await postgres.#start(nodes - 1)
+      return postgres
+    } catch (error) {
+      await postgres.close()
+      throw error
     }
+  }
+
+  private constructor(port: number) {
+    this.#port = port
+    this.url = `postgres://bench@127.0.0.1:${port}/postgres`
+  }
+
+  get cpuMs(): number {
+    return this.#children.reduce((sum, { pid }) => sum + cpuMicrosOfTree(pid as number) / 1_000, 0)
   }
 
   async close(): Promise<void> {
-    const child = this.#child
-    this.#child = undefined
-    if (child !== undefined) {
-      const ended = new Promise((resolve) => child.on('exit', resolve))
+    for (const child of this.#children.splice(0)) {
+      if (child.exitCode !== null) continue
       // An immediate shutdown, which also stops its child processes.
       child.kill('SIGQUIT')
-      await ended
+      await once(child, 'exit')
     }
     removeFolder(this.#folder)
   }
 
-  /** How long each transaction took, in ms. */
-  async #bids(auctions: number, inFlight: number, seconds: number): Promise<number[]> {
-    const logs = join(this.#folder, 'logs')
-    rmSync(logs, { recursive: true, force: true })
-    mkdirSync(logs)
-    const script = join(logs, 'bid.sql')
-    writeFileSync(script, bidOn(auctions))
-    const counts = ['--client', String(inFlight), '--time', String(seconds)]
-    const how = ['--no-vacuum', '--protocol', 'prepared', '--log', '--log-prefix', join(logs, 'log')]
-    const argv = [...this.#address, ...counts, ...how, '--file', script, 'postgres']
-    const child = spawn('pgbench', argv, { stdio: ['ignore', 'ignore', 'pipe'] })
-    let errors = ''
-    child.stderr.on('data', (chunk) => {
-      errors += chunk
-    })
-    const code = await new Promise((resolve) => child.on('close', resolve))
-    if (code !== 0) throw new Error(`pgbench ended with ${code}: ${errors}`)
-    return readdirSync(logs)
-      .filter((name) => name.startsWith('log'))
-      .flatMap((name) => readFileSync(join(logs, name), 'utf8').split('\n'))
-      .filter((line) => line !== '')
-      .map((line) => Number(line.split(' ')[2]) / 1_000)
+  async #start(standbyCount: number): Promise<void> {
+    if (user === nobody) chownSync(this.#folder, nobody.uid, nobody.gid)
+    const primary = join(this.#folder, 'primary')
+    run('initdb', ['--pgdata', primary, '--username', 'bench', '--auth', 'trust'])
+
+    // A copy of a folder that has never run is a valid base backup.
+    const standbys = Array.from({ length: standbyCount }, (_, at) => join(this.#folder, `standby${at}`))
+    for (const standby of standbys) {
+      run('cp', ['-a', primary, standby])
+      writeFileSync(join(standby, 'standby.signal'), '')
+      if (user === nobody) chownSync(join(standby, 'standby.signal'), nobody.uid, nobody.gid)
+    }
+
+    this.#spawn(primary, this.#port, `synchronous_standby_names=${standbyCount === 0 ? '' : 'ANY 1 (*)'}`)
+    await until('PostgreSQL answers', async () => (await this.#countStandbys()) !== undefined)
+    for (const standby of standbys)
+      this.#spawn(standby, await freePort(), `primary_conninfo=host=127.0.0.1 port=${this.#port} user=bench`)
+    await until('the standbys follow', async () => (await this.#countStandbys()) === standbyCount)
   }
 
-  get #address(): readonly string[] {
-    return ['--host', '127.0.0.1', '--port', String(this.#port), '--username', 'bench']
+  #spawn(data: string, port: number, setting: string): void {
+    const argv = ['-D', data, '-p', String(port), '-k', this.#folder, '-c', setting]
+    this.#children.push(spawn('postgres', argv, { ...user, cwd: '/', stdio: 'ignore' }))
   }
 
-  #psql(statements: string): ReturnType<typeof spawnSync> {
-    const argv = [
-      ...this.#address,
-      '--dbname',
-      'postgres',
-      '--set',
-      'ON_ERROR_STOP=1',
-      '--command',
-      statements,
-    ]
-    return spawnSync('psql', argv, { stdio: 'pipe', encoding: 'utf8' })
-  }
-
-  #run(program: string, argv: readonly string[]): void {
-    const { status, stderr, error } = spawnSync(program, argv, { ...this.#user, encoding: 'utf8' })
-    if (status !== 0) throw new Error(`${program} failed: ${error?.message ?? stderr}`)
+  /** Resolves with `undefined` while the primary does not answer. */
+  async #countStandbys(): Promise<number | undefined> {
+    const client = new pg.Client(this.url)
+    try {
+      await client.connect()
+      return (await client.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'")).rows.length
+    } catch {
+      return undefined
+    } finally {
+      await client.end()
+    }
   }
 }
