@@ -55,6 +55,15 @@ export const isCarried = ({ method }: Json): boolean => method === 'credit' || m
 /** Reads an amount such as `$1,234.50` in cents. */
 export const parseDollars = (text = ''): number => Math.round(100 * Number(text.replace(/[^\d.]/g, '')))
 
+/** Whether a lot was sold by its timer during the episode. Its price is then no effect of the move. */
+export const hasTimerSold = ({ after, before }: Episode): boolean =>
+  before.realSales
+    .flatMap(({ lots }) => lots)
+    .some(
+      ({ closesAt, id, status }) =>
+        status === 'open' && closesAt <= Date.now() && after.findLot(id)?.status === 'sold',
+    )
+
 export const isLive = ({ status }: Json): boolean => status === 'live'
 
 /** The records of `after` whose ids are not in `before`. */

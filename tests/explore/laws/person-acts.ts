@@ -5,7 +5,7 @@ import { isGuest } from '../stories/cast.ts'
 import type { Act } from '../stories/stage.ts'
 import { isPractice, type View } from '../stories/view.ts'
 import { listBills } from './bills.ts'
-import { type Breach, isLive, listPayments, type Scene, sumNet } from './episode.ts'
+import { type Breach, hasTimerSold, isLive, listPayments, type Scene, sumNet } from './episode.ts'
 
 const details = ['name', 'email', 'phone']
 
@@ -144,18 +144,13 @@ const sumCharges = (view: View, saleId: string): number =>
   )
 
 /** An act of staff that changes what buyers owe leaves amounts in the sale's history. */
-export async function* historyShowsAmounts({
-  acts,
-  after,
-  before,
-  saleId,
-  stage,
-  startedAtMs,
-  struck,
-}: Scene): AsyncGenerator<Breach> {
+export async function* historyShowsAmounts(scene: Scene): AsyncGenerator<Breach> {
+  const { acts, after, before, saleId, stage, startedAtMs, struck } = scene
   const [act] = acts
   const change = sumCharges(after, saleId) - sumCharges(before, saleId)
   if (acts.length !== 1 || act?.actor === undefined || isGuest(act.actor) || struck || change === 0) return
+  if (hasTimerSold(scene)) return
+
   const entries: Json[] = []
   for (let query: string | undefined = ''; query !== undefined; ) {
     const { body } = await stage.deployment.read(`/sales/${saleId}/history${query}`)

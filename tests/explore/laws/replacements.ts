@@ -2,7 +2,7 @@
 import { isEqual, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
-import { type Breach, isLive, listNew, type Scene } from './episode.ts'
+import { type Breach, hasTimerSold, isLive, listNew, type Scene } from './episode.ts'
 
 /** Each fact of a purchase, with the fields of a request that name it. */
 const purchaseFacts: Readonly<Record<string, readonly string[]>> = {
@@ -87,12 +87,13 @@ function* listSurprises(preview: Json, effect: Json, place: string): Generator<s
 
 const sumOwed = ({ realSales }: View): number => sumBy(realSales, ({ totals }) => totals.total ?? 0)
 
-export function* previewIsEffect({ acts, after, before }: Scene): Generator<Breach> {
+export function* previewIsEffect(scene: Scene): Generator<Breach> {
+  const { acts, after, before } = scene
   for (const { name, preview, response } of acts) {
     // The response to a swap describes how to undo it, so it differs from the preview.
     for (const surprise of name === 'swapPaddles' ? [] : listSurprises(preview, response, name))
       yield ['a preview shows the result', surprise]
-    if (!joinsPeople.test(name) && name !== 'reissueInvoice') continue
+    if ((!joinsPeople.test(name) && name !== 'reissueInvoice') || hasTimerSold(scene)) continue
     const change = sumOwed(after) - sumOwed(before)
     if (change !== 0 && !new RegExp(`\\b${Math.abs(change)}\\b`).test(JSON.stringify(preview ?? '')))
       yield [`${name} changes no price`, `buyers owed ${sumOwed(before)}, and now owe ${sumOwed(after)}`]
