@@ -766,6 +766,18 @@ it('SECOND1: the buyer of a second one is told their own price', async () => {
   expect((await bea.next(/^You won/)).text).toContain('$0.77')
 })
 
+it('UNDO6: both partners hear of a lot that a correction gives them', async () => {
+  const [ana, partner, other] = [await addPerson(), await addPerson(), await addPerson()]
+  const { lot, sale } = await openSale([ana, partner, other])
+  await operate(`${sale}/links`, { bidderId: partner.id, withId: ana.id })
+  await other.bid(lot, 1_000)
+  await operate(`/auctions/${lot}/close`, {})
+  const [purchase] = (await operate(`${sale}/purchases`)).purchases
+
+  await operate(`/purchases/${purchase.id}/correction`, { bidderId: ana.id, reason: 'Wrong paddle' })
+  for (const person of [ana, partner]) expect((await person.next(/^You won/)).text).toContain('$10.00')
+})
+
 it('UNDO6: both partners hear of a new price', async () => {
   const [ana, partner] = [await addPerson(), await addPerson()]
   const { lot, sale } = await openSale([ana, partner])

@@ -41,8 +41,12 @@ export function setWinHeld(context: ApplyContext, book: Book, win: Win, isHeld: 
 }
 
 export function sendWinNotice(context: ApplyContext, book: Book, auction: Auction, purchase: Purchase): void {
+  const { bidderId, price } = purchase
   setWinHeld(context, book, purchase, false)
-  queueNotice(context, 'WON_AUCTION', auction, purchase.bidderId, { price: purchase.price })
+
+  // As at a close, everybody who shares the paddle is told. One of them may have read that the lot was not theirs.
+  const winners = book.hasPositions ? listPeopleOf(context.state, auction, bidderId) : [bidderId]
+  for (const recipient of winners) queueNotice(context, 'WON_AUCTION', auction, recipient, { price })
 }
 
 /** Queues a notification about an ended auction, whose owner may have left the cluster since. */
