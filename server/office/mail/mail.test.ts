@@ -770,7 +770,7 @@ it('UNDO6: both partners hear of a lot that a correction gives them', async () =
   const [ana, partner, other] = [await addPerson(), await addPerson(), await addPerson()]
   const { lot, sale } = await openSale([ana, partner, other])
   await operate(`${sale}/links`, { bidderId: partner.id, withId: ana.id })
-  await other.bid(lot, 1_000)
+  await other.bid(lot, 1_000, { kind: 'exact' })
   await operate(`/auctions/${lot}/close`, {})
   const [purchase] = (await operate(`${sale}/purchases`)).purchases
 
