@@ -3,6 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
+import { reads as engineReads } from '../state-cluster/engine.ts'
+import { officeReads } from '../state-cluster/machine/office/index.ts'
+import { reads as allReads } from '../state-cluster/office.ts'
 
 const base = ['protocol', 'lib/runtime']
 const node = ['state-cluster/machine', 'state-cluster/raft', 'state-cluster/storage', 'state-cluster']
@@ -26,6 +29,8 @@ const allowed: Record<string, readonly string[]> = {
     'lib/mail',
     'lib/pdf',
     'lib/stripe',
+    'state-cluster/engine.ts',
+    'state-cluster/office.ts',
     'state-cluster/index.ts',
   ],
   monitor: [...base, 'lib/wire', 'state-cluster/index.ts'],
@@ -75,7 +80,7 @@ function isAllowed(file: string, target: string) {
 }
 
 it('every import follows the table', () => {
-  expect(importsOf.get('server/engine/server.ts')).toContain('state-cluster/index.ts')
+  expect(importsOf.get('server/engine/server.ts')).toContain('state-cluster/engine.ts')
   expect(isAllowed('state-cluster/raft/log.ts', 'lib/runtime/clock.ts')).toBe(false)
   const wrong = [...importsOf].flatMap(([file, targets]) =>
     targets.filter((target) => !isAllowed(file, target)).map((target) => `${file} imports ${target}`),
@@ -145,6 +150,34 @@ it('the engine never imports the office', () => {
     expect(reached.size).toBeGreaterThan(10)
     expect([...reached].filter((path) => isIn(path, office))).toEqual([])
   }
+})
+
+const engineEntry = 'state-cluster/engine.ts'
+
+it("the server's engine uses only the engine's entry point of the state cluster", () => {
+  const wrong = sources
+    .filter((file) => isIn(file, 'server/engine'))
+    .flatMap((file) =>
+      (importsOf.get(file) ?? [])
+        .filter((target) => isIn(target, 'state-cluster') && target !== engineEntry)
+        .map((target) => `${file} imports ${target}`),
+    )
+  expect(wrong).toEqual([])
+})
+
+it("the engine's entry point offers nothing of the office", () => {
+  const isOffice = (path: string) => isIn(path, `${machine}/office`)
+  // A file that imports the office could pass its exports on.
+  const passesOn = (path: string) =>
+    path === 'state-cluster/office.ts' || isOffice(path) || importsOf.get(path)?.some(isOffice)
+  expect(passesOn(`${machine}/index.ts`)).toBe(true)
+  expect(importsOf.get(engineEntry)?.filter(passesOn)).toEqual([])
+
+  const officeCodes = new Set(Object.values(officeReads).map(({ code }) => code))
+  const listOfficeReads = (offered: Record<string, { code: number }>) =>
+    Object.entries(offered).flatMap(([name, { code }]) => (officeCodes.has(code) ? [name] : []))
+  expect(listOfficeReads(allReads)).toContain('billingFeed')
+  expect(listOfficeReads(engineReads)).toEqual([])
 })
 
 it("only the pages' router imports the office's pages", () => {

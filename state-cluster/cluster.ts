@@ -10,7 +10,10 @@
 import type { Address } from '../lib/wire/stream.ts'
 import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
 import type { NodeReport } from './link/survey-wire.ts'
-import type { Command, Deadline, Lane, Read, Reply, StreamEvent } from './machine/index.ts'
+import type { Command, Reply, StreamEvent } from './machine/core/domain.ts'
+import type { Lane } from './machine/core/group.ts'
+import type { Read } from './machine/core/read.ts'
+import type { Deadline } from './machine/engine/owners/deadlines.ts'
 
 export type ClusterErrorCode =
   /** No leader is reachable: nothing was proposed. Retry later. */

@@ -1,13 +1,12 @@
 /**
- * The entry point of the state cluster for servers, the monitor and tools.
+ * The entry point of the whole state cluster: all of office.ts, and the means to run nodes and connect to them.
  *
- * Production code outside this folder imports only this file. The simulator, benchmarks and tests may import
- * the modules directly.
+ * Production code outside this folder imports only this file, office.ts or engine.ts. The simulator, benchmarks and
+ * tests may import the modules directly.
  *
  * Source: docs/internals/style.md.
  */
 
-export * from './cluster.ts'
 export {
   findMonitorName,
   isServerPrincipal,
@@ -19,60 +18,6 @@ export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from '.
 export type { CountLink } from './link/client/retry-queue.ts'
 export { heirsMax, type RecordedFailover } from './link/survey-wire.ts'
 export { sharedRecordLengthMax } from './machine/engine/house/shared-record.ts'
-export type * from './machine/index.ts'
-export {
-  addShares,
-  archiveAfterMsDefault,
-  bookIdOfAuction,
-  bookIdOfRecord,
-  bySchedule,
-  compact,
-  countShownTax,
-  type EditCheck,
-  featureNameOf,
-  featureNumberOf,
-  findTaxBase,
-  formatNumber,
-  isApplicable,
-  isBillingEvent,
-  isLedBy,
-  isPrivate,
-  isPublic,
-  keyOfEvent,
-  knownFeatures,
-  type LotClose,
-  type LotNumbers,
-  laneOf,
-  limits,
-  lotFault,
-  namesKept,
-  noSection,
-  packedLotsLength,
-  packLots,
-  patchSale,
-  patchTerms,
-  payersPerIssue,
-  placeFault,
-  placeOfSale,
-  proofsPerReadMax,
-  ReadRefusedError,
-  reads,
-  reasonLengthMax,
-  reopenedReason,
-  replayAuction,
-  type Share,
-  saleFault,
-  settingsFault,
-  settingsVersion,
-  streamKindOf,
-  sumClearing,
-  sumNet,
-  sumShares,
-  termsFault,
-  termsOfSection,
-  toShare,
-  unknownSectionFault,
-} from './machine/index.ts'
 export { checkBackup, type Restored, type RestoreOptions, restoreBackup } from './node/backup.ts'
 export { areHeartbeats, type BackupSource } from './node/backup-source.ts'
 export { type CheckedLedger, checkFolder } from './node/check-ledger.ts'
@@ -98,6 +43,7 @@ export { type Recovered, recoverFolder } from './node/recover.ts'
 export { setAsideInFolder } from './node/set-aside.ts'
 export { openSingleNode, type SingleNode, type SingleNodeOptions } from './node/single-node.ts'
 export { stallKinds } from './node/stall-watch.ts'
+export * from './office.ts'
 export { readOwnersIfAble } from './owners-read.ts'
 export { EntryError, isDiskFault, StateHashError } from './replica/applied-state.ts'
 export type { FailingCommand } from './replica/containment.ts'

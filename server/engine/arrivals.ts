@@ -15,7 +15,7 @@ import {
   ClusterError,
   featureNumberOf,
   reads,
-} from '../../state-cluster/index.ts'
+} from '../../state-cluster/engine.ts'
 
 const lookEveryMs = 5_000
 

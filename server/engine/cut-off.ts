@@ -6,7 +6,7 @@
  * better off; clients and the monitor find that out for themselves. Source: docs/reference/spec.md READ5.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
-import type { Cluster } from '../../state-cluster/index.ts'
+import type { Cluster } from '../../state-cluster/engine.ts'
 
 export interface CutOffWatchOptions {
   readonly cluster: Pick<Cluster, 'confirmReads'>

@@ -2,11 +2,13 @@
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
-import type { Cluster } from '../../state-cluster/index.ts'
+import type { Cluster } from '../../state-cluster/engine.ts'
+import type { FindStaffed } from './access/policy.ts'
 import type { Policy } from './access/rules.ts'
 import type { Arrivals } from './arrivals.ts'
 import type { Admission } from './auth/admission.ts'
 import type { Tokens } from './auth/auth.ts'
+import type { SessionRecords } from './auth/ended-tokens.ts'
 import type { Catalogues } from './catalogue/catalogues.ts'
 import type { Faults } from './faults.ts'
 import type { Call, Handlers } from './http/route.ts'
@@ -56,6 +58,8 @@ export function openFeatures<Context>(features: readonly Feature<Context>[], con
 export interface Office extends OpenFeatures {
   readonly mail?: OutboxMail
   readonly buildPayUrl?: Call['buildPayUrl']
+  readonly sessionRecords?: SessionRecords
+  readonly findStaffed?: FindStaffed | undefined
 }
 
 /** The engine's running parts, for handlers and jobs. */
@@ -94,3 +98,6 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }
+
+/** The context of the engine's own features. */
+export type EngineWithOffice = Engine & Pick<Office, 'findStaffed'>

@@ -10,7 +10,7 @@ import { incidentHandlers } from './deployment/incident-routes.ts'
 import { memberHandlers } from './deployment/member-routes.ts'
 import { houseHandlers, processHandlers } from './deployment/routes.ts'
 import { exchangeHandlers } from './exchange/routes.ts'
-import type { Engine, Feature } from './feature.ts'
+import type { Engine, EngineWithOffice, Feature } from './feature.ts'
 import { ledgerHandlers } from './ledger/routes.ts'
 import { streamHandlers } from './streams/routes.ts'
 
@@ -33,4 +33,4 @@ export const engineFeatures = [
     ],
     policy: ({ admission }: Engine) => createEnginePolicy(admission),
   },
-] as const satisfies readonly Feature<Engine>[]
+] as const satisfies readonly Feature<EngineWithOffice>[]

@@ -8,7 +8,7 @@
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { isFollowed, type Span, type Traces } from '../../lib/runtime/traces.ts'
 import type { GroupId } from '../../protocol/ids.ts'
-import { type Cluster, type Command, laneOf } from '../../state-cluster/index.ts'
+import { type Cluster, type Command, laneOf } from '../../state-cluster/engine.ts'
 
 /** Requests with a `traceparent` that are traced per second. Further ones are served without tracing. */
 export const followedPerSecondMax = 100

@@ -15,7 +15,7 @@ import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { FrameId } from '../../protocol/client-frames.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
-import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError, reads } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
 import { Admission } from './auth/admission.ts'
 import type { Tokens } from './auth/auth.ts'
@@ -27,7 +27,7 @@ import { Catalogues } from './catalogue/catalogues.ts'
 import { CutOffWatch } from './cut-off.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
 import { Faults } from './faults.ts'
-import { type Engine, type Job, type Office, openFeatures } from './feature.ts'
+import { type Engine, type EngineWithOffice, type Job, type Office, openFeatures } from './feature.ts'
 import { engineFeatures } from './features.ts'
 import { Following } from './following.ts'
 import { clusterFault } from './http/answers.ts'
@@ -194,10 +194,11 @@ class Server<O extends Office> {
     })
     this.#books = this.#newBooks(sweeps)
     this.#catalogues = new Catalogues(this.#readQueue.clusterOf('/catalogues'))
-    this.#revocations = this.#newRevocations()
     const engine = this.#describeParts()
-    const own = openFeatures<Engine>(engineFeatures, engine)
     this.office = openOffice(engine)
+    this.#revocations = this.#newRevocations()
+    const { findStaffed } = this.office
+    const own = openFeatures<EngineWithOffice>(engineFeatures, { ...engine, findStaffed })
     this.#jobs = [...own.jobs, ...this.office.jobs]
     this.#groups = cluster.groups.map((groupId) => this.#newDuties(groupId))
     const { handlers, policies } = this.office
@@ -403,6 +404,7 @@ class Server<O extends Office> {
       cluster,
       clock,
       tokens: this.#tokens,
+      records: this.office.sessionRecords,
       changed: () => this.#gateway.tend(),
       keepOperatorToken: () =>
         keepOperatorToken(join(config.dataDir, operatorFile), this.#tokens, clock.nowMs()),

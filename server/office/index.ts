@@ -3,6 +3,7 @@
 import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import type { ReadFreeBytes } from '../../lib/runtime/free-space.ts'
+import { reads } from '../../state-cluster/office.ts'
 import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
@@ -130,6 +131,11 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     ...features,
     jobs: [context.intents, ...jobs, ownMailer],
     mail: createOutboxMail(() => context.mailer && mailLinks),
+    sessionRecords: {
+      readAliases: (skip) => directCluster.read(reads.aliases, { skip }),
+      readEndedLinks: (afterMs) => directCluster.read(reads.endedLinks, { afterMs }),
+    },
+    findStaffed: async (cluster, bookId) => (await cluster.read(reads.billingBook, { bookId })).book,
     get buildPayUrl() {
       return context.cards && mailLinks.buildPayUrl
     },

@@ -51,10 +51,12 @@ export {
 } from './core/events.ts'
 export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './core/features.ts'
 export { type Lane, laneCodec } from './core/group.ts'
+export { bookIdOfAuction, bookIdOfRecord } from './core/home-ids.ts'
 export { type Limits, limits, stampMsMax } from './core/limits.ts'
 export { type Read, ReadRefusedError, type ReadScope, type ReadSource, requireEvents } from './core/read.ts'
 export { requestRowKinds } from './core/request-log.ts'
 export {
+  isBillingEvent,
   isPrivate,
   isPublic,
   rulesOfStream,
@@ -141,17 +143,14 @@ export type {
   PurchaseStanding,
   ReturnView,
 } from './office/billing/cards/view.ts'
-export { compact } from './office/billing/cards/views.ts'
 export type { ConsignorAccountView, NamingLot } from './office/billing/consignors/reads.ts'
 export { type Consignor, namesKept } from './office/billing/consignors/register.ts'
 export { listClearing, sumClearing } from './office/billing/customers/clearing.ts'
 export type { AccountEntryView } from './office/billing/customers/history.ts'
 export type { PositionView } from './office/billing/customers/position.ts'
 export type { Debt } from './office/billing/debts.ts'
-export { isBillingEvent } from './office/billing/events.ts'
 export { reopenedReason } from './office/billing/follow-auctions.ts'
 export type { GivingView, LotWithoutBids, PledgeView } from './office/billing/giving/reads.ts'
-export { bookIdOfAuction, bookIdOfRecord } from './office/billing/ids.ts'
 export { payersPerIssue } from './office/billing/invoices/commands.ts'
 export { formatNumber } from './office/billing/invoices/series.ts'
 export {

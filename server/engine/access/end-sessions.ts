@@ -1,6 +1,6 @@
 /** Signs a subject out on every device, and leaves the sessions that they handed out. Source: docs/reference/spec.md SIGNIN8. */
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { Cluster } from '../../../state-cluster/index.ts'
+import type { Cluster } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { senderOf } from '../http/call-parts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'

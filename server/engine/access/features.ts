@@ -1,5 +1,5 @@
 /** The check for routes that need the `people` feature, which is off in an upgraded deployment until the operator switches it on. */
-import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { firstGroup } from './revoked.ts'

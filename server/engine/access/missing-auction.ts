@@ -4,7 +4,7 @@
  * Routes report this as a problem, and sockets as an error frame. Source: docs/reference/spec.md ARCHIVE6.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, reads } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 

@@ -16,7 +16,7 @@ import {
 } from '../../../protocol/permissions.ts'
 import type { Role } from '../../../protocol/server-frames.ts'
 import type { StreamName } from '../../../protocol/streams.ts'
-import type { BillingBookView, SaleView } from '../../../state-cluster/index.ts'
+import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 
 /** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
@@ -29,7 +29,17 @@ export const subjectOf = (who: Principal): SubjectId | undefined =>
   who === theServer ? undefined : who?.subject
 
 /** Something that has staff: a sale, its book, or a standalone auction. */
-export type Staffed = SaleView | BillingBookView | { readonly sellerId: SubjectId }
+export type Staffed = SaleView | StaffedBook | { readonly sellerId: SubjectId }
+
+/** The office's book of a sale keeps the sale's staff, also after the sale is removed. */
+interface StaffedBook extends Pick<SaleView['terms'], 'auctioneers' | 'staff'> {
+  readonly sellerId: SubjectId
+  /** The platform collects the money, and owes it to the seller. */
+  readonly isMarketplace?: true
+}
+
+/** Finds the staff of a sale or a standalone auction, even of one that was removed. The office supplies it. */
+export type FindStaffed = (cluster: Cluster, id: string) => Promise<Staffed | undefined>
 
 const everySalePermission = Object.keys(salePermissions) as SalePermission[]
 

@@ -7,7 +7,7 @@
  * read or later than the new token.
  */
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, featureNameOf, type RevokedTokens, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, featureNameOf, type RevokedTokens, reads } from '../../../state-cluster/engine.ts'
 import { endedSessionMessage, type Identity, isEndedSession } from '../auth/auth.ts'
 import { findNewestSerial, type Sponsor } from '../auth/sign-outs.ts'
 import { problemAnswer } from '../http/answers.ts'

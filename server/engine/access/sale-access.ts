@@ -3,7 +3,7 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
-import { type Cluster, reads, type SaleView, termsOfSection } from '../../../state-cluster/index.ts'
+import { type Cluster, reads, type SaleView, termsOfSection } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { wireView } from '../frames/frames.ts'
 import { isStaff, may } from './policy.ts'

@@ -3,7 +3,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { Cluster } from '../../../state-cluster/index.ts'
+import type { Cluster } from '../../../state-cluster/engine.ts'
 import type { Tokens } from '../auth/auth.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'

@@ -11,7 +11,7 @@ import {
   type PrivateFields,
   patchTerms,
   type TermsPatch,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 
 export type TermsChanges = Omit<HttpBodyOf<'editAuction'>, 'lot' | 'reason' | 'version'>
 

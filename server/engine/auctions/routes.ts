@@ -14,8 +14,8 @@ import type {
   Command,
   Expected,
   SaleView,
-} from '../../../state-cluster/index.ts'
-import { reads, termsFault } from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
+import { reads, termsFault } from '../../../state-cluster/engine.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'

@@ -1,19 +1,30 @@
 /** Follows the buyers whose earlier tokens were ended by the first verification of their address, aliases, and the ended sessions of clerks' links. */
 
-import { type Cluster, featureNameOf, type HouseView, reads } from '../../../state-cluster/index.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { type Cluster, featureNameOf, type HouseView, reads } from '../../../state-cluster/engine.ts'
 import type { Alias } from './aliases.ts'
 import type { Tokens } from './auth.ts'
+
+/** The records of the office that change what a token stands for. Both reads reject with `ClusterError`. */
+export interface SessionRecords {
+  /** A page of the aliases that merges have left, in order, after the first `skip`. */
+  readAliases(skip: number): Promise<readonly Alias[]>
+  /** The clerks whose links' sessions were ended after a time, in order of time. */
+  readEndedLinks(afterMs: number): Promise<readonly (readonly [SubjectId, cutoffMs: number])[]>
+}
 
 export class EndedTokens {
   readonly #cluster: Pick<Cluster, 'read'>
   readonly #tokens: Tokens
+  readonly #records: SessionRecords | undefined
   /** Everything before this time has been read. */
   #fromMs = 0
   #lastCutoffMs = 0
 
-  constructor(cluster: Pick<Cluster, 'read'>, tokens: Tokens) {
+  constructor(cluster: Pick<Cluster, 'read'>, tokens: Tokens, records: SessionRecords | undefined) {
     this.#cluster = cluster
     this.#tokens = tokens
+    this.#records = records
   }
 
   /** Applies what is new since the last call, and returns whether there was anything. Rejects with `ClusterError`. */
@@ -49,7 +60,7 @@ export class EndedTokens {
     const known = hasTimeGoneBack ? 0 : aliases.size
     const found: Alias[] = []
     while (known + found.length < count) {
-      const page = await this.#cluster.read(reads.aliases, { skip: known + found.length })
+      const page = (await this.#records?.readAliases(known + found.length)) ?? []
       if (page.length === 0) break
       found.push(...page.slice(0, count - known - found.length))
     }
@@ -59,7 +70,7 @@ export class EndedTokens {
   }
 
   async #followLinks(): Promise<boolean> {
-    const cutoffs = await this.#cluster.read(reads.endedLinks, { afterMs: this.#lastCutoffMs })
+    const cutoffs = (await this.#records?.readEndedLinks(this.#lastCutoffMs)) ?? []
     for (const [subject, cutoffMs] of cutoffs) {
       this.#tokens.endLinkSessions(subject, cutoffMs)
       this.#lastCutoffMs = cutoffMs

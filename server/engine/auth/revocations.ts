@@ -6,14 +6,16 @@
  */
 
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
-import { type Cluster, ClusterError, type RevokedTokens, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, type RevokedTokens, reads } from '../../../state-cluster/engine.ts'
 import type { Tokens } from './auth.ts'
-import { EndedTokens } from './ended-tokens.ts'
+import { EndedTokens, type SessionRecords } from './ended-tokens.ts'
 
 export interface RevocationsOptions {
   readonly cluster: Pick<Cluster, 'groups' | 'read'>
   readonly clock: Clock
   readonly tokens: Tokens
+  /** Absent without an office. */
+  readonly records?: SessionRecords | undefined
   /** Called when more tokens have been revoked. */
   readonly changed: () => void
   /** Renews the operator's token file if its token is no longer valid, or expires soon. */
@@ -41,7 +43,7 @@ export class Revocations {
 
   constructor(options: RevocationsOptions) {
     this.#options = options
-    this.#ended = new EndedTokens(options.cluster, options.tokens)
+    this.#ended = new EndedTokens(options.cluster, options.tokens, options.records)
   }
 
   /** Polls once. Resolves when the result is in force, or when the read has failed. */

@@ -6,7 +6,7 @@
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { RevokedTokens } from '../../../state-cluster/index.ts'
+import type { RevokedTokens } from '../../../state-cluster/engine.ts'
 
 type SignOut = NonNullable<RevokedTokens['signOuts']>[number]
 

@@ -8,7 +8,7 @@ import {
   reads,
   type SaleView,
   type StreamEvent,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { SaleIndex } from './sale-index.ts'
 

@@ -14,7 +14,7 @@ import { writeLotRanges } from '../../../protocol/lot-ranges.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import { matchWords, type SearchText, searchTextOf } from '../../../protocol/search.ts'
-import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { type Cluster, reads, type SaleView } from '../../../state-cluster/engine.ts'
 import { wireView } from '../frames/frames.ts'
 import { findSectionId, summariseSections } from './section-summaries.ts'
 

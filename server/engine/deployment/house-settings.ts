@@ -31,7 +31,7 @@ import {
   type ShiftClock,
   settingsFault,
   settingsVersion,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { clusterFault, jsonAnswer, problemAnswer } from '../http/answers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 

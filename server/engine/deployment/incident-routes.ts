@@ -1,8 +1,8 @@
 /** HTTP handlers that list, resume and close incidents. Source: docs/reference/spec.md INCIDENT6. */
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { IncidentBody, IncidentsBody } from '../../../protocol/incidents.ts'
-import { compact, reads } from '../../../state-cluster/index.ts'
-import { may } from '../access/policy.ts'
+import { compact, reads } from '../../../state-cluster/engine.ts'
+import { type FindStaffed, may } from '../access/policy.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { Faults } from '../faults.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
@@ -11,6 +11,7 @@ import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
 export interface IncidentContext {
+  readonly findStaffed?: FindStaffed | undefined
   readonly faults: Pick<Faults, 'recent' | 'dismiss'>
 }
 
@@ -20,14 +21,14 @@ interface Found {
   readonly groupId?: GroupId
 }
 
-/** An operator needs no read of the sale, which might fail on the same bug. */
-async function mayManage({ cluster, identity }: Call, bookId: string | undefined): Promise<boolean> {
-  if (may(identity, 'lots.manage')) return true
-  if (bookId === undefined) return false
-  return may(identity, 'lots.manage', (await cluster.read(reads.billingBook, { bookId })).book)
-}
+export function incidentHandlers({ faults, findStaffed }: IncidentContext) {
+  /** An operator needs no read of the sale, which might fail on the same bug. */
+  async function mayManage({ cluster, identity }: Call, homeId: string | undefined): Promise<boolean> {
+    if (may(identity, 'lots.manage')) return true
+    if (homeId === undefined) return false
+    return may(identity, 'lots.manage', await findStaffed?.(cluster, homeId))
+  }
 
-export function incidentHandlers({ faults }: IncidentContext) {
   async function findIncidents(call: Call): Promise<readonly Found[]> {
     const found: Found[] = []
     for (const groupId of call.cluster.groups)

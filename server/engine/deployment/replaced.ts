@@ -1,6 +1,6 @@
 /** Keeps a deployment that a restored copy has replaced from changing anything. Source: docs/reference/spec.md BACKUP11. */
 import type { Drill } from '../../../lib/runtime/drill.ts'
-import { type Cluster, type ClusterErrorCode, type Command, replyOf } from '../../../state-cluster/index.ts'
+import { type Cluster, type ClusterErrorCode, type Command, replyOf } from '../../../state-cluster/engine.ts'
 
 /** What a server needs to start and stop, and staff to sign in. Without `conduct`, no lot opens or closes. */
 const harmless: ReadonlySet<string> = new Set([

@@ -1,6 +1,6 @@
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Metrics } from '../../../lib/runtime/metrics.ts'
-import type { Cluster } from '../../../state-cluster/index.ts'
+import type { Cluster } from '../../../state-cluster/engine.ts'
 import { faultMessage, jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { senderOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'

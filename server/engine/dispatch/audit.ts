@@ -15,7 +15,7 @@ import { type Audit, isDryRun, isLaterPage } from '../../../protocol/operations/
 import { amountsAct } from '../../../protocol/operations/history-lines.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import { bookIdOfRecord, ClusterError, type Command } from '../../../state-cluster/index.ts'
+import { bookIdOfRecord, ClusterError, type Command } from '../../../state-cluster/engine.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { type Fields, readField } from '../access/fields.ts'
 import type { Admitted } from '../access/guards.ts'

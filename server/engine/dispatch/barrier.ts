@@ -2,7 +2,7 @@
 import { staleHeader } from '../../../protocol/consistency.ts'
 import { isLaterPage } from '../../../protocol/operations/effects.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import { ClusterError } from '../../../state-cluster/index.ts'
+import { ClusterError } from '../../../state-cluster/engine.ts'
 import type { Call, Outcome } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 

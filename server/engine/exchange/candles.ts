@@ -8,7 +8,7 @@
 import { addTrade, type Candle } from '../../../protocol/candles.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, reads } from '../../../state-cluster/engine.ts'
 
 /** The number of events per read. */
 const pageEvents = 1_000

@@ -24,7 +24,7 @@ import {
   type Reply,
   reads,
   replyOf,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import {
   accountBody,

@@ -31,7 +31,7 @@ import {
   type RestingOrder as RestingOrderView,
   type StreamEvent,
   streamKindOf,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 
 type EventOf<Type extends StreamEvent['type']> = Extract<StreamEvent, { readonly type: Type }>
 

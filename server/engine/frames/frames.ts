@@ -38,7 +38,7 @@ import {
   type Reply,
   type Standing,
   type StreamEvent,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { accountEventBody, bookEventBody, isAccountEvent, isBookEvent } from './exchange-frames.ts'
 
 /** The fields that every auction event has: its position in the auction and its time. */

@@ -20,7 +20,7 @@ import {
   type ClusterErrorCode,
   ReadRefusedError,
   type Rejected,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
 const apiHeaders = { 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' }

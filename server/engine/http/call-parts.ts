@@ -6,7 +6,7 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Span } from '../../../lib/runtime/traces.ts'
-import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/index.ts'
+import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'

@@ -12,7 +12,7 @@ import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../../pr
 import type { RequestId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import type { Cluster, SaleView } from '../../../state-cluster/index.ts'
+import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import type { Identity } from '../auth/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { problemAnswer, withIgnoredFields } from './answers.ts'

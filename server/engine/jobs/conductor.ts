@@ -15,7 +15,7 @@ import { assert } from '../../../lib/runtime/assert.ts'
 import { type CancelTimer, type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { GroupId, ServerId } from '../../../protocol/ids.ts'
-import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/engine.ts'
 import type { ServerMetrics } from '../metrics.ts'
 
 export interface ConductorContext {

@@ -9,7 +9,7 @@
  */
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { PrivateEventFrame } from '../../../protocol/server-frames.ts'
-import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/engine.ts'
 
 const biddersPerRead = 256
 

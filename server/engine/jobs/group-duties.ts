@@ -8,7 +8,7 @@
  */
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
-import type { FeedBatch } from '../../../state-cluster/index.ts'
+import type { FeedBatch } from '../../../state-cluster/engine.ts'
 import { Conductor, type ConductorContext } from './conductor.ts'
 import { type NotificationSink, Publisher, type PublisherContext } from './publisher.ts'
 

@@ -8,8 +8,8 @@
 
 import type { AuctionView as WireView } from '../../../protocol/auction-view.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
-import type { BuyerView, Cluster, OutboxEntry, PersonView } from '../../../state-cluster/index.ts'
-import { reads } from '../../../state-cluster/index.ts'
+import type { BuyerView, Cluster, OutboxEntry, PersonView } from '../../../state-cluster/engine.ts'
+import { reads } from '../../../state-cluster/engine.ts'
 import { readUnlessUnsupported } from '../access/features.ts'
 import { wireView } from '../frames/frames.ts'
 

@@ -13,7 +13,7 @@ import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { GroupId, ServerId } from '../../../protocol/ids.ts'
-import { type Cluster, ClusterError } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError } from '../../../state-cluster/engine.ts'
 
 /** Outbox positions that one command acknowledges. The next command continues. */
 const acknowledgedPerCommandMax = 1_000

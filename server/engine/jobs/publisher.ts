@@ -28,7 +28,7 @@ import {
   signerOf,
 } from '../../../protocol/notifications.ts'
 import { isPractice } from '../../../protocol/practice.ts'
-import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
+import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/engine.ts'
 import { wireView } from '../frames/frames.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { BidPace } from './bid-pace.ts'

@@ -13,7 +13,7 @@ import {
   type Presence,
   presenceAuctionsMax,
   presenceReportMs,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 
 export interface WatcherCountsOptions {
   readonly presence: Presence | undefined

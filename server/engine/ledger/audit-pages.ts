@@ -13,7 +13,7 @@ import {
   type PlacedEvent,
   reads,
   type StreamEvent,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 
 type Reader = Pick<Cluster, 'read'>
 type Related = AuditBody['related']

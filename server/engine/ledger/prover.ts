@@ -9,7 +9,7 @@ import {
   type PlacedEvent,
   proofsPerReadMax,
   reads,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { hasRole } from '../auth/auth.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call } from '../http/route.ts'

@@ -7,7 +7,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { DutyCycle } from '../../../lib/runtime/duty-cycle.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
-import { type Cluster, ClusterError } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError } from '../../../state-cluster/engine.ts'
 
 /**
  * Requests for ledger proofs in flight. A further one gets `overloaded`, unless it comes from an operator or auditor.

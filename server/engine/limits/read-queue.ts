@@ -11,7 +11,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
-import { type Cluster, ClusterError, type Read, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, type Read, reads } from '../../../state-cluster/engine.ts'
 
 /**
  * Slots for reads in flight to the cluster. Further reads wait, and clients are served round-robin.

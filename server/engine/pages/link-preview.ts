@@ -4,7 +4,7 @@
  *
  * Source: The Open Graph protocol; docs/reference/spec.md PAGE1.
  */
-import { reads } from '../../../state-cluster/index.ts'
+import { reads } from '../../../state-cluster/engine.ts'
 import { firstGroup } from '../access/revoked.ts'
 import type { ServerConfig } from '../config.ts'
 import type { Call } from '../http/route.ts'

@@ -8,7 +8,7 @@ import {
   reads,
   type SalePatch,
   saleFault,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 
 interface OfSale {
   readonly saleId: SaleId

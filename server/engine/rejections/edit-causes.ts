@@ -15,7 +15,7 @@ import {
   type TermsPatch,
   termsFault,
   unknownSectionFault,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { beingPublished, privateFull } from './draft-causes.ts'
 
 interface Edit {

@@ -18,7 +18,7 @@ import {
   limits,
   type Rejected,
   reads,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import {
   controlSaleCauses,
   deleteLotCauses,

@@ -25,7 +25,7 @@ import {
   type FeedBatch,
   type OrderPlace,
   reads,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { bookEventBody, isBookEvent, placeOf, restingOrder } from '../frames/exchange-frames.ts'
 import { refuse } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'

@@ -4,7 +4,7 @@
  * When 3,000 lots close together, 5,000 phones must not each get 3,000 events. Source: docs/reference/spec.md ROOM5.
  */
 import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
-import type { StreamEvent } from '../../../state-cluster/index.ts'
+import type { StreamEvent } from '../../../state-cluster/engine.ts'
 
 /** One event in this many passes anyway, so that cursors stay within a page of the end. */
 const skippedRun = 200

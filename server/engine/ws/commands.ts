@@ -17,7 +17,7 @@ import {
   isBatch,
   outcomeAt,
   type Reply,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import type { Tally } from '../limits/tally.ts'
 import { type FaultContext, refuseByFault } from './refuse.ts'

@@ -30,7 +30,7 @@ import {
   type PublicEvent,
   reads,
   type Standing,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { missingAuction } from '../access/missing-auction.ts'
 import { hasRole } from '../auth/auth.ts'
 import { reaches } from '../auth/link-scope.ts'

@@ -16,7 +16,7 @@ import { type FrameErrorCode, frameErrors } from '../../../protocol/frame-errors
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { booksPerSocketMax, streamsPerSocketMax } from '../../../protocol/limits.ts'
 import { readStreamName } from '../../../protocol/streams.ts'
-import type { Cluster, Rejected } from '../../../state-cluster/index.ts'
+import type { Cluster, Rejected } from '../../../state-cluster/engine.ts'
 import { mayReadStream } from '../access/policy.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'

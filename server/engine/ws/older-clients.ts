@@ -8,7 +8,7 @@
  * Source: docs/reference/spec.md EDIT9.
  */
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
-import type { PublicEvent } from '../../../state-cluster/index.ts'
+import type { PublicEvent } from '../../../state-cluster/engine.ts'
 
 /** The frame to send after this event, if it needs one. */
 export function buildPrompt(event: PublicEvent): EncodedFrame | undefined {

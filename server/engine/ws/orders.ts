@@ -18,7 +18,7 @@ import {
   type ClusterErrorCode,
   type Command,
   type Reply,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import type { Admission } from '../auth/admission.ts'
 import {
   batchAnswers,

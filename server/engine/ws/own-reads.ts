@@ -9,7 +9,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { resumedAuctionsMax, resumedEventsMax } from '../../../protocol/limits.ts'
-import { type Cluster, ClusterError, type OwnSince, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, type OwnSince, reads } from '../../../state-cluster/engine.ts'
 import type { Holder } from '../limits/budget.ts'
 
 /** Lots in one shared read. Clients resume this many at a time. */

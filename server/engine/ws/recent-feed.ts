@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md STREAM7.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
-import type { FeedBatch } from '../../../state-cluster/index.ts'
+import type { FeedBatch } from '../../../state-cluster/engine.ts'
 
 /**
  * Events buffered per group, in addition to its latest batch. A stream's follower that is further behind reads another

@@ -7,7 +7,7 @@
 import { encodeServerFrame } from '../../../protocol/encode.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
-import { type Cluster, type FeedBatch, isPublic, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type FeedBatch, isPublic, reads } from '../../../state-cluster/engine.ts'
 import type { SocketSession } from './socket-session.ts'
 
 interface Sockets {

@@ -22,7 +22,7 @@ import {
   keyOfEvent,
   type StreamEvent,
   streamKindOf,
-} from '../../../state-cluster/index.ts'
+} from '../../../state-cluster/engine.ts'
 import { streamEventBody } from '../frames/frames.ts'
 import type { Holder } from '../limits/budget.ts'
 import {

@@ -7,7 +7,7 @@
 
 import type { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { AuctionView, OwnSince, Position, PrivateEvent } from '../../../state-cluster/index.ts'
+import type { AuctionView, OwnSince, Position, PrivateEvent } from '../../../state-cluster/engine.ts'
 import type { EventTail } from './event-tail.ts'
 import type { Section } from './sections.ts'
 

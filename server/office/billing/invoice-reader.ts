@@ -20,9 +20,9 @@ import {
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { listPermissions, may, type Principal, seesAllPayers, subjectOf } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import { readStaffNames } from '../../engine/access/staff-names.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { pickDetails, readPeople } from '../directory/contacts.ts'
+import { readStaffNames } from '../directory/staff-names.ts'
 import { readInvoicePosition } from './read-position.ts'
 
 /** `theServer` sees every invoice, and an anonymous client sees none. A route's `Call` is a `Reader`. */

@@ -17,7 +17,6 @@ import {
   type StreamEvent,
 } from '../../../state-cluster/index.ts'
 import { seesAllPayers } from '../../engine/access/policy.ts'
-import { readStaffNames } from '../../engine/access/staff-names.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -28,6 +27,7 @@ import { findScope } from '../billing/consignor-scope.ts'
 import { readPurchases } from '../billing/find-book.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { filterVisiblePeople } from '../directory/person-access.ts'
+import { readStaffNames } from '../directory/staff-names.ts'
 
 type Act = Extract<StreamEvent, { readonly type: 'act_done' }> & { readonly position: number }
 

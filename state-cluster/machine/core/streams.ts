@@ -6,7 +6,15 @@
  */
 import { type UnionCodec, union, type Variant } from '../../../lib/wire/codec.ts'
 import { joinByName, joinVariants, requireByteKinds } from './codes.ts'
-import type { Domain, PrivateEvent, PublicEvent, StreamEvent, StreamKinds, StreamRules } from './domain.ts'
+import type {
+  BookEvent,
+  Domain,
+  PrivateEvent,
+  PublicEvent,
+  StreamEvent,
+  StreamKinds,
+  StreamRules,
+} from './domain.ts'
 
 const rulesByType = new Map<string, StreamRules>()
 const kindByType = new Map<string, string>()
@@ -64,4 +72,9 @@ export function isPublic(event: StreamEvent): event is PublicEvent {
 /** Whether it is an event of an auction for one subject. */
 export function isPrivate(event: StreamEvent): event is PrivateEvent {
   return streamRulesOf(event).audience === 'subject' && 'auctionId' in event
+}
+
+/** Whether it is an event of a book of purchases and invoices. */
+export function isBillingEvent(event: StreamEvent): event is BookEvent {
+  return kindByType.get(event.type) === 'billing'
 }

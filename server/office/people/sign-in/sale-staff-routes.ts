@@ -6,11 +6,11 @@ import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
-import { readStaffNames } from '../../../engine/access/staff-names.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { actorOf, invalid, senderOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readStaffNames } from '../../directory/staff-names.ts'
 import { findMember, type StaffAccessContext } from './staff-access.ts'
 
 const details = {

@@ -1,11 +1,11 @@
 /**
- * The reads of buyers. They go to the first group, and do not find removed buyers.
+ * The reads of buyers. Except for `isErased`, they go to the first group, and do not find removed buyers.
  *
  * Source: docs/reference/spec.md BUYER1, LINK1.
  */
 
-import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type Codec, count, flag, id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
+import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { limits } from '../../core/limits.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { doorChange } from './door-change.ts'
@@ -35,4 +35,13 @@ const interestedBuyers = readOfGroup({
   run: ({ state }, { after, limit, tags }) => interestedIn(state, tags, after, limit),
 })
 
-export const buyerReads = { buyer, doorChange, interestedBuyers, ...peopleReads, ...mailReads }
+/** Whether a group refuses this person's bids because they have erased their details. */
+const isErased = readOfGroup({
+  code: 514,
+  args: record('erased person', { groupId: count as Codec<GroupId>, buyerId: id<SubjectId>() }),
+  answer: flag,
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state }, { buyerId }) => state.office.isErased(state, buyerId),
+})
+
+export const buyerReads = { buyer, doorChange, interestedBuyers, isErased, ...peopleReads, ...mailReads }

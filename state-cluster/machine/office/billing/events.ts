@@ -27,8 +27,6 @@ import {
 import type { PurchaseVia } from '../../../../protocol/billing/purchase-terms.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ByType } from '../../core/command.ts'
-import type { BookEvent, StreamEvent } from '../../core/domain.ts'
-import { streamKindOf } from '../../core/streams.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
 import { appliedClass, chargedTax } from '../../engine/auctions/sales/charge-classes.ts'
 import { charges, saleStaff } from '../../engine/auctions/sales/commands.ts'
@@ -161,9 +159,4 @@ declare module '../../core/domain.ts' {
     readonly book_joined: VariantOf<typeof bookJoined>
     readonly books_changed: VariantOf<typeof booksChanged>
   }
-}
-
-/** Whether it is an event of a book of purchases and invoices. */
-export function isBillingEvent(event: StreamEvent): event is BookEvent {
-  return streamKindOf(event) === 'billing'
 }

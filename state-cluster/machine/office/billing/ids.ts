@@ -4,8 +4,9 @@
  * A record's id is its book's id, a colon and a suffix, such as `spring:p17`. So `groupOf` finds the group of either.
  */
 import { type Codec, id, text } from '../../../../lib/wire/codec.ts'
-import { type AuctionId, idLengthMax, isId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import { type AuctionId, idLengthMax } from '../../../../protocol/ids.ts'
+
+export { bookIdOfAuction, bookIdOfRecord } from '../../core/home-ids.ts'
 
 /** The id of a sale, or of an auction outside a sale. */
 export type BookId = string
@@ -14,14 +15,6 @@ export const bookId: Codec<BookId> = id()
 
 /** Leaves room for the suffix after the longest id of a book. */
 export const recordId: Codec<string> = text(idLengthMax + 32)
-
-export const bookIdOfAuction = (auctionId: AuctionId): BookId => lotOfId(auctionId)?.saleId ?? auctionId
-
-/** `undefined` if the text cannot be the id of a record. */
-export function bookIdOfRecord(recordId: string): BookId | undefined {
-  const book = /^(.+):[a-z]\d{1,16}(-[a-z\d]{1,8})?$/.exec(recordId)?.[1]
-  return isId(book) ? book : undefined
-}
 
 /** The timeline in which a record was created: 0 until the first restore. */
 export const timelineOfRecord = (recordId: string): number =>

@@ -17,7 +17,7 @@ import {
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
 import { practicePrefix } from '../../../../protocol/practice.ts'
-import { type Read, readOfGroup } from '../../core/read.ts'
+import { readOfGroup } from '../../core/read.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'
 import { disclosure } from '../billing/events.ts'
@@ -124,16 +124,6 @@ const practiceCopies = readOfGroup({
       .map((copy) => copy.id),
 })
 
-/** Which of these sales are hidden. */
-const hiddenSales: Read<{ readonly saleIds: readonly SaleId[] }, readonly SaleId[]> = {
-  code: 677,
-  args: record('hidden sales', { saleIds: list(saleId, 1_000) }),
-  answer: list(saleId),
-  scope: () => 'all',
-  run: (sources, { saleIds }) =>
-    saleIds.filter((one) => sources.some(({ state }) => state.sales.get(one)?.isHidden)),
-}
-
 const underbid = message('underbid', {
   lot: id(),
   title: text(),
@@ -169,7 +159,6 @@ const underbids = readOfGroup({
 
 export const copyReads = {
   deletedReceipts,
-  hiddenSales,
   leftLots,
   paddlesToCopy,
   practiceCopies,

@@ -1,16 +1,6 @@
 /** Reads of aliases and erased people. */
-import {
-  added,
-  type Codec,
-  count,
-  flag,
-  id,
-  list,
-  message,
-  record,
-  text,
-} from '../../../../lib/wire/codec.ts'
-import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import { added, count, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { readOfGroup } from '../../core/read.ts'
 
 const aliasesPerRead = 2_000
@@ -52,12 +42,4 @@ const aliases = readOfGroup({
       ),
 })
 
-const isErased = readOfGroup({
-  code: 514,
-  args: record('erased person', { groupId: count as Codec<GroupId>, buyerId }),
-  answer: flag,
-  scope: ({ groupId }) => ({ groupId }),
-  run: ({ state }, args) => state.erased.has(args.buyerId),
-})
-
-export const identityReads = { family, aliases, isErased }
+export const identityReads = { family, aliases }

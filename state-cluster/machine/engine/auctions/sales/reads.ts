@@ -18,7 +18,7 @@ import {
 import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
-import { readLimit, readOfGroup } from '../../../core/read.ts'
+import { type Read, readLimit, readOfGroup } from '../../../core/read.ts'
 import { aliasOf } from '../auction.ts'
 import { alias } from '../events.ts'
 import { viewOf } from '../views.ts'
@@ -271,10 +271,21 @@ const paddlesOfBidder = readOfGroup({
       })),
 })
 
+/** Which of these sales are hidden. */
+const hiddenSales: Read<{ readonly saleIds: readonly SaleId[] }, readonly SaleId[]> = {
+  code: 677,
+  args: record('hidden sales', { saleIds: list(id<SaleId>(), 1_000) }),
+  answer: list(id<SaleId>()),
+  scope: () => 'all',
+  run: (sources, { saleIds }) =>
+    saleIds.filter((one) => sources.some(({ state }) => state.sales.get(one)?.isHidden)),
+}
+
 export const saleReads = {
   block,
   blockedBidders,
   deposits,
+  hiddenSales,
   joinedBidders,
   joinedPeople,
   lotPaddles,

@@ -8,6 +8,7 @@
 import { added, count, optional, text, word } from '../../../../../lib/wire/codec.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import { declareCommand } from '../../../core/command.ts'
+import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
@@ -20,7 +21,7 @@ import { spareOf } from './cover.ts'
 import { type ReturnRecorded, returnCodes, returnRecorded } from './events.ts'
 import { applyPrepayments } from './pay.ts'
 import { cardsOf, hasLeft, type Payment, type Return } from './records.ts'
-import { compact, viewReturn } from './views.ts'
+import { viewReturn } from './views.ts'
 import { listHolders, measureRefundable } from './whereabouts.ts'
 
 const decided = (outcome: ReturnDecided['outcome'], record?: Return): Reply => ({

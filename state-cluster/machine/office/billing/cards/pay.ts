@@ -9,6 +9,7 @@ import { added, flag, optional, text } from '../../../../../lib/wire/codec.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import { declareCommand } from '../../../core/command.ts'
+import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, CommandOf } from '../../../core/domain.ts'
 import type { Book, Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
@@ -23,7 +24,7 @@ import { invoiceOf, isPrepayment, livePurchasesOf, lotOf } from './cover.ts'
 import { providerPaymentRecorded } from './events.ts'
 import { packedLotsLength, unpackLots } from './lots.ts'
 import { type Attempt, cardsOf, isUndecided, type Payment } from './records.ts'
-import { compact, invoiceFor, packLotsFor, viewProviderPayment } from './views.ts'
+import { invoiceFor, packLotsFor, viewProviderPayment } from './views.ts'
 
 type RecordProviderPayment = CommandOf<'record_provider_payment'>
 

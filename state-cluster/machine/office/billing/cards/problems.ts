@@ -9,6 +9,7 @@
 import { optional } from '../../../../../lib/wire/codec.ts'
 import type { ResolutionAction } from '../../../../../protocol/billing/card-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, BookEvent, CommandOf, DomainState, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Book, isLive } from '../book.ts'
@@ -30,15 +31,7 @@ import { writeReturn } from './give-back.ts'
 import { applyPrepayments, putOnInvoice } from './pay.ts'
 import { cardsOf, heldOf, isUndecided, type Payment, type Return } from './records.ts'
 import type { PaymentProblemView } from './view.ts'
-import {
-  cardStatusOf,
-  compact,
-  findOverpayment,
-  invoiceFor,
-  isStillOwed,
-  latestAttempts,
-  viewAbout,
-} from './views.ts'
+import { cardStatusOf, findOverpayment, invoiceFor, isStillOwed, latestAttempts, viewAbout } from './views.ts'
 import { findUnexplained } from './waiting.ts'
 import { listHolders, measureRefundable } from './whereabouts.ts'
 

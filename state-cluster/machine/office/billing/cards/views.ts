@@ -1,5 +1,6 @@
 /** Builds the views of attempts, provider payments and the standing of a purchase, and what they add to an invoice. */
 
+import { compact } from '../../../core/compact.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { findLegOfRecord } from '../customers/legs.ts'
 import type { PaymentRecorded } from '../invoices/events.ts'
@@ -19,16 +20,6 @@ import {
   listHolders,
   measureRefundable,
 } from './whereabouts.ts'
-
-type Compact<Fields> = {
-  [Name in keyof Fields as undefined extends Fields[Name] ? never : Name]: Fields[Name]
-} & {
-  [Name in keyof Fields as undefined extends Fields[Name] ? Name : never]?: Exclude<Fields[Name], undefined>
-}
-
-/** Leaves out the fields that are `undefined`. */
-export const compact = <const Fields extends object>(fields: Fields): Compact<Fields> =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Compact<Fields>
 
 type Target = Pick<AttemptRecorded, 'invoiceId' | 'purchaseId'>
 type About = Pick<AttemptView, 'id' | 'bookId' | 'payerId' | 'provider' | 'amount' | 'currency' | 'reference'>

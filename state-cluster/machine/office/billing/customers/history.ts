@@ -15,9 +15,9 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { compact } from '../../../core/compact.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
-import { compact } from '../cards/views.ts'
 import { findAccount, listDueChanges } from '../consignors/accounts.ts'
 import { recordId } from '../ids.ts'
 import { settlementMethod } from '../invoices/events.ts'

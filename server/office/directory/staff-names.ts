@@ -1,7 +1,7 @@
 /** The names of invited staff. Those of removed staff are kept, so that tills and histories still say who acted. */
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from './features.ts'
+import { type Cluster, reads } from '../../../state-cluster/office.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 
 export async function readStaffNames(cluster: Cluster): Promise<Map<SubjectId, string>> {
   const current = await cluster.read(reads.invitedStaff, {})

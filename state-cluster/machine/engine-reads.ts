@@ -1,0 +1,88 @@
+/**
+ * The reads that need no office: the outbox, streams, and those of the engine's domains.
+ *
+ * Source: docs/reference/spec.md LINK1.
+ */
+
+import {
+  added,
+  type Codec,
+  count,
+  id,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+  text,
+  word,
+} from '../../lib/wire/codec.ts'
+import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
+import { placedEvent } from './core/events.ts'
+import { readLimit, readOfGroup } from './core/read.ts'
+import { streamCodes } from './core/streams.ts'
+import { keptAfter } from './engine/auctions/retention/reads.ts'
+import { engineReads } from './engine/index.ts'
+import { linkOutboxPage, outboxEntry, outboxPage } from './outbox.ts'
+import type { State } from './state.ts'
+
+/** The most events in one response. */
+const streamEventsMax = 10_000
+
+/** Unpublished outbox entries of auctions (or registrations) that this server owns, in order of position. */
+const outbox = readOfGroup({
+  code: 0,
+  args: record('outbox', {
+    groupId: count as Codec<GroupId>,
+    serverId: id<ServerId>(),
+    after: count,
+    limit: readLimit,
+    /** Asks for the entries of all servers. Only members do, whose state nodes all know the field. */
+    ofAll: added(mark),
+  }),
+  answer: list(outboxEntry),
+  scope: ({ groupId }) => ({ groupId }),
+  run({ state }, { after, limit, ofAll, serverId }) {
+    const { outbox } = state as State
+    return linkOutboxPage(outbox, outboxPage({ outbox }, ofAll ? undefined : serverId, after, limit))
+  },
+})
+
+/**
+ * Reads a stream's events after a position, in order. Fewer than `limit` events mean that the reader has
+ * reached `end`, the position of the group's last event. Without `after`, only `end` is returned, as a
+ * starting point.
+ * `removedUntilMs` (epoch ms) is set if retention has removed events after `after`.
+ * The result is `undefined` if `after` is beyond `end`, so it is invalid or from another timeline.
+ */
+const stream = readOfGroup({
+  code: 1,
+  args: record('stream', {
+    groupId: count as Codec<GroupId>,
+    kind: word(streamCodes),
+    key: text(idLengthMax),
+    after: optional(count),
+    limit: readLimit,
+  }),
+  answer: optional(
+    message('events of a stream', {
+      events: list(placedEvent),
+      end: count,
+      timeline: count,
+      removedUntilMs: optional(count),
+      /** Counts clock shifts, after which timestamps may be earlier. Absent in responses from older nodes. */
+      shifts: added(count),
+    }),
+  ),
+  scope: ({ groupId }) => ({ groupId }),
+  run(source, { after, key, kind, limit }) {
+    const { eventsMade: end, shifts } = source.state.group
+    const timeline = timelineOf(source.state.house.timelineEpoch)
+    if (after === undefined) return { events: [], end, timeline, shifts }
+    if (after > end) return undefined
+    const stream = { kind: streamCodes[kind], key }
+    return { ...keptAfter(source, stream, after, Math.min(limit, streamEventsMax)), end, timeline, shifts }
+  },
+})
+
+export const reads = { outbox, stream, ...engineReads }
