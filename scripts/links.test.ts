@@ -165,14 +165,17 @@ function verbsOfMartillo(): Map<string, readonly string[]> {
 
 it('every verb of martillo in a page, with its options, is one that the command line knows', () => {
   const verbs = verbsOfMartillo()
+  const isGroup = (verb: string) => [...verbs.keys()].some((known) => known.startsWith(`${verb} `))
   const wrong: string[] = []
   const seen = new Set<string>()
   for (const { page, code } of codes) {
     for (const match of code.matchAll(/(?:^|npx |[$(] ?)martillo ([a-z][a-z-]*)((?: [^#|&`]*)?)/g)) {
       const [, first = '', rest = ''] = match
-      const second = /^ ([a-z][a-z-]+)/.exec(rest)?.[1]
-      const isGroup = [...verbs.keys()].some((verb) => verb.startsWith(`${first} `))
-      const verb = isGroup && second !== undefined ? `${first} ${second}` : first
+      let verb = first
+      for (const word of /^( [a-z][a-z-]+)*/.exec(rest)?.[0].split(' ').slice(1) ?? []) {
+        if (!isGroup(verb)) break
+        verb += ` ${word}`
+      }
       const options = verbs.get(verb)
       if (options === undefined) wrong.push(`${page}: martillo ${verb}`)
       else seen.add(verb)

@@ -20,7 +20,7 @@ export {
   timelineText,
   withKeyOption,
 } from './proofs.ts'
-export { run } from './run.ts'
+export { createProgram, run } from './run.ts'
 export { operatorLink } from './sign-in-link.ts'
 export { Target, type TargetOptions, withTargetOptions } from './target.ts'
 export { readSmallTextFile } from './text-file.ts'

@@ -92,6 +92,19 @@ function adopt(command: Command, io: Io): void {
   for (const verb of command.commands) adopt(verb, io)
 }
 
+/** Defines every command, with its options and help. The arguments are those of `run`. */
+export function createProgram(io: Io, version: string, registerMore: (program: Command) => void): Command {
+  const program = new Command('martillo').description('A real-time auction server.').version(version)
+  registerMore(program)
+  registerClientVerbs(program, io)
+
+  shortenHelp(program, io)
+  addExamples(program)
+  program.hook('preAction', (_program, verb) => waitUntilReady(verb.opts(), io))
+  adopt(program, io)
+  return program
+}
+
 /**
  * Runs `martillo ARGV`. `argv` has the arguments after the script name, and `version` is printed by
  * `--version`. `registerMore` can add more commands, which also report failure by throwing `CliFailure`.
@@ -102,13 +115,7 @@ export async function run(
   version: string,
   registerMore: (program: Command) => void = () => {},
 ): Promise<number> {
-  const program = new Command('martillo').description('A real-time auction server.').version(version)
-  registerMore(program)
-  registerClientVerbs(program, io)
-  shortenHelp(program, io)
-  addExamples(program)
-  program.hook('preAction', (_program, verb) => waitUntilReady(verb.opts(), io))
-  adopt(program, io)
+  const program = createProgram(io, version, registerMore)
   try {
     // Node replaces bytes that are not UTF-8 with U+FFFD, which would turn Müller and Möller into the same
     // name.

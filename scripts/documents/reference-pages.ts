@@ -1,5 +1,6 @@
 /** The generated pages of the manual. */
 import { writeCodesPage } from './codes-page.ts'
+import { writeCommandsPage } from './commands-page.ts'
 import { writeLimitsPage } from './limits-page.ts'
 import { writeMetricsPage } from './metrics-page.ts'
 import { writeRoutesPage } from './routes-page.ts'
@@ -9,6 +10,7 @@ import { writeSettingsPage } from './settings-page.ts'
 export async function referencePages(): Promise<ReadonlyMap<string, string>> {
   return new Map([
     ['docs/reference/settings.md', await writeSettingsPage()],
+    ['docs/reference/commands.md', writeCommandsPage()],
     ['docs/reference/metrics.md', writeMetricsPage()],
     ['docs/reference/limits.md', writeLimitsPage()],
     ['docs/reference/codes.md', writeCodesPage()],

@@ -1,0 +1,114 @@
+/** Generates docs/reference/commands.md from the definitions of the `martillo` commands. */
+import { type Argument, Command, Help, type Option } from 'commander'
+import { createProgram, type Io, withTargetOptions } from '../../clients/cli/index.ts'
+import { registerRoleVerbs, type Shell } from '../../cmd/wiring/index.ts'
+import { formatCode, formatTable, generatedNote } from './markdown.ts'
+
+const help = new Help()
+
+/** No command runs, so nothing is written, and the environment cannot reach the page. */
+function defineCommands(): Command {
+  const silent = { write: () => true }
+  const io: Io = { stdout: silent, stderr: silent, env: {}, signal: new AbortController().signal }
+  return createProgram(io, '', (program) => registerRoleVerbs(program, { io } as Shell))
+}
+
+const listSubcommands = (command: Command): Command[] => help.visibleCommands(command)
+
+const listOptions = (command: Command): Option[] => command.options.filter(({ hidden }) => !hidden)
+
+/** The words after `martillo`. */
+const formatPath = ({ parent }: Command, name: string): string =>
+  parent?.parent ? formatPath(parent, `${parent.name()} ${name}`) : name
+
+/** Help texts are plain. Their options, placeholders and example addresses must not become markup or links. */
+const formatText = (text: string): string =>
+  text
+    .replace(/\s+/g, ' ')
+    .replace(
+      /`[^`]*`|\b[a-z\d]+:\/\/[^\s,;)"]*[\w/]|(?<![\w-])--[a-z][\w-]*|\{[^}]*\}|\S*[<>*@]\S*[\w>*]/g,
+      (word) => (word.startsWith('`') ? word : formatCode(word)),
+    )
+
+function formatSentence(text: string): string {
+  const [first = '', ...rest] = formatText(text)
+  return `${first.toUpperCase()}${rest.join('')}`.replace(/\.?$/, '.')
+}
+
+function formatOption(option: Option): string[] {
+  const description = formatText(help.optionDescription(option))
+  return [formatCode(option.flags), option.mandatory ? `**required:** ${description}` : description]
+}
+
+const formatArgument = (argument: Argument): string[] => [
+  formatCode(argument.name()),
+  formatText(help.argumentDescription(argument)),
+]
+
+/** The notes and examples that `--help` prints after the options. */
+function readClosingHelp(command: Command): string {
+  let printed = ''
+  command.configureOutput({
+    writeOut(text) {
+      printed += text
+    },
+  })
+  command.outputHelp()
+  return printed.slice(command.helpInformation().length).replace(/^\n+|\s+$/g, '')
+}
+
+const sharedOptions = listOptions(withTargetOptions(new Command()))
+
+const isSameOption = (one: Option, other: Option): boolean =>
+  one.flags === other.flags && one.description === other.description
+
+/** Describes a command and its subcommands. */
+function formatCommand(command: Command): string[] {
+  const path = formatPath(command, command.name())
+  const options = listOptions(command)
+  const isClient = sharedOptions.every((shared) => options.some((one) => isSameOption(one, shared)))
+  const ownOptions = isClient
+    ? options.filter((one) => !sharedOptions.some((shared) => isSameOption(one, shared)))
+    : options
+  const rows = [
+    ...command.registeredArguments.filter(({ description }) => description !== '').map(formatArgument),
+    ...ownOptions.map(formatOption),
+  ]
+  const closingHelp = readClosingHelp(command)
+
+  const paragraphs = [
+    `${command.parent?.parent ? '###' : '##'} ${path}`,
+    formatCode(`martillo ${path} ${command.usage()}`),
+    formatSentence(command.description()) +
+      (isClient ? ' It takes the [client options](#client-options).' : ''),
+  ]
+  if (rows.length > 0) paragraphs.push(formatTable(['argument or option', 'meaning'], rows))
+  if (closingHelp !== '') paragraphs.push(`\`\`\`text\n${closingHelp}\n\`\`\``)
+  return [...paragraphs, ...listSubcommands(command).flatMap(formatCommand)]
+}
+
+export function writeCommandsPage(): string {
+  const commands = listSubcommands(defineCommands())
+  const contents = commands.map((command) => [
+    `[${command.name()}](#${command.name()})`,
+    formatText(command.description()),
+  ])
+
+  return `# Commands
+
+${generatedNote}
+
+This page lists every \`martillo\` command with its options, as \`--help\` prints them. The [guide](../guides/command-line.md) shows the
+common tasks, and the [protocol](protocol.md#command-line) has the exit codes. Servers have further [settings](settings.md).
+
+${formatTable(['command', 'purpose'], contents)}
+
+## Client options
+
+Commands that call a server share these options.
+
+${formatTable(['option', 'meaning'], sharedOptions.map(formatOption))}
+
+${commands.flatMap(formatCommand).join('\n\n')}
+`
+}
