@@ -1,7 +1,8 @@
 /** Starts a server: the engine, with the office plugged in. */
 import type { OperationId } from '../protocol/operations/index.ts'
+import type { TopicKind } from '../protocol/topics.ts'
 import { refuseWhileReplaced } from './engine/deployment/replaced.ts'
-import type { HandledBy } from './engine/feature.ts'
+import type { HandledBy, ServedBy } from './engine/feature.ts'
 import type { engineFeatures } from './engine/features.ts'
 import { startEngine } from './engine/server.ts'
 import type { EngineOptions, RunningEngine } from './engine/server-options.ts'
@@ -13,6 +14,10 @@ export type RunningServer = RunningEngine & OfficeControls
 type Unhandled = Exclude<OperationId, HandledBy<typeof engineFeatures> | HandledBy<typeof officeFeatures>>
 // An operation without a handler is a compile error here.
 ;({}) satisfies Record<Unhandled, 'has no handler'>
+
+type Unserved = Exclude<TopicKind, ServedBy<typeof engineFeatures> | ServedBy<typeof officeFeatures>>
+// So is a topic without a source.
+;({}) satisfies Record<Unserved, 'has no source'>
 
 /** Rejects as `startEngine` does, and then leaves nothing running. */
 export async function startServer(given: ServerOptions): Promise<RunningServer> {

@@ -8,6 +8,7 @@ export * from './engine.ts'
 export type * from './machine/index.ts'
 export {
   addShares,
+  describeChange,
   findTaxBase,
   formatNumber,
   namesKept,

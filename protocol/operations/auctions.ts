@@ -7,7 +7,7 @@ import { auctionView } from '../auction-view.ts'
 import { auctionsBody, bidPlaced, bidsBody } from '../http-answers.ts'
 import type { HttpBodyName } from '../http-bodies.ts'
 import { deskBody } from '../live-sales.ts'
-import { byCommand, plain } from './effects.ts'
+import { byCommand, ofListing, plain } from './effects.ts'
 import { bidRefusals, decided, manageRefusals, type Operation } from './operation.ts'
 
 const sellers = ['seller', 'operator'] as const
@@ -88,7 +88,7 @@ export const auctionOperations = {
     allow: sellers,
     resource: 'none',
     permission: 'sales.create',
-    audit: byCommand({ create_auction: 'Added a lot' }, plain),
+    audit: byCommand({ create_auction: 'Added a lot' }, ofListing),
     body: 'createAuction',
     status: 201,
     answer: auctionView,
@@ -118,7 +118,7 @@ export const auctionOperations = {
         edit_draft_lot: 'Edited a lot',
         correct_value: 'Corrected a lot’s value',
       },
-      { ...plain, amounts: 'lot-commission' },
+      { ...ofListing, amounts: 'lot-commission' },
     ),
     refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists'],
   },
@@ -139,38 +139,38 @@ export const auctionOperations = {
     ...manage('/auctions/:id/close', 'manageAuction', 'Closes an auction now'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ close_auction: 'Closed a lot' }, plain),
+    audit: byCommand({ close_auction: 'Closed a lot' }, ofListing),
   },
   cancelAuction: {
     ...manage('/auctions/:id/cancel', 'manageAuction', 'Cancels an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
+    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, ofListing),
   },
   cancelAuctionByOldPath: {
     ...manage('/auction/:id/cancel', 'manageAuction', 'The same as `/auctions/:id/cancel`'),
     isDeprecated: true,
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
+    audit: byCommand({ cancel_auction: 'Withdrew a lot' }, ofListing),
   },
   pauseAuction: {
     ...manage('/auctions/:id/pause', 'manageAuction', 'Pauses an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ pause_auction: 'Paused a lot' }, plain),
+    audit: byCommand({ pause_auction: 'Paused a lot' }, ofListing),
   },
   resumeAuction: {
     ...manage('/auctions/:id/resume', 'manageAuction', 'Resumes a paused auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ resume_auction: 'Resumed a lot' }, plain),
+    audit: byCommand({ resume_auction: 'Resumed a lot' }, ofListing),
   },
   extendAuction: {
     ...manage('/auctions/:id/extend', 'extendAuction', 'Extends an auction'),
     resource: 'auction',
     permission: 'lots.manage',
-    audit: byCommand({ extend_auction: 'Extended a lot' }, plain),
+    audit: byCommand({ extend_auction: 'Extended a lot' }, ofListing),
   },
   openLot: {
     ...direct('/auctions/:id/open', 'directLot', 'Opens a lot'),

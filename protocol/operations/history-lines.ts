@@ -1,4 +1,4 @@
-/** Collects the operations' lines in History. */
+/** Collects what the operations declare about their audit events: the lines in History, and which events change a listing. */
 import { snakeCase } from 'es-toolkit'
 import { operations } from './index.ts'
 import type { Operation } from './operation.ts'
@@ -17,3 +17,11 @@ export const historyLines: ReadonlyMap<string, string> = new Map([
   ...Object.entries<Operation>(operations).flatMap(listLines),
   [amountsAct, 'Changed amounts'],
 ])
+
+/** The names of the audit events of operations that declare `changesListing`. */
+export const listingActs: ReadonlySet<string> = new Set(
+  Object.entries<Operation>(operations)
+    .filter(([, { audit }]) => audit !== 'none' && audit.changesListing)
+    .flatMap(listLines)
+    .map(([act]) => act),
+)

@@ -22,7 +22,7 @@ import {
   salesBody,
 } from '../sale-answers.ts'
 import { copyOperations } from './copies.ts'
-import { byCommand, outsideSales, plain } from './effects.ts'
+import { byCommand, ofListing, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 import { wholeSaleOperations } from './whole-sale.ts'
 
@@ -37,7 +37,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'none',
     permission: 'sales.create',
-    audit: byCommand({ create_sale: 'Created the sale', create_draft: 'Created the sale' }, plain),
+    audit: byCommand({ create_sale: 'Created the sale', create_draft: 'Created the sale' }, ofListing),
     body: 'createSale',
     status: 201,
     answer: saleBody,
@@ -77,7 +77,7 @@ export const saleOperations = {
     permission: 'sale.edit',
     audit: byCommand(
       { edit_sale: 'Edited the sale', edit_draft: 'Edited the sale' },
-      { ...plain, amounts: 'charges', voids: 'repriced-purchases' },
+      { ...ofListing, amounts: 'charges', voids: 'repriced-purchases' },
     ),
     body: 'editSale',
     status: 200,
@@ -91,7 +91,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'sale.edit',
-    audit: byCommand({ publish_sale: 'Published the sale' }, plain),
+    audit: byCommand({ publish_sale: 'Published the sale' }, ofListing),
     body: 'publishSale',
     status: 200,
     answer: saleBody,
@@ -106,7 +106,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'lots.edit',
-    audit: byCommand({ delete_draft_lot: 'Deleted a lot' }, plain),
+    audit: byCommand({ delete_draft_lot: 'Deleted a lot' }, ofListing),
     status: 204,
     refusals: [...decided, ...held, 'auction_not_found', 'state_changed'],
   },
@@ -142,7 +142,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale-if-any',
     permission: 'sale.remove',
-    audit: byCommand({ remove_sale: 'Removed the sale' }, plain),
+    audit: byCommand({ remove_sale: 'Removed the sale' }, ofListing),
     status: 204,
     refusals: [...decided, ...held, 'sale_not_over'],
   },
@@ -153,7 +153,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'lots.edit',
-    audit: byCommand({ create_auction: 'Added a lot', add_draft_lot: 'Added a lot' }, plain),
+    audit: byCommand({ create_auction: 'Added a lot', add_draft_lot: 'Added a lot' }, ofListing),
     body: 'createLot',
     status: 201,
     answer: auctionView,
@@ -167,7 +167,7 @@ export const saleOperations = {
     allow: sellers,
     resource: 'sale',
     permission: 'lots.edit',
-    audit: byCommand({ create_auction: 'Added a lot', edit_auction: 'Edited a lot' }, plain),
+    audit: byCommand({ create_auction: 'Added a lot', edit_auction: 'Edited a lot' }, ofListing),
     body: 'batchLots',
     status: 200,
     answer: lotBatchBody,

@@ -9,7 +9,7 @@ import {
   staffList,
   staffSetUp,
 } from '../sign-in.ts'
-import { byCommand, outsideSales, plain } from './effects.ts'
+import { byCommand, ofListing, outsideSales, plain } from './effects.ts'
 import { identityOperations } from './identity.ts'
 import { decided, type Operation } from './operation.ts'
 
@@ -160,7 +160,7 @@ export const signInOperations = {
     allow: ['seller', 'operator'],
     resource: 'sale',
     permission: 'sale.staff',
-    audit: byCommand({ set_sale_staff: 'Changed jobs' }, plain),
+    audit: byCommand({ set_sale_staff: 'Changed jobs' }, ofListing),
     body: 'setSaleStaff',
     status: 200,
     answer: saleStaffBody,

@@ -18,6 +18,7 @@ import type { Backlog } from './limits/backlog.ts'
 import type { ExportPace } from './limits/export-pace.ts'
 import type { ServerMetrics } from './metrics.ts'
 import type { EngineOptions } from './server-options.ts'
+import type { TopicSet } from './topics/topic-set.ts'
 
 export interface Feature<Context> {
   /** Each function creates the handlers of some operations. */
@@ -25,6 +26,7 @@ export interface Feature<Context> {
   /** Guards of the feature's resources, and rules of its operations. Rules run in the order of the features. */
   policy?(context: Context): Policy
   jobs?(context: Context): readonly Job[]
+  readonly topics?: TopicSet
 }
 
 /** A background job. It starts once the port is open, and stops after the last request. */
@@ -37,6 +39,12 @@ export interface Job {
 export type HandledBy<Features extends readonly Feature<never>[]> = KeysOf<
   ReturnType<Features[number]['routes'][number]>
 >
+
+/** The topics that a list of features serves. */
+export type ServedBy<Features extends readonly Feature<never>[]> = KeysOf<
+  Extract<Features[number], { readonly topics: TopicSet }>['topics']['sources']
+>
+
 type KeysOf<Union> = Union extends unknown ? keyof Union : never
 
 /** Features that have been given their context. */
@@ -44,6 +52,7 @@ export interface OpenFeatures {
   readonly handlers: Partial<Handlers>
   readonly policies: readonly Policy[]
   readonly jobs: readonly Job[]
+  readonly topics: readonly TopicSet[]
 }
 
 export function openFeatures<Context>(features: readonly Feature<Context>[], context: Context): OpenFeatures {
@@ -51,6 +60,7 @@ export function openFeatures<Context>(features: readonly Feature<Context>[], con
     handlers: Object.assign({}, ...features.flatMap(({ routes }) => routes.map((create) => create(context)))),
     policies: features.flatMap((feature) => feature.policy?.(context) ?? []),
     jobs: features.flatMap((feature) => feature.jobs?.(context) ?? []),
+    topics: features.flatMap(({ topics }) => topics ?? []),
   }
 }
 

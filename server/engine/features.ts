@@ -1,4 +1,4 @@
-/** The engine's own HTTP operations: auctions and bids, the exchange, streams, the ledger, tokens and the deployment. */
+/** The engine's own topics and HTTP operations: auctions and bids, the exchange, streams, the ledger, tokens and the deployment. */
 
 import { createEnginePolicy } from './access/rules.ts'
 import { tokenHandlers } from './access/token-routes.ts'
@@ -13,6 +13,7 @@ import { exchangeHandlers } from './exchange/routes.ts'
 import type { Engine, EngineWithOffice, Feature } from './feature.ts'
 import { ledgerHandlers } from './ledger/routes.ts'
 import { streamHandlers } from './streams/routes.ts'
+import { engineTopics } from './topics/engine-topics.ts'
 
 export const engineFeatures = [
   {
@@ -32,5 +33,6 @@ export const engineFeatures = [
       incidentHandlers,
     ],
     policy: ({ admission }: Engine) => createEnginePolicy(admission),
+    topics: engineTopics,
   },
 ] as const satisfies readonly Feature<EngineWithOffice>[]

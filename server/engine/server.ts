@@ -48,6 +48,7 @@ import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
 import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
+import type { TopicSet } from './topics/topic-set.ts'
 import { Topics } from './topics/topics.ts'
 import { Books } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
@@ -206,7 +207,7 @@ class Server<O extends Office> {
       page,
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
-    this.#topics = this.#newTopics(sweeps)
+    this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
     this.#gateway = this.#newGateway()
   }
 
@@ -304,9 +305,10 @@ class Server<O extends Office> {
     })
   }
 
-  #newTopics(sweeps: TaskScheduler): Topics {
+  #newTopics(sets: readonly TopicSet[], sweeps: TaskScheduler): Topics {
     const { office } = this
     return new Topics({
+      sets,
       clock: this.#options.clock,
       routes: new Map(this.#http.routes.map((route) => [route.id, route])),
       clusterFor: (client) => this.#readQueue.clusterOf(client),

@@ -8,7 +8,9 @@ vi.mock('../../state-cluster/machine/office/index.ts', async () => {
   const { noOffice } = await import('../../state-cluster/machine/testing/no-office.ts')
   return { office: noOffice, officeDomains: [], officeReads: {} }
 })
-vi.mock('../office/index.ts', () => ({ openOffice: () => ({ handlers: {}, policies: [], jobs: [] }) }))
+vi.mock('../office/index.ts', () => ({
+  openOffice: () => ({ handlers: {}, policies: [], jobs: [], topics: [] }),
+}))
 
 test('bids count once through the loss of the leader and of a server, and the auction sells', async () => {
   const bench = new NodeBench()

@@ -32,7 +32,7 @@ import { sales } from './sales/feature.ts'
 import { searchHandlers } from './search/routes.ts'
 import { readinessHandlers } from './setup/readiness.ts'
 import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
-import { unfinishedWorkHandlers } from './unfinished-work.ts'
+import { unfinishedWorkHandlers, unfinishedWorkTopics } from './unfinished-work.ts'
 
 export interface OfficeOptions {
   /** The mailer of a notifier in the same process, which closes it. Default: the server creates its own. */
@@ -86,7 +86,8 @@ export const officeFeatures = [
   mail,
   { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller)] },
   { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
-  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers, unfinishedWorkHandlers] },
+  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
+  { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },
   { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)] },
 ] as const satisfies readonly Feature<OfficeContext>[]

@@ -4,6 +4,7 @@ import { ClusterError, compact, reads } from '../../state-cluster/index.ts'
 import { jsonAnswer, problemAnswer } from '../engine/http/answers.ts'
 import { identityOf } from '../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../engine/http/route.ts'
+import { runOperation, staffNotice, type TopicSet } from '../engine/topics/topic-set.ts'
 import type { HttpAnswer } from '../engine/transport/socket.ts'
 import { readRecipients } from './billing/invoice-reader.ts'
 import type { Intents, WorkSubject } from './intents.ts'
@@ -42,3 +43,9 @@ export function unfinishedWorkHandlers({ intents }: { readonly intents: Intents 
 
   return { listUnfinishedWork, abandonWork } satisfies Partial<Handlers>
 }
+
+export const unfinishedWorkTopics = {
+  sources: {
+    unfinished: { ...staffNotice, read: (reading) => runOperation('listUnfinishedWork', reading) },
+  },
+} satisfies TopicSet

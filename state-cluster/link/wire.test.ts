@@ -358,6 +358,7 @@ describe('the link on the wire', () => {
       practiceCopies: { personId: 'bob' as SubjectId },
       hiddenSales: { saleIds: ['spring' as SaleId] },
       relistedLots: { bookId: 'spring' },
+      bookChanges: { groupId: group(1), after: 5, limit: 9 },
       billingFeed: { groupId: group(1), fromMs: 5, types: ['purchase_recorded'], limit: 9 },
       incidents: { groupId: group(0) },
       intent: { id: 'a' },

@@ -8,14 +8,13 @@ import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
 import { topicsPerSocketMax } from '../../../protocol/limits.ts'
-import type { TopicKind } from '../../../protocol/topics.ts'
 import type { Cluster, FeedBatch } from '../../../state-cluster/engine.ts'
 import { clusterFault } from '../http/answers.ts'
 import { refuse } from '../ws/refuse.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import { type IncrementalTask, socketCost, type TaskScheduler } from '../ws/task-scheduler.ts'
-import { RecordChanges } from './record-changes.ts'
-import { type Reading, type Source, sources } from './sources.ts'
+import { ChangeWatch } from './change-watch.ts'
+import type { Reading, Source, TopicSet } from './topic-set.ts'
 
 const gapMs = 500
 /** A topic sends at most about 500 frames or 500 kB per second. */
@@ -25,6 +24,7 @@ const bytesPerMs = 500
 const msPerTopic = 4
 
 interface TopicsContext extends Pick<Reading, 'routes' | 'buildPayUrl'> {
+  readonly sets: readonly TopicSet[]
   readonly clock: Clock
   /** Returns a cluster whose reads are queued for this client. */
   readonly clusterFor: (client: string) => Cluster
@@ -52,18 +52,19 @@ export class Topics {
   readonly #topics = new Map<string, Topic>()
   readonly #bySession = new Map<SocketSession, Map<string, Topic>>()
   readonly #byKey = new Map<string, Set<Topic>>()
-  readonly #records: RecordChanges
+  readonly #sources: ReadonlyMap<string, Source>
+  readonly #changes: ChangeWatch
   #periodicCount = 0
 
   constructor(context: TopicsContext) {
     this.#context = context
-    this.#records = new RecordChanges({
+    this.#sources = new Map(context.sets.flatMap(({ sources }) => Object.entries<Source>(sources)))
+    this.#changes = new ChangeWatch(context.sets, {
       clock: context.clock,
       cluster: context.clusterFor('/topics'),
       failed: (error) => this.#fail(error),
-      changed: (key, isCheckout) => {
+      changed: (key) => {
         for (const topic of this.#byKey.get(key) ?? []) {
-          if (isCheckout && topic.source.ignoresCheckout) continue
           topic.changes += 1
           this.#wake(topic)
         }
@@ -74,10 +75,11 @@ export class Topics {
   listen(session: SocketSession, { id: replyTo, topic: name }: ClientFrameOf<'listen'>): void {
     const [kind = '', id = ''] = name.split('/')
     const own = this.#bySession.get(session) ?? new Map<string, Topic>()
-    if (!Object.hasOwn(sources, kind))
+    const source = this.#sources.get(kind)
+    if (source === undefined)
       refuse(session, replyTo, {
         code: 'field_invalid',
-        message: `topic must begin with one of ${Object.keys(sources).join(', ')}`,
+        message: `topic must begin with one of ${[...this.#sources.keys()].join(', ')}`,
       })
     else if (!own.has(name) && own.size >= topicsPerSocketMax)
       refuse(session, replyTo, {
@@ -85,7 +87,7 @@ export class Topics {
         message: `a socket listens to at most ${topicsPerSocketMax} topics`,
       })
     else {
-      const topic = this.#open(session, name, id, sources[kind as TopicKind])
+      const topic = this.#open(session, name, id, source)
       topic.listeners.add(session)
       this.#bySession.set(session, own.set(name, topic))
       session.send(encodeServerFrame({ type: 'listening', replyTo }))
@@ -107,7 +109,7 @@ export class Topics {
       this.#byKey.get(key)?.delete(topic)
       if (this.#byKey.get(key)?.size === 0) this.#byKey.delete(key)
     }
-    if (this.#byKey.size === 0) this.#records.stop()
+    if (this.#byKey.size === 0) this.#changes.stop()
   }
 
   leave(session: SocketSession): void {
@@ -116,7 +118,7 @@ export class Topics {
   }
 
   deliver(batch: FeedBatch): void {
-    this.#records.deliver(batch)
+    this.#changes.deliver(batch)
   }
 
   #open(session: SocketSession, name: string, id: string, source: Source): Topic {
@@ -140,7 +142,7 @@ export class Topics {
     this.#topics.set(place, topic)
     if (source.everyMs !== undefined) this.#periodicCount += 1
     for (const key of keys) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Topic>()).add(topic))
-    if (keys.length > 0) this.#records.start()
+    if (keys.length > 0) this.#changes.start()
     return topic
   }
 

@@ -1,4 +1,4 @@
-/** The routes, rules and background job of billing. */
+/** The routes, topics, rules and background job of billing. */
 
 import { noDrill } from '../../../lib/runtime/drill.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
@@ -22,6 +22,7 @@ import { purchaseHandlers } from './purchase-routes.ts'
 import { resaleHandlers } from './resale-routes.ts'
 import { selfCheckoutHandlers } from './self-checkout.ts'
 import { statementHandlers } from './statement-routes.ts'
+import { billingTopics } from './topics.ts'
 
 export const billing = {
   routes: [
@@ -43,6 +44,7 @@ export const billing = {
     (context: Parameters<typeof consignorHandlers>[0] & { readonly changePerson: ChangePerson }) =>
       consignorHandlers(context, context.changePerson),
   ],
+  topics: billingTopics,
   policy: () => ({ guards: billingGuards, meters: billingMeters, owedMeter, rules: billingRules }),
   jobs: (context: Engine & { readonly cards: Cards | undefined }): Job[] => [
     {

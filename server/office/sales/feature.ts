@@ -1,4 +1,4 @@
-/** The routes and rules of sales, their lots and their copies. */
+/** The routes, topics and rules of sales, their lots and their copies. */
 
 import { createAuction } from '../../engine/auctions/routes.ts'
 import type { Engine } from '../../engine/feature.ts'
@@ -10,6 +10,7 @@ import { batchHandlers } from './lot-batch/routes.ts'
 import { pageHandlers } from './page-routes.ts'
 import { salesPolicy } from './policy.ts'
 import { saleHandlers } from './routes.ts'
+import { salesTopics } from './topics.ts'
 
 type Context = Engine & Parameters<typeof saleHandlers>[0] & Parameters<typeof copyHandlers>[0]
 
@@ -24,5 +25,6 @@ function createSaleHandlers(context: Context) {
 
 export const sales = {
   routes: [createSaleHandlers, batchHandlers, liveHandlers, pageHandlers, () => historyHandlers],
+  topics: salesTopics,
   policy: () => salesPolicy,
 } as const

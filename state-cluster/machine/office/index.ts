@@ -7,6 +7,7 @@ import { bookEvents } from './billing/book-events.ts'
 import { cards } from './billing/cards/index.ts'
 import { cardReads } from './billing/cards/reads.ts'
 import { approveIfReady } from './billing/cards/saved-cards.ts'
+import { bookChanges } from './billing/changes.ts'
 import { consignors } from './billing/consignors/index.ts'
 import { followConsignorEdit } from './billing/consignors/link.ts'
 import { isBarredConsignor } from './billing/consignors/own-lots.ts'
@@ -83,6 +84,7 @@ export const officeReads = {
   ...accessReads,
   ...consignorReads,
   ...billingReads,
+  bookChanges,
   bookEvents,
   ...resaleReads,
   ...invoiceReads,

@@ -20,6 +20,7 @@ import {
   optional,
   pair,
   type RecordOf,
+  type Shape,
   text,
   type VariantOf,
   word,
@@ -30,14 +31,22 @@ import type { ByType } from '../../core/command.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
 import { appliedClass, chargedTax } from '../../engine/auctions/sales/charge-classes.ts'
 import { charges, saleStaff } from '../../engine/auctions/sales/commands.ts'
+import { type Concerns, onlyStaff, registerConcerns } from './concerns.ts'
 import { type BookId, bookId, recordId } from './ids.ts'
 
 /**
- * Defines an event of a book: `bookEvent('invoice_issued', 256, {…})`. It gets `bookId` and `atMs`. List it under
+ * Defines an event of a book: `bookEvent('invoice_issued', 256, {…}).concerns({…})`. It gets `bookId` and `atMs`. List it under
  * `events.billing` in its domain, add its type to `BookEventTypes` of domain.ts, and publish it with `book.write`. A field named
  * `bidderId`, `payerId` or `consignorId` puts the book into that person's index.
  */
-export const bookEvent = eventOf<{ readonly bookId: BookId }>()
+export function bookEvent<Type extends string, S extends Shape>(type: Type, code: number, shape: S) {
+  return {
+    concerns(concerns: Concerns<keyof S & string>) {
+      registerConcerns(type, concerns)
+      return eventOf<{ readonly bookId: BookId }>()(type, code, shape)
+    },
+  }
+}
 
 export const headerShape = {
   kind: word({ sale: 1, auction: 2 }),
@@ -52,7 +61,7 @@ const describedShape = { ...headerShape, staff: saleStaff }
 export type BookHeader = RecordOf<typeof describedShape>
 
 /** A book's first event. It is written again when the sale is removed, with the terms that it had then. */
-export const bookDescribed = bookEvent('book_described', 240, describedShape)
+export const bookDescribed = bookEvent('book_described', 240, describedShape).concerns(onlyStaff)
 
 const via: Codec<PurchaseVia> = word({
   hammer: 1,
@@ -122,7 +131,9 @@ export const taxesFee = added(mark)
 
 const recordedShape = { ...purchaseShape, ...purchaseTaxShape, taxesFee }
 
-export const purchaseRecorded = bookEvent('purchase_recorded', 241, recordedShape)
+export const purchaseRecorded = bookEvent('purchase_recorded', 241, recordedShape).concerns({
+  people: ['bidderId', 'payerId', 'payeeId', 'consignorId'],
+})
 
 export const purchaseVoided = bookEvent('purchase_voided', 242, {
   purchaseId: recordId,
@@ -130,14 +141,14 @@ export const purchaseVoided = bookEvent('purchase_voided', 242, {
   seq: count,
   by: optional(id<SubjectId>()),
   reason: text(),
-})
+}).concerns({ records: ['purchaseId'] })
 
 export const commissionSet = bookEvent('commission_set', 243, {
   purchaseId: recordId,
   consignorId: optional(id<SubjectId>()),
   commission: count,
   commissionTax: added(chargedTax),
-})
+}).concerns({ people: ['consignorId'] })
 
 export const bookJoined = eventOf<{ readonly bidderId: SubjectId }>()('book_joined', 244, { bookId })
 

@@ -9,12 +9,13 @@ import type { ByType } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import type { Book, BookPart } from './book.ts'
+import { onlyStaff } from './concerns.ts'
 import { bookEvent } from './events.ts'
 import { bookIdOfAuction } from './ids.ts'
 
 const lotId = id<AuctionId>()
 
-export const saleCopied = bookEvent('sale_copied', 672, { from: id<SaleId>() })
+export const saleCopied = bookEvent('sale_copied', 672, { from: id<SaleId>() }).concerns(onlyStaff)
 
 export const lotReleased = bookEvent('lot_released', 673, {
   lotId,
@@ -25,9 +26,9 @@ export const lotReleased = bookEvent('lot_released', 673, {
   to: optional(id<SaleId>()),
   /** The sale from which the lot came has taken it back, so this sale cannot restore it. */
   isRecalled: optional(mark),
-})
+}).concerns(onlyStaff)
 
-export const lotRestored = bookEvent('lot_restored', 674, { lotId })
+export const lotRestored = bookEvent('lot_restored', 674, { lotId }).concerns(onlyStaff)
 
 /** Written again when the draft is renumbered. Without `lotId`, the lot was refused, deleted or recalled. */
 export const lotReceived = bookEvent('lot_received', 675, {
@@ -36,7 +37,7 @@ export const lotReceived = bookEvent('lot_received', 675, {
   lotId: optional(lotId),
   /** A validation error, or the rejection code. */
   refusal: optional(text()),
-})
+}).concerns(onlyStaff)
 
 type Release = VariantOf<typeof lotReleased>
 export type Receipt = VariantOf<typeof lotReceived>

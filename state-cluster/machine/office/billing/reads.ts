@@ -120,7 +120,7 @@ const billingFeed = readOfGroup({
     shifts: count,
     /** False while earlier sales are being derived, so that events are still missing. */
     isReady: flag,
-    /** The people who share a bill with a payer of these events. */
+    /** The people who share a bill with a payer of these events. Servers need it only while one side is of release 0.6.0. */
     sharers: added(list(id<SubjectId>())),
   }),
   scope: ({ groupId }) => ({ groupId }),

@@ -13,7 +13,7 @@ import { bookEvent } from './events.ts'
 export const billShared = bookEvent('bill_shared', 544, {
   bidderId: id<SubjectId>(),
   payerId: id<SubjectId>(),
-})
+}).concerns({ people: ['bidderId', 'payerId'], changesPaddles: true })
 
 declare module '../../core/domain.ts' {
   interface BookEventTypes {
@@ -37,6 +37,21 @@ const parties: BookPart<Map<SubjectId, SubjectId[]>> = {
     byMember.set(payerId, party).set(bidderId, party)
   },
 }
+
+/** By person: every payer whose bill they have joined. */
+const joinedBills: BookPart<Map<SubjectId, Set<SubjectId>>> = {
+  create: () => new Map(),
+  fold(byMember, event) {
+    if (event.type !== 'bill_shared') return
+    const payerIds = byMember.get(event.bidderId) ?? new Set()
+    byMember.set(event.bidderId, payerIds.add(event.payerId))
+  },
+}
+
+/** The payers whose bill a person shares or has left. The event that undoes a link does not name them. */
+export const listJoinedPayers = (book: Book, personId: SubjectId): SubjectId[] => [
+  ...(book.part(joinedBills).get(personId) ?? []),
+]
 
 /** The person and everybody linked to them, starting with the one who is billed. */
 export function listSharers(book: Book, personId: SubjectId): readonly SubjectId[] {

@@ -48,7 +48,7 @@ export const attemptRecorded = bookEvent('attempt_recorded', 304, {
   reason: optional(text()),
   payByMs: optional(count),
   isWholeBill: added(mark),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'], isCheckout: true })
 
 export const providerPaymentRecorded = bookEvent('provider_payment_recorded', 305, {
   ...about,
@@ -61,7 +61,7 @@ export const providerPaymentRecorded = bookEvent('provider_payment_recorded', 30
   adopts: optional(recordId),
   /** False for a payment in Stripe's test mode. Absent for other providers, and before `payment_modes`. */
   livemode: added(flag),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'], isCheckout: true })
 
 /** A refund or a dispute. Written again whenever its status changes. */
 export const returnRecorded = bookEvent('return_recorded', 306, {
@@ -82,14 +82,14 @@ export const returnRecorded = bookEvent('return_recorded', 306, {
   livemode: added(flag),
   /** Stripe reported a refund that this book did not ask for. Absent before `one_answer`. */
   isOutside: added(mark),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
 /** `id` is that of the problem's attempt, payment, refund, dispute or invoice. */
 export const problemResolved = bookEvent('problem_resolved', 307, {
   ...about,
   action: resolutionAction,
   reason: optional(text()),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
 export type AttemptRecorded = VariantOf<typeof attemptRecorded>
 export type ProviderPaymentRecorded = VariantOf<typeof providerPaymentRecorded>

@@ -49,35 +49,42 @@ export const settlementShape = { consignorId, salt: text(64), commitment: text(6
 export const termsApplied = bookEvent('commission_terms_applied', 288, {
   consignorId,
   terms: commissionTerms,
-})
+}).concerns({ people: ['consignorId'] })
 export const expenseAdded = bookEvent('expense_added', 289, {
   ...expenseShape,
   tax: added(chargedTax),
   /** Staff gave the rate, so it does not follow the sale's. */
   hasOwnRate: added(mark),
-})
+}).concerns({ people: ['consignorId'] })
 /** `id`, `amount` and `tax` are those of the expense. */
 export const expenseRemoved = bookEvent('expense_removed', 290, {
   ...recorded,
   amount: count,
   tax: added(chargedTax),
-})
-export const payoutRecorded = bookEvent('payout_recorded', 291, { ...payoutShape, received: added(received) })
+}).concerns({ people: ['consignorId'] })
+export const payoutRecorded = bookEvent('payout_recorded', 291, {
+  ...payoutShape,
+  received: added(received),
+}).concerns({ people: ['consignorId'] })
 /** A payout that was keyed wrongly no longer counts. `id` and the amounts are those of the payout. */
-export const payoutUndone = bookEvent('payout_undone', 293, { ...payoutShape, reason: text(512) })
+export const payoutUndone = bookEvent('payout_undone', 293, { ...payoutShape, reason: text(512) }).concerns({
+  people: ['consignorId'],
+})
 /** The house no longer expects this much of what the consignor owes. A negative amount takes that back. */
 export const statementWrittenOff = bookEvent('statement_written_off', 294, {
   consignorId,
   amount: signed,
   reason: text(512),
   by: optional(id<SubjectId>()),
+}).concerns({ people: ['consignorId'] })
+export const statementSettled = bookEvent('statement_settled', 292, settlementShape).concerns({
+  people: ['consignorId'],
 })
-export const statementSettled = bookEvent('statement_settled', 292, settlementShape)
 export const statementNumbered = bookEvent('statement_numbered', 737, {
   consignorId,
   series: text(),
   sequence: count,
-})
+}).concerns({ people: ['consignorId'] })
 
 export const accountEvents = [
   termsApplied,

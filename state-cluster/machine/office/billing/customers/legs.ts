@@ -8,6 +8,7 @@ import { added, count, flag, id, mark, type VariantOf, word } from '../../../../
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { CommandOf } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
+import { onlyStaff } from '../concerns.ts'
 import { bookEvent } from '../events.ts'
 
 export const side = word({ invoices: 1, statement: 2 })
@@ -21,7 +22,7 @@ export const legDecided = bookEvent('leg_decided', 720, {
   records: count,
   /** A later leg sends the receipt, or none is due. */
   isSilent: added(mark),
-})
+}).concerns(onlyStaff)
 
 export type PostLeg = CommandOf<'post_leg'>
 type UndoLeg = CommandOf<'undo_leg'>

@@ -23,6 +23,7 @@ import {
 } from '../../../../../protocol/billing/giving-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ByType } from '../../../core/command.ts'
+import { onlyStaff } from '../concerns.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
@@ -54,13 +55,20 @@ export const itemShape = {
 /** The most units that one guest can order. */
 export const perPerson = added(integer(1, itemUnitsMax))
 
-export const givingSet = bookEvent('giving_set', 336, { by, ...settingsShape })
-export const appealSet = bookEvent('appeal_set', 337, { id: recordId, by, ...appealShape })
-export const saleItemSet = bookEvent('sale_item_set', 338, { id: recordId, by, ...itemShape, perPerson })
+export const givingSet = bookEvent('giving_set', 336, { by, ...settingsShape }).concerns(onlyStaff)
+export const appealSet = bookEvent('appeal_set', 337, { id: recordId, by, ...appealShape }).concerns(
+  onlyStaff,
+)
+export const saleItemSet = bookEvent('sale_item_set', 338, {
+  id: recordId,
+  by,
+  ...itemShape,
+  perPerson,
+}).concerns(onlyStaff)
 /** An appeal or an item is removed. */
-export const offeringRemoved = bookEvent('offering_removed', 339, { id: recordId, by })
+export const offeringRemoved = bookEvent('offering_removed', 339, { id: recordId, by }).concerns(onlyStaff)
 /** A draft is deleted. Its id is free again, and a new sale with that id must start empty. */
-export const givingCleared = bookEvent('giving_cleared', 340, {})
+export const givingCleared = bookEvent('giving_cleared', 340, {}).concerns(onlyStaff)
 
 export type AppealSet = VariantOf<typeof appealSet>
 export type SaleItemSet = VariantOf<typeof saleItemSet>

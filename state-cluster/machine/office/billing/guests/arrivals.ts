@@ -23,7 +23,10 @@ const arrival = { guestId: id<SubjectId>(), hasArrived: flag }
 
 type CheckIn = CommandOf<'check_in'>
 
-export const arrivalRecorded = bookEvent('arrival_recorded', 576, { ...arrival, by: id<SubjectId>() })
+export const arrivalRecorded = bookEvent('arrival_recorded', 576, {
+  ...arrival,
+  by: id<SubjectId>(),
+}).concerns({ people: ['guestId'] })
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes {

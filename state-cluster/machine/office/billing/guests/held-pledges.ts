@@ -35,8 +35,8 @@ export const pledgeHeld = bookEvent('pledge_held', 577, {
   offeringId: optional(recordId),
   quantity: optional(count),
   value: optional(count),
-})
-export const pledgeDeclined = bookEvent('pledge_declined', 578, about)
+}).concerns({ people: ['payerId'] })
+export const pledgeDeclined = bookEvent('pledge_declined', 578, about).concerns({ people: ['payerId'] })
 export type HeldPledge = VariantOf<typeof pledgeHeld>
 
 export const heldPledgeEvents = [pledgeHeld, pledgeDeclined] as const

@@ -74,7 +74,7 @@ export const invoiceIssued = bookEvent('invoice_issued', 256, {
   replaces: added(recordId),
   /** Absent: it is due when it is issued. */
   dueAtMs: added(count),
-})
+}).concerns({ people: ['payerId', 'payeeId'], records: ['invoiceId'], isCheckout: true })
 
 export const invoiceLineAdded = bookEvent('invoice_line_added', 257, {
   id: recordId,
@@ -99,9 +99,13 @@ export const invoiceLineAdded = bookEvent('invoice_line_added', 257, {
   replaces: added(recordId),
   /** A discount's purchase, and how much comes off the premium and the fee. The rest comes off the hammer price. */
   appliesTo: added(record('discounted', { lineId: recordId, premium: count, fee: count, isTaxed: flag })),
-})
+}).concerns({ people: ['payerId'] })
 
-export const invoiceLineRemoved = bookEvent('invoice_line_removed', 258, { id: recordId, payerId, by })
+export const invoiceLineRemoved = bookEvent('invoice_line_removed', 258, {
+  id: recordId,
+  payerId,
+  by,
+}).concerns({ people: ['payerId'] })
 
 export const paymentRecorded = bookEvent('payment_recorded', 259, {
   ...onInvoice,
@@ -124,7 +128,7 @@ export const paymentRecorded = bookEvent('payment_recorded', 259, {
   origin: added(recordId),
   /** The partner on a shared bill who paid, and so gets a receipt too. */
   paidBy: added(id<SubjectId>()),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'], isCheckout: true })
 
 export const creditNoteIssued = bookEvent('credit_note_issued', 260, {
   ...onInvoice,
@@ -137,20 +141,24 @@ export const creditNoteIssued = bookEvent('credit_note_issued', 260, {
   adjustment: optional(record('adjustment', { price: signed, tax: signed })),
   tax: signed,
   total: count,
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
 export const collectionRecorded = bookEvent('collection_recorded', 261, {
   invoiceId: recordId,
   positions: list(count),
   isCollected: flag,
   by,
-})
+}).concerns({ records: ['invoiceId'] })
 
 /** Removing a sale deletes its deposits, so the book notes each one that is left. */
-export const depositKept = bookEvent('deposit_kept', 262, { payerId, amount: count })
+export const depositKept = bookEvent('deposit_kept', 262, { payerId, amount: count }).concerns({
+  people: ['payerId'],
+})
 
 /** Two payers are one person, so what one has overpaid also pays the invoices of the other. */
-export const accountsMerged = bookEvent('accounts_merged', 263, { payerId, intoId: payerId, by })
+export const accountsMerged = bookEvent('accounts_merged', 263, { payerId, intoId: payerId, by }).concerns({
+  people: ['payerId', 'intoId'],
+})
 
 /** A payment or a refund no longer counts. The kind, amount and method are copied from it. */
 export const paymentUndone = bookEvent('payment_undone', 264, {
@@ -161,7 +169,7 @@ export const paymentUndone = bookEvent('payment_undone', 264, {
   method: settlementMethod,
   cause: undoCause,
   reason: text(),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
 /** The part of a credit note or a discount that belongs to one line. Negative amounts take an earlier one back. */
 export const lineReduced = bookEvent('line_reduced', 265, {
@@ -173,7 +181,7 @@ export const lineReduced = bookEvent('line_reduced', 265, {
   ...shareShape,
   /** Its tax follows the line's rate, also when that rate is corrected. */
   isTaxed: flag,
-})
+}).concerns({ records: ['invoiceId'] })
 
 /** Invoices, or a consignor's statement with these net proceeds, were queued for e-mail. */
 export const documentSent = bookEvent('document_sent', 266, {
@@ -182,7 +190,7 @@ export const documentSent = bookEvent('document_sent', 266, {
   due: optional(signed),
   /** The balances that payers now know, where the invoice's own figures do not give them (tell-changes.ts). */
   balances: added(list(record('told balance', { invoiceId: recordId, balance: signed }))),
-})
+}).concerns({ people: ['consignorId'], records: ['invoiceIds'], isCheckout: true })
 
 /** The house no longer expects this much of the balance. A negative amount makes it a debt again. */
 export const invoiceWrittenOff = bookEvent('invoice_written_off', 267, {
@@ -193,10 +201,13 @@ export const invoiceWrittenOff = bookEvent('invoice_written_off', 267, {
   isPassedOn: optional(mark),
   /** The invoice from which it is inherited. */
   from: optional(recordId),
-})
+}).concerns({ people: ['payerId'], records: ['invoiceId'] })
 
 /** The lot cannot be handed over. Its buyer is credited, and its consignor stays owed. */
-export const lotLost = bookEvent('lot_lost', 268, { purchaseId: recordId, payerId, by })
+export const lotLost = bookEvent('lot_lost', 268, { purchaseId: recordId, payerId, by }).concerns({
+  people: ['payerId'],
+  records: ['purchaseId'],
+})
 
 /** A merge or a link gave this purchase to another payer. `isExempt` is the exemption under which it was bought. */
 export const purchaseMoved = bookEvent('purchase_moved', 269, {
@@ -204,7 +215,7 @@ export const purchaseMoved = bookEvent('purchase_moved', 269, {
   auctionId: id<AuctionId>(),
   bidderId: payerId,
   isExempt: flag,
-})
+}).concerns({ people: ['bidderId'], records: ['purchaseId'] })
 
 export type InvoiceWrittenOff = VariantOf<typeof invoiceWrittenOff>
 export type PaymentUndone = VariantOf<typeof paymentUndone>

@@ -20,6 +20,7 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ByType } from '../../../core/command.ts'
 import { accepted } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
+import { onlyStaff } from '../concerns.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
@@ -42,16 +43,19 @@ export const amounts = added(list(count, recipientsPerMailing))
 
 export const lettersCounted = accepted('letters_counted', 640, { queued: count })
 
-export const letterSet = bookEvent('letter_set', 640, { by, ...letter })
+export const letterSet = bookEvent('letter_set', 640, { by, ...letter }).concerns(onlyStaff)
 export const lettersQueued = bookEvent('letters_queued', 641, {
   by,
   ...letter,
   kind: letterKind,
   recipients,
   amounts,
-})
-export const announcementQueued = bookEvent('announcement_queued', 642, { by, wording })
-export const winsAnnounced = bookEvent('wins_announced', 643, { title: text(), purchaseIds: list(recordId) })
+}).concerns(onlyStaff)
+export const announcementQueued = bookEvent('announcement_queued', 642, { by, wording }).concerns(onlyStaff)
+export const winsAnnounced = bookEvent('wins_announced', 643, {
+  title: text(),
+  purchaseIds: list(recordId),
+}).concerns(onlyStaff)
 
 export const letterEvents = [letterSet, lettersQueued, announcementQueued, winsAnnounced] as const
 

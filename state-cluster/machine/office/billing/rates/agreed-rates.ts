@@ -10,16 +10,20 @@ import type { ByType } from '../../../core/command.ts'
 import type { Auction, Bidder } from '../../../engine/auctions/auction.ts'
 import { charges } from '../../../engine/auctions/sales/commands.ts'
 import type { Book, BookPart } from '../book.ts'
+import { onlyStaff } from '../concerns.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
 /** The charges `before` applied up to and including this version of the conditions. */
-export const ratesCorrected = bookEvent('rates_corrected', 432, { conditionsVersion: count, before: charges })
+export const ratesCorrected = bookEvent('rates_corrected', 432, {
+  conditionsVersion: count,
+  before: charges,
+}).concerns(onlyStaff)
 /** The winning bid of this purchase was placed under an earlier version of the conditions. */
 export const earlierRatesKept = bookEvent('earlier_rates_kept', 433, {
   purchaseId: recordId,
   conditionsVersion: count,
-})
+}).concerns(onlyStaff)
 
 export const agreedRateEvents = [ratesCorrected, earlierRatesKept] as const
 

@@ -12,7 +12,7 @@ export const winHoldSet = bookEvent('win_hold_set', 276, {
   auctionId: id<AuctionId>(),
   bidderId: id<SubjectId>(),
   isHeld: flag,
-})
+}).concerns({ people: ['bidderId'] })
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes {

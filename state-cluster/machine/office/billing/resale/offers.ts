@@ -20,6 +20,7 @@ import type { ByType } from '../../../core/command.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { appliedClass } from '../../../engine/auctions/sales/charge-classes.ts'
 import { type Book, type BookPart, isLive, type Purchase } from '../book.ts'
+import { onlyStaff } from '../concerns.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 
@@ -50,14 +51,14 @@ export const offerSent = bookEvent('offer_sent', 272, {
   ...offerShape,
   chargeClass: added(appliedClass),
   isSecond,
-})
+}).concerns({ people: ['bidderId'] })
 
 export const offerEnded = bookEvent('offer_ended', 273, {
   offerId: recordId,
   status: word({ accepted: 1, declined: 2, withdrawn: 3 }),
   by: person,
   purchaseId: optional(recordId),
-})
+}).concerns({ records: ['offerId'] })
 
 export const lotRelisted = bookEvent('lot_relisted', 274, {
   ...endedLot,
@@ -65,13 +66,13 @@ export const lotRelisted = bookEvent('lot_relisted', 274, {
   quantity: count,
   replaces: optional(recordId),
   by: person,
-})
+}).concerns(onlyStaff)
 
 export const taxExemptionSet = bookEvent('tax_exemption_set', 275, {
   bidderId: person,
   isExempt: flag,
   by: person,
-})
+}).concerns({ people: ['bidderId'] })
 
 type Relisting = VariantOf<typeof lotRelisted>
 

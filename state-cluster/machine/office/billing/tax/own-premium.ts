@@ -19,7 +19,7 @@ export const ownPremiumShape = {
 export const buyerPremiumSet = bookEvent('buyer_premium_set', 736, {
   ...ownPremiumShape,
   by: id<SubjectId>(),
-})
+}).concerns({ people: ['bidderId'] })
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes {

@@ -1,0 +1,117 @@
+/** The topics of accounts fire for the people whom an event concerns, also if the event does not name them. */
+import { memoize } from 'es-toolkit'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { ClusterError, openSingleNode, reads } from '../../../state-cluster/index.ts'
+import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+
+const dataDir = temporaryFolder()
+const slowly = { timeout: 20_000 }
+let house: TestHouse<Awaited<ReturnType<typeof openSingleNode>>>
+
+beforeAll(async () => {
+  const onFatal = (error: Error) => expect.unreachable(error.message)
+  house = await TestHouse.openOn(await openSingleNode({ dataDir, groupCount: 3, onFatal }))
+})
+afterAll(async () => {
+  await house.close()
+  await house.cluster.close()
+  removeFolder(dataDir)
+})
+
+/** Issuing a token is an audit event about its subject, which would fire their topics. So each gets only one. */
+const findToken = memoize((subject: string) => house.tokenFor(subject, 'bidder'))
+
+async function post(path: string, body = {}, token = house.operatorToken) {
+  const answer = await house.ask(path, { token, body })
+  expect(answer.status, answer.text).toBeLessThan(300)
+  return answer.body
+}
+
+/** Gives each guest a paddle in a new sale, whose only lot the first guest wins. */
+async function sellLot(...guests: readonly [string, ...string[]]): Promise<string> {
+  const saleId = String((await post('/sales', { title: 'Gala' }))['id'])
+  await post(`/sales/${saleId}/lots`, { lot: '1', title: 'Vase', openingBid: 100, durationMs: 3_600_000 })
+  for (const guest of guests) await post(`/sales/${saleId}/paddle`, {}, await findToken(guest))
+  await post('/bids', { auctionId: `${saleId}:1`, amount: 900 }, await findToken(guests[0]))
+  await post(`/auctions/${saleId}:1/close`)
+  return saleId
+}
+
+async function issueInvoice(saleId: string): Promise<{ id: string; total: number }> {
+  const { invoices } = await post(`/sales/${saleId}/invoices`)
+  return (invoices as { id: string; total: number }[])[0] ?? expect.fail('no invoice was issued')
+}
+
+/** Resolves with a function that returns the latest value of the subject's own topic. */
+async function listen(kind: string, subject: string): Promise<() => number> {
+  const client = await house.client({ token: await findToken(subject) })
+  onTestFinished(async () => void (await client.ask({ type: 'unlisten', topic: `${kind}/${subject}` })))
+  await client.ask({ type: 'listen', topic: `${kind}/${subject}` })
+  expect((await client.next('pushed'))['value']).toBe(0)
+  return () => Number(client.all('pushed').at(-1)?.['value'])
+}
+
+test('ROOM8 a collected lot reaches its buyer and their partner, and nobody else', async () => {
+  const saleId = await sellLot('ann', 'amy', 'abe')
+  await post(`/sales/${saleId}/links`, { bidderId: 'amy', withId: 'ann' })
+  const invoice = await issueInvoice(saleId)
+  const buyer = await listen('holdings', 'ann')
+  const account = await listen('account', 'ann')
+  const partner = await listen('account', 'amy')
+  const neighbour = await listen('account', 'abe')
+
+  await post(`/invoices/${invoice.id}/collection`, { collected: true })
+
+  await expect.poll(buyer, slowly).toBe(1)
+  await expect.poll(account, slowly).toBeGreaterThan(0)
+  await expect.poll(partner, slowly).toBe(1)
+  expect(neighbour()).toBe(0)
+})
+
+test("ROOM8 the checkout of a shared bill changes the partner's account, but not their holdings", async () => {
+  const saleId = await sellLot('bob', 'bea')
+  await post(`/sales/${saleId}/links`, { bidderId: 'bea', withId: 'bob' })
+  const holdings = await listen('holdings', 'bea')
+  const account = await listen('account', 'bea')
+
+  const invoice = await issueInvoice(saleId)
+  await post(`/invoices/${invoice.id}/payments`, { amount: invoice.total, method: 'cash' })
+  await post(`/invoices/${invoice.id}/collection`, { collected: true })
+
+  await expect.poll(account, slowly).toBeGreaterThanOrEqual(3)
+  await expect.poll(holdings, slowly).toBe(1)
+})
+
+test('ROOM8 a payer learns that their partner has left the paddle', async () => {
+  const saleId = await sellLot('dee', 'dan')
+  await post(`/sales/${saleId}/links`, { bidderId: 'dan', withId: 'dee' })
+  const paddles = await listen('paddles', 'dee')
+
+  const unlinked = await house.ask(`/sales/${saleId}/links/dan`, {
+    token: house.operatorToken,
+    method: 'DELETE',
+  })
+
+  expect(unlinked.status, unlinked.text).toBeLessThan(300)
+  await expect.poll(paddles, slowly).toBeGreaterThan(0)
+})
+
+test('ROOM8 with state nodes that cannot say whom an event concerns, a collected lot still reaches its buyer', async () => {
+  const read = house.cluster.read.bind(house.cluster)
+  const spy = vi
+    .spyOn(house.cluster, 'read')
+    .mockImplementation((wanted, args) =>
+      wanted.code === reads.bookChanges.code
+        ? Promise.reject(new ClusterError('unsupported', 'an older state node'))
+        : read(wanted, args),
+    )
+  onTestFinished(() => spy.mockRestore())
+  const invoice = await issueInvoice(await sellLot('cy'))
+  const holdings = await listen('holdings', 'cy')
+
+  await post(`/invoices/${invoice.id}/collection`, { collected: true })
+
+  await expect.poll(holdings, slowly).toBe(1)
+  expect(spy).toHaveBeenCalledWith(reads.billingFeed, expect.anything())
+})

@@ -1,0 +1,85 @@
+/** The read that tells servers whom the latest events of all books concern. Source: docs/reference/spec.md ROOM8. */
+import {
+  type Codec,
+  count,
+  flag,
+  id,
+  integer,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+} from '../../../../lib/wire/codec.ts'
+import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
+import type { BookEvent, DomainState } from '../../core/domain.ts'
+import { readOfGroup } from '../../core/read.ts'
+import type { Book } from './book.ts'
+import { type BookChange, describeChange } from './concerns.ts'
+import { readFeed } from './feed.ts'
+import { bookId, recordId } from './ids.ts'
+import { invoicesOf } from './invoices/invoice.ts'
+import { readResales } from './resale/offers.ts'
+import { listJoinedPayers, listSharers } from './shared-bills.ts'
+
+/** The parties to an invoice, a purchase or an offer. */
+function listParties(book: Book, id: string): readonly SubjectId[] {
+  const issued = invoicesOf(book).byId.get(id)?.issued
+  if (issued !== undefined) return issued.payeeId ? [issued.payerId, issued.payeeId] : [issued.payerId]
+
+  const purchase = book.purchase(id)
+  if (purchase !== undefined) {
+    const { bidderId, consignorId, payerId } = purchase
+    return consignorId ? [bidderId, payerId, consignorId] : [bidderId, payerId]
+  }
+
+  const offer = readResales(book).offers.get(id)
+  return offer === undefined ? [] : [offer.bidderId]
+}
+
+/** Adds the parties to the event's records, everybody who shares a bill or an account with them, and their invoices. */
+function resolveChange({ books }: DomainState, event: BookEvent): BookChange {
+  const change = describeChange(event)
+  if (change.personIds.length + change.recordIds.length === 0) return change
+
+  const book = books.getAny(change.bookId)
+  const personIds = new Set([...change.personIds, ...change.recordIds.flatMap((id) => listParties(book, id))])
+  const recordIds = new Set(change.recordIds)
+  if (change.changesPaddles)
+    for (const payerId of change.personIds.flatMap((id) => listJoinedPayers(book, id))) personIds.add(payerId)
+
+  // The loop also visits the people whom it adds.
+  for (const personId of personIds) {
+    for (const sharerId of listSharers(book, personId)) personIds.add(sharerId)
+    const account = invoicesOf(book).byPayer.get(personId)
+    for (const { payerId } of account?.family ?? []) personIds.add(payerId)
+    // An invoice shows its share of the payer's position, so it changes with the payer's other invoices.
+    for (const invoice of account?.invoices ?? []) recordIds.add(invoice.id)
+  }
+
+  return { ...change, personIds: [...personIds], recordIds: [...recordIds] }
+}
+
+const change = message('change of a book', {
+  bookId,
+  personIds: list(id<SubjectId>()),
+  recordIds: list(recordId),
+  isCheckout: optional(mark),
+  changesPaddles: optional(mark),
+})
+
+/** It opens the books of these events, so use it only at the end of the feed, where they are still in memory. */
+export const bookChanges = readOfGroup({
+  code: 249,
+  args: record('changes of books', {
+    groupId: count as Codec<GroupId>,
+    after: count,
+    limit: integer(1, 1_000),
+  }),
+  answer: message('changes of books', { changes: list(change), next: count, isEnd: flag }),
+  scope: ({ groupId }) => ({ groupId }),
+  run({ state }, { after, limit }) {
+    const { events, isEnd, next } = readFeed(state, after, limit)
+    return { changes: events.map(({ event }) => resolveChange(state, event)), next, isEnd }
+  },
+})
