@@ -36,7 +36,10 @@ export class Theatre {
 
   async #tell(work: (story: Story) => Promise<void>): Promise<Report[]> {
     const story = await Story.begin(this.#deployment, this.#browser, ++this.#serial)
-    await work(story).finally(() => story.cast.closeSockets())
+    await work(story).finally(() => {
+      story.cast.closeSockets()
+      story.topics.close()
+    })
     return story.reports
   }
 

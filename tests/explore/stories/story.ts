@@ -3,6 +3,7 @@ import { setTimeout } from 'node:timers/promises'
 import { isEmptyObject, isEqual, uniq } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
 import { listDifferences } from '../differences.ts'
+import { LiveTopics } from '../laws/live-topics.ts'
 import { Observer, type Violation } from '../laws/observer.ts'
 import type { Browser } from '../pages/browser.ts'
 import { Finding, type Json } from '../steps.ts'
@@ -66,6 +67,7 @@ const omitLots = ({ auctions, people, sales }: View): unknown => [
 
 export class Story {
   readonly cast: Cast
+  readonly topics: LiveTopics
   readonly reports: Report[] = []
   /** After a restore, Stripe, the mailbox and the devices know more than the server, so the story cannot go on. */
   isOver = false
@@ -79,6 +81,7 @@ export class Story {
 
   private constructor(stage: Stage, view: View) {
     this.cast = stage.cast
+    this.topics = new LiveTopics(stage.deployment, stage.cast)
     this.#stage = stage
     this.#view = view
     this.#observer = new Observer(stage)
@@ -99,7 +102,10 @@ export class Story {
   /** Resolves with `undefined` if the move was refused, or had nothing to act on. */
   async play(move: Move): Promise<Played | undefined> {
     try {
-      return await this.#playEpisode(move)
+      await this.topics.listen()
+      const played = await this.#playEpisode(move)
+      if (played !== undefined) this.#report(await this.topics.check())
+      return played
     } catch (error) {
       if (!(error instanceof Finding)) throw error
       this.isOver = true
