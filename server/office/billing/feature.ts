@@ -30,7 +30,7 @@ export const billing = {
     invoiceHandlers,
     checkoutHandlers,
     selfCheckoutHandlers,
-    () => paymentProblemHandlers,
+    paymentProblemHandlers,
     cardHandlers,
     resaleHandlers,
     linkHandlers,

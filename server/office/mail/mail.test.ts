@@ -108,8 +108,7 @@ async function command(fields: object) {
   })
 }
 
-async function addPerson(fields: object = {}) {
-  const id = `guest${++made}`
+async function addPerson(fields: object = {}, id = `guest${++made}`) {
   const email = `${id}.private@example.org`
   const request = { type: 'register_buyer', subject: 'operator', requestId: id, serverId: 'server-1' }
   await command({ ...request, buyerId: id, name: 'Ana', interests: [], email, byStaff: true, ...fields })
@@ -686,6 +685,32 @@ it('NOTICE3: a merged guest gets each message once, and a held win waits through
   await smtp.next('twice@example.org', /^You won Vase 3/)
 })
 
+it.each([
+  ['lost', 0],
+  ['holds', 1],
+])(
+  'NOTICE3: a lot that was moved to a duplicate is announced when the record that %s it is kept',
+  async (_, kept) => {
+    // Only ids of the shape that the server generates can be merged away.
+    const records = [
+      await addPerson({}, `${kept + 2}`.padStart(20, 'p')),
+      await addPerson({}, `${kept + 2}`.padStart(20, 'q')),
+    ]
+    const [first, duplicate] = records
+    const { lot, sale } = await openSale(records)
+    await first.bid(lot, 1_000)
+    await operate(`/auctions/${lot}/close`, {})
+    await first.next(/^You won/)
+    const [purchase] = (await operate(`${sale}/purchases`)).purchases
+    await operate(`/purchases/${purchase.id}/correction`, { bidderId: duplicate.id, reason: 'Wrong paddle' })
+    await first.next(/not the buyer/)
+    await duplicate.next(/^You won/)
+
+    await operate(`/buyers/${records[kept].id}/merge`, { duplicateId: records[1 - kept].id })
+    await records[kept].next(/^You won/)
+  },
+)
+
 it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and of links', async () => {
   const [ana, listed] = [await addPerson(), await addPerson({ name: 'Lou Listed' })]
   const { id, sale } = await openSale([ana, listed])
@@ -739,6 +764,18 @@ it('SECOND1: the buyer of a second one is told their own price', async () => {
   await operate(`/auctions/${lot}/close`, {})
   await operate(`/auctions/${lot}/second`, { paddle: 2, price: 77, accepted: true, reason: 'Doubled' })
   expect((await bea.next(/^You won/)).text).toContain('$0.77')
+})
+
+it('UNDO6: both partners hear of a lot that a correction gives them', async () => {
+  const [ana, partner, other] = [await addPerson(), await addPerson(), await addPerson()]
+  const { lot, sale } = await openSale([ana, partner, other])
+  await operate(`${sale}/links`, { bidderId: partner.id, withId: ana.id })
+  await other.bid(lot, 1_000)
+  await operate(`/auctions/${lot}/close`, {})
+  const [purchase] = (await operate(`${sale}/purchases`)).purchases
+
+  await operate(`/purchases/${purchase.id}/correction`, { bidderId: ana.id, reason: 'Wrong paddle' })
+  for (const person of [ana, partner]) expect((await person.next(/^You won/)).text).toContain('$10.00')
 })
 
 it('UNDO6: both partners hear of a new price', async () => {
