@@ -2,11 +2,13 @@
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
-import type { Cluster } from '../../state-cluster/index.ts'
+import type { Cluster } from '../../state-cluster/engine.ts'
+import type { FindStaffed } from './access/policy.ts'
 import type { Policy } from './access/rules.ts'
 import type { Arrivals } from './arrivals.ts'
 import type { Admission } from './auth/admission.ts'
 import type { Tokens } from './auth/auth.ts'
+import type { SessionRecords } from './auth/ended-tokens.ts'
 import type { Catalogues } from './catalogue/catalogues.ts'
 import type { Faults } from './faults.ts'
 import type { Call, Handlers } from './http/route.ts'
@@ -16,6 +18,7 @@ import type { Backlog } from './limits/backlog.ts'
 import type { ExportPace } from './limits/export-pace.ts'
 import type { ServerMetrics } from './metrics.ts'
 import type { EngineOptions } from './server-options.ts'
+import type { TopicSet } from './topics/topic-set.ts'
 
 export interface Feature<Context> {
   /** Each function creates the handlers of some operations. */
@@ -23,6 +26,7 @@ export interface Feature<Context> {
   /** Guards of the feature's resources, and rules of its operations. Rules run in the order of the features. */
   policy?(context: Context): Policy
   jobs?(context: Context): readonly Job[]
+  readonly topics?: TopicSet
 }
 
 /** A background job. It starts once the port is open, and stops after the last request. */
@@ -35,6 +39,12 @@ export interface Job {
 export type HandledBy<Features extends readonly Feature<never>[]> = KeysOf<
   ReturnType<Features[number]['routes'][number]>
 >
+
+/** The topics that a list of features serves. */
+export type ServedBy<Features extends readonly Feature<never>[]> = KeysOf<
+  Extract<Features[number], { readonly topics: TopicSet }>['topics']['sources']
+>
+
 type KeysOf<Union> = Union extends unknown ? keyof Union : never
 
 /** Features that have been given their context. */
@@ -42,6 +52,7 @@ export interface OpenFeatures {
   readonly handlers: Partial<Handlers>
   readonly policies: readonly Policy[]
   readonly jobs: readonly Job[]
+  readonly topics: readonly TopicSet[]
 }
 
 export function openFeatures<Context>(features: readonly Feature<Context>[], context: Context): OpenFeatures {
@@ -49,6 +60,7 @@ export function openFeatures<Context>(features: readonly Feature<Context>[], con
     handlers: Object.assign({}, ...features.flatMap(({ routes }) => routes.map((create) => create(context)))),
     policies: features.flatMap((feature) => feature.policy?.(context) ?? []),
     jobs: features.flatMap((feature) => feature.jobs?.(context) ?? []),
+    topics: features.flatMap(({ topics }) => topics ?? []),
   }
 }
 
@@ -56,6 +68,8 @@ export function openFeatures<Context>(features: readonly Feature<Context>[], con
 export interface Office extends OpenFeatures {
   readonly mail?: OutboxMail
   readonly buildPayUrl?: Call['buildPayUrl']
+  readonly sessionRecords?: SessionRecords
+  readonly findStaffed?: FindStaffed | undefined
 }
 
 /** The engine's running parts, for handlers and jobs. */
@@ -94,3 +108,6 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }
+
+/** The context of the engine's own features. */
+export type EngineWithOffice = Engine & Pick<Office, 'findStaffed'>

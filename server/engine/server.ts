@@ -15,7 +15,7 @@ import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { FrameId } from '../../protocol/client-frames.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
-import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError, reads } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
 import { Admission } from './auth/admission.ts'
 import type { Tokens } from './auth/auth.ts'
@@ -27,7 +27,7 @@ import { Catalogues } from './catalogue/catalogues.ts'
 import { CutOffWatch } from './cut-off.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
 import { Faults } from './faults.ts'
-import { type Engine, type Job, type Office, openFeatures } from './feature.ts'
+import { type Engine, type EngineWithOffice, type Job, type Office, openFeatures } from './feature.ts'
 import { engineFeatures } from './features.ts'
 import { Following } from './following.ts'
 import { clusterFault } from './http/answers.ts'
@@ -48,6 +48,7 @@ import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.ts'
 import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
+import type { TopicSet } from './topics/topic-set.ts'
 import { Topics } from './topics/topics.ts'
 import { Books } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
@@ -194,10 +195,11 @@ class Server<O extends Office> {
     })
     this.#books = this.#newBooks(sweeps)
     this.#catalogues = new Catalogues(this.#readQueue.clusterOf('/catalogues'))
-    this.#revocations = this.#newRevocations()
     const engine = this.#describeParts()
-    const own = openFeatures<Engine>(engineFeatures, engine)
     this.office = openOffice(engine)
+    this.#revocations = this.#newRevocations()
+    const { findStaffed } = this.office
+    const own = openFeatures<EngineWithOffice>(engineFeatures, { ...engine, findStaffed })
     this.#jobs = [...own.jobs, ...this.office.jobs]
     this.#groups = cluster.groups.map((groupId) => this.#newDuties(groupId))
     const { handlers, policies } = this.office
@@ -205,7 +207,7 @@ class Server<O extends Office> {
       page,
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
-    this.#topics = this.#newTopics(sweeps)
+    this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
     this.#gateway = this.#newGateway()
   }
 
@@ -303,9 +305,10 @@ class Server<O extends Office> {
     })
   }
 
-  #newTopics(sweeps: TaskScheduler): Topics {
+  #newTopics(sets: readonly TopicSet[], sweeps: TaskScheduler): Topics {
     const { office } = this
     return new Topics({
+      sets,
       clock: this.#options.clock,
       routes: new Map(this.#http.routes.map((route) => [route.id, route])),
       clusterFor: (client) => this.#readQueue.clusterOf(client),
@@ -403,6 +406,7 @@ class Server<O extends Office> {
       cluster,
       clock,
       tokens: this.#tokens,
+      records: this.office.sessionRecords,
       changed: () => this.#gateway.tend(),
       keepOperatorToken: () =>
         keepOperatorToken(join(config.dataDir, operatorFile), this.#tokens, clock.nowMs()),

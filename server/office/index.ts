@@ -3,6 +3,7 @@
 import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import type { ReadFreeBytes } from '../../lib/runtime/free-space.ts'
+import { reads } from '../../state-cluster/office.ts'
 import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
 import type { Notifications } from '../engine/jobs/notification-routes.ts'
@@ -31,7 +32,7 @@ import { sales } from './sales/feature.ts'
 import { searchHandlers } from './search/routes.ts'
 import { readinessHandlers } from './setup/readiness.ts'
 import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
-import { unfinishedWorkHandlers } from './unfinished-work.ts'
+import { unfinishedWorkHandlers, unfinishedWorkTopics } from './unfinished-work.ts'
 
 export interface OfficeOptions {
   /** The mailer of a notifier in the same process, which closes it. Default: the server creates its own. */
@@ -85,7 +86,8 @@ export const officeFeatures = [
   mail,
   { routes: [(context: OfficeContext) => peopleHandlers(context, refuseEditBySeller)] },
   { routes: [(context: OfficeContext) => platformHandlers(context, refuseEditBySeller)] },
-  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers, unfinishedWorkHandlers] },
+  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
+  { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },
   { routes: [({ orderDesk }: OfficeContext) => afterSaleHandlers(orderDesk)] },
 ] as const satisfies readonly Feature<OfficeContext>[]
@@ -130,6 +132,11 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
     ...features,
     jobs: [context.intents, ...jobs, ownMailer],
     mail: createOutboxMail(() => context.mailer && mailLinks),
+    sessionRecords: {
+      readAliases: (skip) => directCluster.read(reads.aliases, { skip }),
+      readEndedLinks: (afterMs) => directCluster.read(reads.endedLinks, { afterMs }),
+    },
+    findStaffed: async (cluster, bookId) => (await cluster.read(reads.billingBook, { bookId })).book,
     get buildPayUrl() {
       return context.cards && mailLinks.buildPayUrl
     },
