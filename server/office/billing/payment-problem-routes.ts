@@ -96,8 +96,8 @@ async function findRefundedPayer(
   problemId: string,
 ): Promise<SubjectId | undefined> {
   const groupId = cluster.groupOf(bookId as AuctionId)
-  const pages = await readPages((after = '') =>
-    cluster.read(reads.paymentProblems, { groupId, bookId, after }),
+  const pages = await readPages((after?: string) =>
+    cluster.read(reads.paymentProblems, { groupId, bookId, after: after ?? '' }),
   )
   return pages
     .flatMap(({ problems }) => problems)

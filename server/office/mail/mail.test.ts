@@ -685,29 +685,32 @@ it('NOTICE3: a merged guest gets each message once, and a held win waits through
   await smtp.next('twice@example.org', /^You won Vase 3/)
 })
 
-it.each([
-  ['lost', 0],
-  ['holds', 1],
-])(
+async function readFirstPurchaseId(sale: string): Promise<string> {
+  const [{ id }] = (await operate(`${sale}/purchases`))['purchases'] as [{ id: string }]
+  return id
+}
+
+it.each(['lost', 'holds'])(
   'NOTICE3: a lot that was moved to a duplicate is announced when the record that %s it is kept',
-  async (_, kept) => {
+  async (keptOne) => {
     // Only ids of the shape that the server generates can be merged away.
-    const records = [
-      await addPerson({}, `${kept + 2}`.padStart(20, 'p')),
-      await addPerson({}, `${kept + 2}`.padStart(20, 'q')),
-    ]
-    const [first, duplicate] = records
-    const { lot, sale } = await openSale(records)
+    const first = await addPerson({}, keptOne.padStart(20, 'p'))
+    const duplicate = await addPerson({}, keptOne.padStart(20, 'q'))
+    const { lot, sale } = await openSale([first, duplicate])
     await first.bid(lot, 1_000)
     await operate(`/auctions/${lot}/close`, {})
     await first.next(/^You won/)
-    const [purchase] = (await operate(`${sale}/purchases`)).purchases
-    await operate(`/purchases/${purchase.id}/correction`, { bidderId: duplicate.id, reason: 'Wrong paddle' })
+
+    await operate(`/purchases/${await readFirstPurchaseId(sale)}/correction`, {
+      bidderId: duplicate.id,
+      reason: 'Wrong paddle',
+    })
     await first.next(/not the buyer/)
     await duplicate.next(/^You won/)
 
-    await operate(`/buyers/${records[kept].id}/merge`, { duplicateId: records[1 - kept].id })
-    await records[kept].next(/^You won/)
+    const [kept, merged] = keptOne === 'lost' ? [first, duplicate] : [duplicate, first]
+    await operate(`/buyers/${kept.id}/merge`, { duplicateId: merged.id })
+    expect((await kept.next(/^You won/)).subject).toContain('Vase 1')
   },
 )
 
@@ -772,9 +775,11 @@ it('UNDO6: both partners hear of a lot that a correction gives them', async () =
   await operate(`${sale}/links`, { bidderId: partner.id, withId: ana.id })
   await other.bid(lot, 1_000, { kind: 'exact' })
   await operate(`/auctions/${lot}/close`, {})
-  const [purchase] = (await operate(`${sale}/purchases`)).purchases
 
-  await operate(`/purchases/${purchase.id}/correction`, { bidderId: ana.id, reason: 'Wrong paddle' })
+  await operate(`/purchases/${await readFirstPurchaseId(sale)}/correction`, {
+    bidderId: ana.id,
+    reason: 'Wrong paddle',
+  })
   for (const person of [ana, partner]) expect((await person.next(/^You won/)).text).toContain('$10.00')
 })
 
