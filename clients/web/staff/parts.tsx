@@ -7,7 +7,9 @@ import { useApp } from '../base/ui/app-context.ts'
 import { CopyField } from '../base/ui/copy-field.tsx'
 import { QrCode } from '../base/ui/qr-code.tsx'
 import { momentInWords } from '../base/words.ts'
+import { Menu } from './menu.tsx'
 import '../office/office.css'
+import './lists.css'
 
 export { SelectField } from '../base/ui/select-field.tsx'
 
@@ -22,11 +24,24 @@ interface Titled {
   readonly children: ComponentChildren
 }
 
-export function PageHead({ title, children }: Partial<Titled>): JSX.Element {
+interface PageHeadProps {
+  readonly title: string
+  /** The page's one main action. */
+  readonly children?: ComponentChildren
+  /** Frequent actions: beside the main one on a wide screen, and in the "More" menu on a phone. */
+  readonly beside?: ComponentChildren
+  /** Rare actions, in the "More" menu. */
+  readonly more?: ComponentChildren
+}
+
+export function PageHead({ title, children, beside, more }: PageHeadProps): JSX.Element {
   return (
-    <div class="page-head">
+    <div class="page-head office-head">
       <h1>{title}</h1>
-      <div class="actions">{children}</div>
+      <div class="actions">
+        {children}
+        {(beside || more) && <Menu beside={beside}>{more}</Menu>}
+      </div>
     </div>
   )
 }
@@ -39,10 +54,31 @@ export function Link({ to, label }: { readonly to: Route; readonly label: string
   )
 }
 
-export function Panel({ title, children }: Titled): JSX.Element {
+export function Panel({
+  title,
+  actions,
+  children,
+}: Titled & { readonly actions?: ComponentChildren }): JSX.Element {
   return (
     <section class="panel form stack" aria-label={title}>
-      <h2>{title}</h2>
+      {actions ? (
+        <div class="panel-head">
+          <h2>{title}</h2>
+          <div class="actions">{actions}</div>
+        </div>
+      ) : (
+        <h2>{title}</h2>
+      )}
+      {children}
+    </section>
+  )
+}
+
+/** Holds a page's main list. The navigation names the page, so only screen readers get the title. */
+export function ListPanel({ title, children }: Titled): JSX.Element {
+  return (
+    <section class="panel form stack list-panel" aria-label={title}>
+      <h2 class="visually-hidden">{title}</h2>
       {children}
     </section>
   )

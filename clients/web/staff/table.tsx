@@ -1,49 +1,120 @@
-/** A table for the office pages. On a phone, each row becomes a list of labelled values. */
+/**
+ * A table for the office pages.
+ *
+ * A table with a `title` column is a list of records: a row opens its record, and takes two lines on a phone.
+ *
+ *     lead  title                     figure  acts
+ *           detail · detail · detail  status
+ *
+ * Without that column, each row on a phone is a list of labelled values, which suits a comparison or a form.
+ */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { t } from '../base/text.ts'
 
 const rowsStep = 50
 
-type Column<Row> = readonly [title: string, cell: (row: Row) => ComponentChildren, align?: 'end']
+/** A column's place in a row on a phone. `wide` has none. A column that names no place is a detail. */
+const places = ['lead', 'title', 'figure', 'status', 'acts', 'wide'] as const
+
+/** `end` aligns a column to the right. `labelled` puts the column's title before a detail on a phone. */
+type Trait = (typeof places)[number] | 'end' | 'labelled'
+
+type Column<Row> = readonly [title: string, cell: (row: Row) => ComponentChildren, ...traits: Trait[]]
 
 interface TableProps<Row> {
   readonly rows: readonly Row[]
   readonly keyOf: (row: Row) => string | number
   /** Shown instead of a table without rows. */
   readonly empty: string
-  /** `false` leaves a column out. */
+  /** `false` leaves a column out. So does a `cell` that returns nothing for every row on screen. */
   readonly columns: readonly (Column<Row> | false)[]
+  /** Makes the title a button. Without it, a row follows the link in its title. */
+  readonly onOpen?: ((row: Row) => void) | undefined
   /** Loads further rows. Absent: there are none. */
   readonly loadMore?: (() => void) | undefined
 }
 
-export function Table<Row>({ rows, keyOf, empty, columns, loadMore }: TableProps<Row>): JSX.Element {
+interface FilledColumn {
+  readonly title: string
+  readonly traits: readonly Trait[]
+  /** One for each row. */
+  readonly cells: readonly ComponentChildren[]
+}
+
+const hasContent = (cell: ComponentChildren): boolean => Boolean(cell) || cell === 0
+
+const isDetail = ({ traits }: FilledColumn): boolean => !places.some((place) => traits.includes(place))
+
+function listClasses(column: FilledColumn, details: readonly FilledColumn[]): string {
+  const { traits } = column
+  const isAtEnd = traits.some((trait) => ['end', 'figure', 'acts'].includes(trait))
+  return [
+    ...traits.filter((trait) => trait !== 'end').map((trait) => `cell-${trait}`),
+    ...(isDetail(column) ? [`cell-detail cell-detail-${details.indexOf(column) + 1}`] : []),
+    ...(isAtEnd ? ['end'] : []),
+  ].join(' ')
+}
+
+/** The title's link or button is the way in for a keyboard. This extends it to the whole row for a pointer. */
+function openRow({ currentTarget, target }: JSX.TargetedMouseEvent<HTMLElement>): void {
+  const control = (target as Element).closest(
+    'a, button, input, select, textarea, label, summary, dialog, .menu',
+  )
+  // A control that the click has removed from the page has no row around it any more.
+  const isOnControl = !currentTarget.contains(target as Node) || currentTarget.contains(control)
+  if (isOnControl || getSelection()?.isCollapsed === false) return
+  currentTarget.querySelector<HTMLElement>('.cell-title a, .cell-title button')?.click()
+}
+
+export function Table<Row>({ rows, keyOf, empty, columns, onOpen, loadMore }: TableProps<Row>): JSX.Element {
   const count = useSignal(rowsStep)
   if (rows.length === 0) return <p class="hint">{empty}</p>
-  const shown = columns.filter((column) => column !== false)
+
+  const shownRows = rows.slice(0, count.value)
+  const filled = columns
+    .filter((column) => column !== false)
+    .map(
+      ([title, cell, ...traits]): FilledColumn => ({
+        title,
+        traits,
+        cells: shownRows.map((row) => cell(row)),
+      }),
+    )
+    .filter(({ cells }) => cells.some(hasContent))
+  const details = filled.filter(isDetail)
+  const shown = filled.map((column) => ({ ...column, classes: listClasses(column, details) }))
+  const isList = shown.some(({ traits }) => traits.includes('title'))
+
   function showMore(): void {
     count.value += rowsStep
     if (count.value > rows.length) loadMore?.()
   }
+
   return (
     <div>
-      <table class="table office-table">
+      <table class={isList ? 'table office-table office-list' : 'table office-table'}>
         <thead>
           <tr>
-            {shown.map(([title, , align]) => (
-              <th key={title} scope="col" class={align}>
+            {shown.map(({ classes, title }) => (
+              <th key={title} scope="col" class={classes}>
                 {title}
               </th>
             ))}
           </tr>
         </thead>
         <tbody>
-          {rows.slice(0, count.value).map((row) => (
-            <tr key={keyOf(row)}>
-              {shown.map(([title, cell, align]) => (
-                <td key={title} data-label={title} class={align}>
-                  {cell(row)}
+          {shownRows.map((row, at) => (
+            <tr key={keyOf(row)} onClick={isList ? openRow : undefined}>
+              {shown.map(({ cells, classes, title, traits }) => (
+                <td key={title} data-label={title} class={classes}>
+                  {onOpen && traits.includes('title') ? (
+                    <button type="button" class="row-opener" onClick={() => onOpen(row)}>
+                      {cells[at]}
+                    </button>
+                  ) : (
+                    cells[at]
+                  )}
                 </td>
               ))}
             </tr>

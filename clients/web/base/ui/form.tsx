@@ -25,10 +25,12 @@ interface FormProps {
   readonly onSubmit: () => Promise<unknown>
   /** More buttons, shown beside the submit button. */
   readonly buttons?: ComponentChildren
+  /** Keeps the submit button in view on an office page. In a dialog it always is. */
+  readonly isLong?: boolean
   readonly children?: ComponentChildren
 }
 
-export function Form({ submit, onSubmit, buttons, children }: FormProps): JSX.Element {
+export function Form({ submit, onSubmit, buttons, isLong, children }: FormProps): JSX.Element {
   const isBusy = useSignal(false)
   const fieldError = useSignal<FieldError | undefined>(undefined)
   const message = useSignal({ text: '', tone: 'good' })
@@ -55,7 +57,7 @@ export function Form({ submit, onSubmit, buttons, children }: FormProps): JSX.El
 
   return (
     <form
-      class="form stack"
+      class={isLong ? 'form stack form-long' : 'form stack'}
       onSubmit={(event) => {
         event.preventDefault()
         if (!isBusy.value) void run(event.currentTarget)

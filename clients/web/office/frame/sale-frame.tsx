@@ -53,17 +53,23 @@ interface SaleFrameProps {
   readonly sale?: SaleBody
   /** For a sale that has been removed. */
   readonly title?: string | undefined
+  /** The page's one main action. `beside` and `more` are as in `PageHead`. */
   readonly actions?: ComponentChildren
+  readonly beside?: ComponentChildren
+  readonly more?: ComponentChildren
   readonly children: ComponentChildren
 }
 
-export function SaleFrame({ saleId, current, sale, title, actions, children }: SaleFrameProps): JSX.Element {
+export function SaleFrame(props: SaleFrameProps): JSX.Element {
+  const { saleId, current, sale, title, actions, beside, more, children } = props
   const { http } = useApp()
   const loaded = useLoad(async () => sale ?? http.sale(saleId as SaleId)).data
   const shown = sale ?? loaded
   return (
     <>
-      <PageHead title={shown?.title ?? title ?? salePageNames[current]}>{actions}</PageHead>
+      <PageHead title={shown?.title ?? title ?? salePageNames[current]} beside={beside} more={more}>
+        {actions}
+      </PageHead>
       <SaleMenu saleId={saleId} current={current} isDraft={shown?.draft === true} />
       {children}
     </>
