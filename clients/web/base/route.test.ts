@@ -29,6 +29,11 @@ describe('addresses inside the page', () => {
     ['#/office/guests/k7q2', { page: 'manage', id: 'k7q2', section: 'guests' }],
     ['#/office/lots/k7q2', { page: 'manage', id: 'k7q2', section: 'catalogue' }],
     ['#/office/publish/k7q2', { page: 'manage', id: 'k7q2' }],
+    ['#/office/person/ann', { page: 'office', section: 'person', personId: 'ann' }],
+    ['#/office/balances/ann', { page: 'office', section: 'person', personId: 'ann' }],
+    ['#/office/person', { page: 'office', section: 'people' }],
+    ['#/manage/k7q2/guests/a%3Ab', { page: 'manage', id: 'k7q2', section: 'guests', personId: 'a:b' }],
+    ['#/manage/k7q2/guests?show=arrived', { page: 'manage', id: 'k7q2', section: 'guests', show: 'arrived' }],
     ['#/office/lots', { page: 'office' }],
     ['#/office/consignors', { page: 'office', section: 'consignors' }],
     ['#/elsewhere', { page: 'list', filter: { status: 'open' } }],
@@ -48,6 +53,9 @@ describe('addresses inside the page', () => {
       '#/sale/k7q2',
       '#/sell',
       '#/manage/k7q2/settlement',
+      '#/manage/k7q2/guests/a:b',
+      '#/manage/k7q2/guests?show=arrived',
+      '#/office/balances/ann',
     ])
       expect(routeOf(hashOf(routeOf(hash)))).toEqual(routeOf(hash))
     expect(hashOf(routeOf('#/nowhere'))).toBe('#/')

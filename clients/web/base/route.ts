@@ -10,7 +10,8 @@
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
  *   #/office                    the office's sales #/manage/SALE  one sale's overview
  *   #/office/SECTION, #/house   its other pages    #/manage/SALE/SECTION   that sale's other pages
- *   #/office/balances/PERSON    a customer's account       #/projector/SALE   the total raised, for the room
+ *   #/office/person/PERSON      one person     #/manage/SALE/guests/PERSON   that person in a sale
+ *   #/projector/SALE            the total raised, for the room    #/manage/SALE/SECTION?show=FILTER   part of a list
  *   #/invoice/ID                a buyer's invoice  #/manage/ID/invoice   the same invoice for staff
  *   #/card/SALE                 saves a card
  *   #/bids                      the reader's bids
@@ -33,6 +34,7 @@ export interface ListFilter {
 const officeSections = [
   'marketplace',
   'people',
+  'person',
   'staff',
   'organisation',
   'setup',
@@ -83,7 +85,14 @@ export type Route =
   | { readonly page: 'room' | 'projector'; readonly id: string }
   | { readonly page: 'sell' | 'watching' | 'house' | 'bids' }
   | { readonly page: 'office'; readonly section?: OfficeSection; readonly personId?: string }
-  | { readonly page: 'manage'; readonly id: string; readonly section?: SaleSection }
+  | {
+      readonly page: 'manage'
+      readonly id: string
+      readonly section?: SaleSection
+      readonly personId?: string
+      /** Names a filter of the page's list. A page ignores a name that it does not know. */
+      readonly show?: string
+    }
   | { readonly page: 'edit' | 'invoice' | 'card'; readonly id: string }
   | { readonly page: 'logs' | 'reports' }
   | { readonly page: 'account' }
@@ -132,7 +141,8 @@ export function routeOf(hash: string): Route {
   if (named !== undefined) {
     const id = decoded(parts[1] ?? '')
     const section = named === 'manage' && manageSections.find((one) => one === parts[2])
-    if (isId(id)) return section ? { page: 'manage', id, section } : { page: named, id }
+    if (isId(id))
+      return section ? readSaleRoute(id, section, decoded(parts[3] ?? ''), query) : { page: named, id }
   }
   const plain = withoutId.find((one) => one === page)
   if (plain !== undefined) return { page: plain }
@@ -140,27 +150,29 @@ export function routeOf(hash: string): Route {
   return { page: 'list', filter: filterOf(new URLSearchParams(query)) }
 }
 
+function readSaleRoute(id: string, section: SaleSection, personId: string, query: string): Route {
+  if (section === 'guests' && isId(personId)) return { page: 'manage', id, section, personId }
+  const show = new URLSearchParams(query).get('show')
+  return { page: 'manage', id, section, ...(show && { show }) }
+}
+
 function readOfficeRoute(name: string | undefined, id: string): Route {
   if (isId(id) && movedSections.has(name)) {
     const section = movedSections.get(name)
     return { page: 'manage', id, ...(section && { section }) }
   }
-  const section = officeSections.find((one) => one === name)
-  return {
-    page: 'office',
-    ...(section && { section }),
-    ...(section === 'balances' && isId(id) && { personId: id }),
-  }
+  if (isId(id) && (name === 'person' || name === 'balances'))
+    return { page: 'office', section: 'person', personId: id }
+  const section = name === 'person' ? 'people' : officeSections.find((one) => one === name)
+  return { page: 'office', ...(section && { section }) }
 }
 
 export function hashOf(route: Route): string {
-  if ('id' in route)
-    return `#/${route.page}/${encodeURIComponent(route.id)}${'section' in route ? `/${route.section}` : ''}`
-  if (route.page === 'office' && route.section !== undefined) {
-    const id = route.personId
-    return `#/office/${route.section}${id === undefined ? '' : `/${encodeURIComponent(id)}`}`
+  if (route.page !== 'list') {
+    const { id, personId, section, show } = route as Partial<Extract<Route, { page: 'manage' }>>
+    const parts = [route.page, id, section, personId].filter((part) => part !== undefined)
+    return `#/${parts.map(encodeURIComponent).join('/')}${show ? `?show=${encodeURIComponent(show)}` : ''}`
   }
-  if (route.page !== 'list') return `#/${route.page}`
   const query = new URLSearchParams()
   if (route.filter.status !== 'open') query.set('status', route.filter.status ?? 'all')
   for (const name of ['tag', 'q', 'currency'] as const)
