@@ -130,7 +130,7 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
   if (route.page === 'manage')
     return (
       <SaleAccess id={route.id} section={route.section}>
-        {(id, section) => <ManagePage id={id as SaleId} section={section} />}
+        {(id, section) => <ManagePage id={id as SaleId} section={section} show={route.show} />}
       </SaleAccess>
     )
   if (route.page === 'edit') return <EditPage id={route.id as AuctionId} />
@@ -173,9 +173,11 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
 function ManagePage({
   id,
   section,
+  show,
 }: {
   readonly id: SaleId
   readonly section: SaleSection | undefined
+  readonly show: string | undefined
 }): JSX.Element {
   switch (section) {
     case 'jobs':
