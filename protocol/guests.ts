@@ -41,9 +41,15 @@ export type PersonBody = z.infer<typeof personBody>
 /** 201 of POST /people. */
 export const personAddedBody = personBody
 
+const listedPerson = personBody.extend({
+  arrivedAt: count.exactOptional().describe('When the person was checked in at the requested sale'),
+  isReplaced: z.literal(true).exactOptional().describe('A substitute has taken their seat in that sale'),
+})
+export type ListedPerson = z.infer<typeof listedPerson>
+
 /** 200 of GET /people. */
 export const peopleBody = z.strictObject({
-  people: list(personBody),
+  people: list(listedPerson),
   next: z
     .string()
     .exactOptional()

@@ -23,6 +23,7 @@ import {
 } from './limits.ts'
 import { cardsMax, readLotRanges } from './lot-ranges.ts'
 import { lotNumberShape } from './lots.ts'
+import { personOverviewQuery } from './person-overview.ts'
 import { officeSearchQuery } from './office-search.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
@@ -211,6 +212,7 @@ export const httpQueries = {
   door: doorQuery,
   preview: previewQuery,
   officeSearch: officeSearchQuery,
+  personOverview: personOverviewQuery,
   till: z.object({
     day: word(/^[2-8]\d{3}-\d\d-\d\d$/, 'must be a date such as 2027-03-06')
       .exactOptional()

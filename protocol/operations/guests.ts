@@ -4,6 +4,7 @@
  * Source: docs/reference/protocol.md, "People".
  */
 import { peopleBody, peopleImportedBody, personAddedBody } from '../guests.ts'
+import { personMessagesBody, personOverviewBody } from '../person-overview.ts'
 import { resultsImportedBody } from '../platform-results.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
@@ -11,6 +12,17 @@ import { decided, type Operation } from './operation.ts'
 const staff = ['seller', 'operator'] as const
 /** `not_found` while the feature `people` is off. */
 const held = ['not_found', 'sale_not_found', 'not_the_seller'] as const
+
+/** The handler chooses what the caller's position in each sale shows. */
+const ofPerson = {
+  method: 'GET',
+  allow: staff,
+  resource: 'none',
+  permission: 'sale.read',
+  allowsOwn: true,
+  audit: 'none',
+  status: 200,
+} as const
 
 export const guestOperations = {
   listPeople: {
@@ -25,6 +37,20 @@ export const guestOperations = {
     status: 200,
     answer: peopleBody,
     refusals: held,
+  },
+  showPerson: {
+    ...ofPerson,
+    path: '/people/:id/overview',
+    summary: "A person's details and sales, with their paddle, bids, wins and pledges in one sale",
+    query: 'personOverview',
+    answer: personOverviewBody,
+    refusals: ['not_found'],
+  },
+  listPersonMessages: {
+    ...ofPerson,
+    path: '/people/:id/messages',
+    summary: "Lists a person's invitations, invoices, receipts, statements and letters by e-mail",
+    answer: personMessagesBody,
   },
   addPerson: {
     method: 'POST',

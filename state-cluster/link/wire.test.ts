@@ -398,6 +398,7 @@ describe('the link on the wire', () => {
       savedCards: { bookId: 'spring', payerIds: ['bob' as SubjectId] },
       giving: { bookId: 'spring' },
       letter: { bookId: 'spring', kind: 'buyers' },
+      bookMessages: { bookId: 'spring', personId: 'ann' as SubjectId },
       letterCause: { bookId: 'spring', seq: 3, recipient: 'ann' as SubjectId },
       supporters: { bookId: 'spring', after: 0 },
       lotProgress: { bookId: 'spring', after: '12A' },

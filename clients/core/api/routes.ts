@@ -171,6 +171,8 @@ export const routes: Readonly<Record<string, Route>> = {
   listUnsentRefunds: ['GET', '/unsent-refunds', 'json'],
   resolvePaymentProblem: ['POST', '/payment-problems/:id/resolution', 'json'],
   listPeople: ['GET', '/people', 'json'],
+  showPerson: ['GET', '/people/:id/overview', 'json'],
+  listPersonMessages: ['GET', '/people/:id/messages', 'json'],
   addPerson: ['POST', '/people', 'json'],
   importPeople: ['POST', '/people/import', 'json'],
   importResults: ['POST', '/sales/:id/results/import', 'json'],

@@ -5,12 +5,12 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { PeopleBody, PeopleImportedBody } from '../../../protocol/guests.ts'
+import type { ListedPerson, PeopleBody, PeopleImportedBody, PersonBody } from '../../../protocol/guests.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import { checkGuest } from '../../../protocol/same-guest.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
+import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -43,7 +43,7 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
           after === undefined || (directory.sale === undefined ? isId(after) : /^\d{1,15}$/.test(after))
         if (!isCursor) return invalid('after must be the `next` of a page')
         const { entries, next } = await searchPeople(directory, q, after, limit)
-        const people = await directory.describe(entries)
+        const people = await addArrivals(directory, await directory.describe(entries))
         return jsonAnswer(200, { people, ...(next !== undefined && { next }) } satisfies PeopleBody)
       }),
     addPerson: (call, body, sale) =>
@@ -64,6 +64,19 @@ export function peopleHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
         return jsonAnswer(200, { dryRun, results } satisfies PeopleImportedBody)
       }),
   } satisfies Partial<Handlers>
+}
+
+async function addArrivals({ cluster, sale }: Directory, people: PersonBody[]): Promise<ListedPerson[]> {
+  if (sale === undefined || !(await isFeatureOn(cluster, 'one_account'))) return people
+  const arrivals = await cluster.read(reads.arrivals, { bookId: sale.id })
+  const times = new Map(arrivals.map(({ atMs, guestId }) => [guestId, atMs]))
+  const replaced = new Set(arrivals.map(({ insteadOf }) => insteadOf))
+
+  return people.map((person) => {
+    const arrivedAt = times.get(person.id)
+    if (arrivedAt !== undefined) return { ...person, arrivedAt }
+    return replaced.has(person.id) ? { ...person, isReplaced: true } : person
+  })
 }
 
 async function withDirectory(call: Call, sale: SaleView | undefined, use: UseDirectory): Promise<HttpAnswer> {

@@ -19,6 +19,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import type { MailLinks } from './mail-links.ts'
+import { listPersonMessages } from './person-messages.ts'
 import { readMailProgress } from './progress.ts'
 import type { RetryAllMail } from './retry-all.ts'
 
@@ -62,9 +63,24 @@ const words = {
 const firstGroup = (cluster: Cluster): GroupId => cluster.groups[0] as GroupId
 const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { detail })
 
+/** Errors of the state nodes and of the queue have a code. */
+function explainOutage(error: unknown): HttpAnswer {
+  if (!(error instanceof Error && 'code' in error)) throw error
+  return problemAnswer('unavailable', { detail: error.message })
+}
+
 export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
   const { cluster, config } = context
   let status: Promise<MailStatus['failures']> | undefined
+
+  /** Concurrent requests share a visit, because a visit hides the dead letters of a queue from others. */
+  function readFailures(): Promise<MailStatus['failures']> {
+    status ??= listFailures(context, retryAll.latest?.running !== true).finally(() => {
+      status = undefined
+    })
+    return status
+  }
+
   return {
     async inviteBuyer(call, { saleId }, sale) {
       const buyerId = call.params['id'] as SubjectId
@@ -96,14 +112,10 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
     async showMail() {
       const { mailer } = context
       if (mailer === undefined) return jsonAnswer(200, { configured: false, failures: [] })
-      // Concurrent requests share a visit, because a visit hides the dead letters of a queue from others.
-      status ??= listFailures(context, retryAll.latest?.running !== true).finally(() => {
-        status = undefined
-      })
       // Read first, so that a run which ends meanwhile is not reported with a list that leaves out its failures.
       const retry = retryAll.latest && { ...retryAll.latest }
       try {
-        const failures = await status
+        const failures = await readFailures()
         const { quota } = mailer.queue
         const { pause, waiting } = readMailProgress(mailer, context.notifications)
         return jsonAnswer(200, {
@@ -116,9 +128,14 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
           failures,
         } satisfies MailStatus)
       } catch (error) {
-        if (!(error instanceof Error && 'code' in error)) throw error
-        return problemAnswer('unavailable', { detail: error.message })
+        return explainOutage(error)
       }
+    },
+
+    listPersonMessages(call) {
+      const { pause } = readMailProgress(context.mailer, context.notifications)
+      const delivery = context.mailer && { pausedSinceMs: pause?.sinceMs, listFailures: readFailures }
+      return listPersonMessages(call, delivery).then((messages) => jsonAnswer(200, { messages }), explainOutage)
     },
 
     showMailSending: () => showSending(context),

@@ -13,6 +13,7 @@ import { buyerHandlers } from './buyers/routes.ts'
 import { watchHandlers } from './buyers/watch-routes.ts'
 import { doorHandlers } from './door/routes.ts'
 import { identityHandlers } from './identity/routes.ts'
+import { overviewHandlers } from './overview.ts'
 import { peoplePolicy } from './policy.ts'
 import type { EmailSignIn } from './sign-in/email-sign-in.ts'
 import { signInHandlers } from './sign-in/routes.ts'
@@ -30,6 +31,7 @@ export const people = {
     staffHandlers,
     identityHandlers,
     doorHandlers,
+    overviewHandlers,
   ],
   policy: (engine: Engine): Policy => ({
     rules: { ...peoplePolicy.rules, issueToken: (call, body) => registerNamedUser(engine, call, body) },

@@ -682,6 +682,14 @@ class Api:
         """Lists or searches people; sellers see only the people in their sales."""
         return cast(models.PeopleBody, await self._house.request("GET", path_of("people"), result="json", query={"q": q, "saleId": sale_id, "after": after, "limit": limit}))
 
+    async def show_person(self, id: str, *, sale_id: str | None = None) -> models.ShowPersonResponse:
+        """A person's details and sales, with their paddle, bids, wins and pledges in one sale."""
+        return cast(models.ShowPersonResponse, await self._house.request("GET", path_of("people", id, "overview"), result="json", query={"saleId": sale_id}))
+
+    async def list_person_messages(self, id: str) -> models.ListPersonMessagesResponse:
+        """Lists a person's invitations, invoices, receipts, statements and letters by e-mail."""
+        return cast(models.ListPersonMessagesResponse, await self._house.request("GET", path_of("people", id, "messages"), result="json"))
+
     async def add_person(self, body: models.AddPersonRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PersonAddedBody:
         """Adds a person, optionally with a paddle in a sale."""
         return cast(models.PersonAddedBody, await self._house.request("POST", path_of("people"), result="json", body=body or {}, key=idempotency_key, headers=headers))

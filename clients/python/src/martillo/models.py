@@ -2654,12 +2654,12 @@ ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
     "note": "NotRequired[str]",
 })
 
-_PersonAddedBody_sharedPaddle = TypedDict("_PersonAddedBody_sharedPaddle", {
+_PeopleBody_people_sharedPaddle = TypedDict("_PeopleBody_people_sharedPaddle", {
     "number": "int",
     "names": "list[str]",
 })
 
-PersonAddedBody = TypedDict("PersonAddedBody", {
+_PeopleBody_people = TypedDict("_PeopleBody_people", {
     "id": "str",
     "name": "str",
     "email": "NotRequired[str]",
@@ -2667,7 +2667,7 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "postalAddress": "NotRequired[str]",
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "paddle": "NotRequired[int]",
-    "sharedPaddle": "NotRequired[_PersonAddedBody_sharedPaddle]",
+    "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
     "table": "NotRequired[str]",
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
@@ -2675,12 +2675,76 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "invitedAt": "NotRequired[int]",
     "bouncedAt": "NotRequired[int]",
     "blocked": "bool",
-    "ignoredFields": "NotRequired[list[str]]",
+    "arrivedAt": "NotRequired[int]",
+    "isReplaced": "NotRequired[Literal[True]]",
 })
 
 PeopleBody = TypedDict("PeopleBody", {
-    "people": "list[PersonAddedBody]",
+    "people": "list[_PeopleBody_people]",
     "next": "NotRequired[str]",
+})
+
+CheckInResponse = TypedDict("CheckInResponse", {
+    "id": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
+    "paddle": "NotRequired[int]",
+    "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
+    "table": "NotRequired[str]",
+    "party": "NotRequired[str]",
+    "notes": "NotRequired[str]",
+    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
+    "invitedAt": "NotRequired[int]",
+    "bouncedAt": "NotRequired[int]",
+    "blocked": "bool",
+    "arrivedAt": "NotRequired[int]",
+    "insteadOf": "NotRequired[str]",
+    "replacedBy": "NotRequired[str]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+_ShowPersonResponse_sales = TypedDict("_ShowPersonResponse_sales", {
+    "id": "str",
+    "title": "str",
+    "paddle": "int",
+})
+
+_ShowPersonResponse_sale = TypedDict("_ShowPersonResponse_sale", {
+    "id": "str",
+    "paddle": "NotRequired[PaddleBody]",
+    "mayCheckIn": "bool",
+    "holdings": "list[_PreviewActResponse_items]",
+    "payerIds": "list[str]",
+    "people": "list[_PreviewActResponse_people]",
+})
+
+ShowPersonResponse = TypedDict("ShowPersonResponse", {
+    "id": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "record": "NotRequired[CheckInResponse]",
+    "sales": "list[_ShowPersonResponse_sales]",
+    "sale": "NotRequired[_ShowPersonResponse_sale]",
+})
+
+_ListPersonMessagesResponse_messages = TypedDict("_ListPersonMessagesResponse_messages", {
+    "kind": "Literal['INVITATION', 'INVOICE', 'RECEIPT', 'REMINDER', 'THANKS', 'STATEMENT']",
+    "at": "int",
+    "bookId": "NotRequired[str]",
+    "title": "NotRequired[str]",
+    "invoiceId": "NotRequired[str]",
+    "number": "NotRequired[str]",
+    "amount": "NotRequired[int]",
+    "currency": "NotRequired[str]",
+    "status": "Literal['queued', 'waiting', 'failed', 'address_added', 'no_mail', 'no_address', 'unverified', 'unsubscribed', 'practice']",
+})
+
+ListPersonMessagesResponse = TypedDict("ListPersonMessagesResponse", {
+    "messages": "list[_ListPersonMessagesResponse_messages]",
 })
 
 AddPersonRequest = TypedDict("AddPersonRequest", {
@@ -2691,6 +2755,25 @@ AddPersonRequest = TypedDict("AddPersonRequest", {
     "paddle": "NotRequired[float]",
     "saleId": "NotRequired[str]",
     "allowDuplicate": "NotRequired[bool]",
+})
+
+PersonAddedBody = TypedDict("PersonAddedBody", {
+    "id": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
+    "paddle": "NotRequired[int]",
+    "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
+    "table": "NotRequired[str]",
+    "party": "NotRequired[str]",
+    "notes": "NotRequired[str]",
+    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
+    "invitedAt": "NotRequired[int]",
+    "bouncedAt": "NotRequired[int]",
+    "blocked": "bool",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 _ImportPeopleRequest_people = TypedDict("_ImportPeopleRequest_people", {
@@ -2797,28 +2880,6 @@ ImportResultsResponse = TypedDict("ImportResultsResponse", {
     "dryRun": "bool",
     "results": "list[_ImportResultsResponse_results]",
     "unsold": "NotRequired[list[_ImportResultsResponse_unsold]]",
-    "ignoredFields": "NotRequired[list[str]]",
-})
-
-CheckInResponse = TypedDict("CheckInResponse", {
-    "id": "str",
-    "name": "str",
-    "email": "NotRequired[str]",
-    "phone": "NotRequired[str]",
-    "postalAddress": "NotRequired[str]",
-    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
-    "paddle": "NotRequired[int]",
-    "sharedPaddle": "NotRequired[_PersonAddedBody_sharedPaddle]",
-    "table": "NotRequired[str]",
-    "party": "NotRequired[str]",
-    "notes": "NotRequired[str]",
-    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
-    "invitedAt": "NotRequired[int]",
-    "bouncedAt": "NotRequired[int]",
-    "blocked": "bool",
-    "arrivedAt": "NotRequired[int]",
-    "insteadOf": "NotRequired[str]",
-    "replacedBy": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 

@@ -62,7 +62,7 @@ export function discloseThrough(
   return shown
 }
 
-async function findCustomer(call: Call): Promise<Customer | undefined> {
+export async function findCustomer(call: Call): Promise<Customer | undefined> {
   const { cluster, params } = call
   const identity = identityOf(call)
   if (!isId(params['id'])) return undefined

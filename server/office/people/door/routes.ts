@@ -166,7 +166,7 @@ async function showDoor(call: Call<HttpQueryOf<'door'>>, sale: SaleView): Promis
 }
 
 /** Finds only a guest whose contact details the caller may see. */
-async function findGuest(
+export async function findGuest(
   call: Call,
   sale: SaleView,
   bidderId: SubjectId,

@@ -27,6 +27,7 @@ import { fundsOf } from '../invoices/funds.ts'
 import { type Account, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { findNextPosition, findPosition } from '../invoices/position.ts'
 import { holderIn, purchaseView, purchaseViewCodec } from '../view.ts'
+import { bookMessages } from './book-messages.ts'
 import { findLetter, wordedKind, wording } from './records.ts'
 import { listReceiptHolders } from './send.ts'
 
@@ -169,4 +170,4 @@ const letterCause = readOfGroup({
   },
 })
 
-export const letterReads = { letter, letterCause, supporters }
+export const letterReads = { bookMessages, letter, letterCause, supporters }

@@ -123,12 +123,24 @@ const findAcceptance = (book: Book, refundId: string): BookEvent | undefined =>
   )
 
 /** The books count a refund from its request, but the provider may refuse it. So its receipt waits until it is accepted. */
+export function isUnacceptedRefund(book: Book, { source }: PaymentRecorded): boolean {
+  if (source === undefined) return false
+  const isRefund = cardsOf(book).returns.get(source)?.last.kind === 'refund'
+  return isRefund && findAcceptance(book, source) === undefined
+}
+
+/** Credit that moves between invoices is no new money, so it gets no receipt. */
+export function getsReceipt(book: Book, record: PaymentRecorded): boolean {
+  if (record.partOf !== undefined) return false
+  const isMoved = record.method === 'credit' || (record.method === 'set_off' && record.kind === 'refund')
+  const isSilent = record.request && findLegOfRecord(book, record.id)?.isSilent
+  return !isMoved && !isSilent
+}
+
 function listDueRecords({ books, group }: DomainState, event: BookEvent): PaymentRecorded[] {
   if (event.type === 'payment_recorded') {
     if (event.source === undefined || !group.has('one_answer')) return [event]
-    const book = books.getAny(event.bookId)
-    const isRefund = cardsOf(book).returns.get(event.source)?.last.kind === 'refund'
-    return isRefund && findAcceptance(book, event.source) === undefined ? [] : [event]
+    return isUnacceptedRefund(books.getAny(event.bookId), event) ? [] : [event]
   }
 
   if (event.type !== 'return_recorded' || !group.has('one_answer')) return []
@@ -139,15 +151,12 @@ function listDueRecords({ books, group }: DomainState, event: BookEvent): Paymen
   )
 }
 
-/** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
+/** Call this at the end of a log entry. */
 export function mailReceipts(context: ApplyContext): void {
   const { state } = context
   for (const record of state.books.written.flatMap((event) => listDueRecords(state, event))) {
-    if (record.partOf !== undefined) continue
     const book = state.books.getAny(record.bookId)
-    const isMoved = record.method === 'credit' || (record.method === 'set_off' && record.kind === 'refund')
-    const isSilent = record.request && findLegOfRecord(book, record.id)?.isSilent
-    if (!isMoved && !isSilent) queueLetters(context, 'RECEIPT', record, listReceiptHolders(book, record))
+    if (getsReceipt(book, record)) queueLetters(context, 'RECEIPT', record, listReceiptHolders(book, record))
   }
 }
 

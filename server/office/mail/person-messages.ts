@@ -1,0 +1,147 @@
+/**
+ * Lists the invitations, invoices, receipts, statements and letters of one person.
+ *
+ * The state records when each became due, but not its delivery. So a message's status follows from the failures that
+ * are known, and from the settings as they are now.
+ */
+import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import type { MailStatus } from '../../../protocol/mail.ts'
+import { mayReceiveMail } from '../../../protocol/mail-kinds.ts'
+import type { Permission } from '../../../protocol/permissions.ts'
+import type { PersonMessage } from '../../../protocol/person-overview.ts'
+import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { may } from '../../engine/access/policy.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
+import { readBookIdsOf } from '../directory/account-use.ts'
+import { readFamily } from '../directory/aliases.ts'
+import { readPeople } from '../directory/contacts.ts'
+import { maySeePerson } from '../directory/person-access.ts'
+import { mayLeaveSale } from './practice-mail.ts'
+
+const messagesListed = 100
+
+/** Each kind is shown to those who may read its document. */
+const permissions: Readonly<Record<Exclude<PersonMessage['kind'], 'INVITATION'>, Permission>> = {
+  INVOICE: 'money.read',
+  RECEIPT: 'money.read',
+  REMINDER: 'invoices.issue',
+  THANKS: 'invoices.issue',
+  STATEMENT: 'statements.read',
+}
+
+type Status = PersonMessage['status']
+type Failure = MailStatus['failures'][number]
+
+interface Due extends Omit<PersonMessage, 'status'> {
+  /** Its invoice was issued while the payer had no e-mail address. */
+  readonly lackedAddress?: boolean
+}
+
+export interface Delivery {
+  /** Epoch ms. Present while the mail server refuses the account. */
+  readonly pausedSinceMs: number | undefined
+  listFailures(): Promise<readonly Failure[]>
+}
+
+async function listInvitations(call: Call, person: PersonView | undefined): Promise<Due[]> {
+  const { cluster, identity } = call
+  if (person?.invitations === undefined) return []
+  if (!(await maySeePerson(cluster, identityOf(call), person.id))) return []
+
+  const found: Due[] = []
+  for (const { atMs: at, saleId } of person.invitations) {
+    const sale = saleId && (await cluster.read(reads.sale, { saleId: saleId as SaleId }))
+    if (!may(identity, 'paddles.read', sale)) continue
+    found.push({ kind: 'INVITATION', at, ...(sale && { bookId: sale.id, title: sale.terms.title }) })
+  }
+  return found
+}
+
+async function listOfBook({ cluster, identity }: Call, bookId: string, personId: SubjectId): Promise<Due[]> {
+  const { book } = await cluster.read(reads.billingBook, { bookId })
+  if (book === undefined || !may(identity, 'money.read', book)) return []
+
+  const found: Due[] = []
+  const messages = await cluster.read(reads.bookMessages, { bookId, personId })
+  for (const { amount, atMs: at, invoiceId, kind } of messages.slice(-messagesListed)) {
+    if (!may(identity, permissions[kind], book)) continue
+    const invoice = invoiceId ? await cluster.read(reads.invoice, { bookId, invoiceId }) : undefined
+    found.push({
+      kind,
+      at,
+      bookId,
+      title: book.title,
+      ...(invoice && { invoiceId: invoice.id, number: invoice.number }),
+      ...(amount !== undefined && { amount, currency: book.currency }),
+      lackedAddress: invoice?.bidderId === personId && invoice.recipient?.email === undefined,
+    })
+  }
+  return found
+}
+
+async function listDue(call: Call, ids: readonly SubjectId[], person: PersonView | undefined): Promise<Due[]> {
+  const due = await listInvitations(call, person)
+  if (await isFeatureOn(call.cluster, 'whole_gala'))
+    for (const id of ids)
+      for (const bookId of await readBookIdsOf(call.cluster, id))
+        due.push(...(await listOfBook(call, bookId, id)))
+
+  // A receipt comes after the invoice of the same moment.
+  return due
+    .reverse()
+    .sort((one, other) => other.at - one.at)
+    .slice(0, messagesListed)
+}
+
+/** Says why a message of this kind would not reach the person. */
+async function findObstacle(
+  cluster: Cluster,
+  person: PersonView | undefined,
+  { bookId, kind }: Due,
+): Promise<Status | undefined> {
+  if (person?.email === undefined) return 'no_address'
+  if (!(await mayLeaveSale(cluster, bookId, person))) return 'practice'
+  // An invitation is refused while there is an obstacle, so a listed one had none.
+  if (kind === 'INVITATION' || mayReceiveMail(person, kind)) return undefined
+  return person.emailStatus === 'unverified' ? 'unverified' : 'unsubscribed'
+}
+
+/** A failure names only a kind and a person, so it is matched with the latest such message before it. `due` is newest first. */
+function matchFailures(due: readonly Due[], failures: readonly Failure[]): Map<Due, Status> {
+  const failed = new Map<Due, Status>()
+  for (const { at, kind, retrying } of failures) {
+    const message = due.find((one) => one.kind === kind && one.at <= at && !failed.has(one))
+    if (message !== undefined) failed.set(message, retrying ? 'waiting' : 'failed')
+  }
+  return failed
+}
+
+/** `delivery` is `undefined` if no mail server is configured. Rejects with `ClusterError`. */
+export async function listPersonMessages(call: Call, delivery: Delivery | undefined): Promise<PersonMessage[]> {
+  const { cluster, params } = call
+  if (!isId(params['id'])) return []
+  const ids = await readFamily(cluster, params['id'] as SubjectId)
+  const [person] = await readPeople(cluster, ids.slice(0, 1))
+  const due = await listDue(call, ids, person)
+  if (due.length === 0) return []
+
+  const failures = (await delivery?.listFailures())?.filter(({ buyerId }) => ids.includes(buyerId))
+  const failed = matchFailures(due, failures ?? [])
+
+  async function findStatus(message: Due): Promise<Status> {
+    if (delivery === undefined) return 'no_mail'
+    const obstacle = failed.get(message) ?? (await findObstacle(cluster, person, message))
+    if (obstacle !== undefined) return obstacle
+    if (message.lackedAddress) return 'address_added'
+    return message.at >= (delivery.pausedSinceMs ?? Number.POSITIVE_INFINITY) ? 'waiting' : 'queued'
+  }
+
+  return await Promise.all(
+    due.map(async (message) => {
+      const { lackedAddress: _, ...shown } = message
+      return { ...shown, status: await findStatus(message) }
+    }),
+  )
+}
