@@ -23,6 +23,7 @@ import {
 } from './limits.ts'
 import { cardsMax, readLotRanges } from './lot-ranges.ts'
 import { lotNumberShape } from './lots.ts'
+import { figuresQueries } from './billing/figures.ts'
 import { officeSearchQuery } from './office-search.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
@@ -211,6 +212,14 @@ export const httpQueries = {
   door: doorQuery,
   preview: previewQuery,
   officeSearch: officeSearchQuery,
+  singleItems: z.object({
+    ended: z
+      .literal('true', { error: 'must be true' })
+      .exactOptional()
+      .describe('Lists the items that have ended. Default: those that have not'),
+    after: after(/^\d{1,15}(\.\d{1,15}){0,255}$/),
+  }),
+  ...figuresQueries,
   till: z.object({
     day: word(/^[2-8]\d{3}-\d\d-\d\d$/, 'must be a date such as 2027-03-06')
       .exactOptional()

@@ -1,5 +1,6 @@
 /** Schemas of the office's search across sales. Source: docs/reference/spec.md SEARCH1. */
 import { z } from 'zod'
+import { auctionView } from './auction-view.ts'
 import { invoiceBody } from './billing/invoices.ts'
 import { auctionId, count, list, saleId, subjectId } from './fields.ts'
 import { idShape } from './ids.ts'
@@ -36,11 +37,21 @@ const foundPerson = z.strictObject({
 
 const foundLot = z.strictObject({ id: auctionId, lot: text, title: text, sale: foundSale })
 
+const singleItems = list(auctionView.omit({ item: true, allocations: true }))
+
+/** 200 of GET /single-items. */
+export const singleItemsBody = z.strictObject({
+  items: singleItems.describe('Newest first within a page. A page may be empty and still have a `next`'),
+  next: text.exactOptional().describe('Pass as `after` to get the next page; absent on the last page'),
+})
+export type SingleItemsBody = z.infer<typeof singleItemsBody>
+
 /** 200 of GET /search. */
 export const officeSearchBody = z.strictObject({
   invoices: list(invoiceBody).describe('A replaced invoice is followed by the one that is valid now'),
   people: list(foundPerson).describe('One entry for each paddle, or one for a person without a paddle'),
   lots: list(foundLot),
+  singleItems: singleItems.exactOptional().describe('Auctions outside any sale. Absent if none matches'),
   hasMore: z.boolean().describe('There may be more matches than these'),
 })
 export type OfficeSearchBody = z.infer<typeof officeSearchBody>

@@ -32,3 +32,7 @@ export const paperKinds = [
   'consignment-receipts',
 ] as const
 export type PaperKind = (typeof paperKinds)[number]
+/** Points in the chart of a sale's total. */
+export const trendPointsMax = 120
+/** Sales whose progress one request asks for. */
+export const progressSalesMax = 50

@@ -117,6 +117,14 @@ export const progressBody = z.strictObject({
     z.strictObject({ id: auctionId, lot: text, title: text, openingBid: amount }),
   ).describe(`The first ${lotsWithoutBidsMax} of them`),
   appeals: list(appealBody),
+  lotCounts: z
+    .strictObject({ scheduled: count, open: count.describe('Paused lots count too'), sold: count })
+    .exactOptional()
+    .describe('Absent while a state node runs release 0.6.0'),
+  closing: z
+    .strictObject({ firstAt: instantMs, lastAt: instantMs })
+    .exactOptional()
+    .describe('When the next and the last timed lot close. Absent if none is scheduled or open'),
 })
 export type ProgressBody = z.infer<typeof progressBody>
 

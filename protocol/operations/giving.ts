@@ -1,4 +1,5 @@
 /** Operations for donations, fund-a-need appeals, fixed-price items, a sale's progress and its printed papers. */
+import { saleFiguresBody, saleProgressBody } from '../billing/figures.ts'
 import {
   appealBody,
   donationsBody,
@@ -61,6 +62,31 @@ export const givingOperations = {
     link: 'path.id',
     audit: 'none',
     answer: progressBody,
+  },
+  showSaleFigures: {
+    ...read,
+    path: '/sales/:id/figures',
+    summary: "Shows a sale's total over time, how many guests have bid, and what is still to collect",
+    allow: staff,
+    resource: 'sale',
+    permission: 'sale.read',
+    audit: 'none',
+    query: 'saleFigures',
+    answer: saleFiguresBody,
+    refusals: ['sale_not_found', 'not_the_seller'],
+  },
+  listSaleProgress: {
+    method: 'GET',
+    path: '/progress',
+    summary: 'Shows the totals of several sales on which the caller works',
+    allow: staff,
+    resource: 'none',
+    permission: 'sale.read',
+    allowsOwn: true,
+    audit: 'none',
+    query: 'saleProgress',
+    status: 200,
+    answer: saleProgressBody,
   },
   addAppeal: {
     ...create,

@@ -10,6 +10,7 @@ import { checkoutHandlers } from './checkout-routes.ts'
 import { type ChangePerson, consignorHandlers } from './consignor-routes.ts'
 import { customerHandlers } from './customers/routes.ts'
 import { documentHandlers } from './documents/routes.ts'
+import { figuresHandlers } from './figures/routes.ts'
 import { givingHandlers } from './giving/routes.ts'
 import { billingGuards } from './guards.ts'
 import { invoiceHandlers } from './invoice-routes.ts'
@@ -35,6 +36,7 @@ export const billing = {
     linkHandlers,
     swapHandlers,
     givingHandlers,
+    figuresHandlers,
     customerHandlers,
     accountsHandlers,
     documentHandlers,

@@ -1,13 +1,13 @@
 /**
  * The office's one search. It has no rule of access of its own: people come from the directory, lots from the
- * catalogues and invoices from their reader. Source: docs/reference/spec.md SEARCH1.
+ * catalogues and invoices from their reader. It also lists the single items. Source: docs/reference/spec.md SEARCH1, SEARCH3.
  */
-import { pick, uniqBy } from 'es-toolkit'
+import { omit, pick, uniq, uniqBy } from 'es-toolkit'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { readLotRanges } from '../../../protocol/lot-ranges.ts'
-import type { FoundLot, FoundPerson, FoundSale, OfficeSearchBody } from '../../../protocol/office-search.ts'
+import type { FoundLot, FoundPerson, FoundSale, OfficeSearchBody, SingleItemsBody } from '../../../protocol/office-search.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../engine/access/features.ts'
@@ -15,6 +15,7 @@ import { isStaff, listPermissions, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
 import type { Engine } from '../../engine/feature.ts'
+import { wireView } from '../../engine/frames/frames.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Handlers } from '../../engine/http/route.ts'
@@ -23,9 +24,12 @@ import { Directory, type Entry } from '../directory/directory.ts'
 import { parseQuery, readQuery, searchPeople } from '../directory/search.ts'
 import { InvoiceNumbers } from './invoice-numbers.ts'
 import { parseWanted, type Wanted } from './query.ts'
+import { SingleItems } from './single-items.ts'
 
 /** Results of each kind. */
 const shownMax = 8
+/** Single items on a page of their list, from all groups together. */
+const itemsPerPage = 24
 /** Sales in which one person is listed, so that a regular does not hide everybody else. */
 const salesPerPerson = 3
 /** A search opens no further catalogue after this many lots, so that it leaves the guests' catalogues in the cache. */
@@ -48,6 +52,7 @@ interface Found<Item> {
 
 export function searchHandlers({ catalogues, clusterFor }: Engine) {
   const numbers = new InvoiceNumbers(clusterFor('invoice numbers'))
+  const singles = new SingleItems()
   return {
     async searchOffice(call) {
       const { cluster, query } = call
@@ -58,17 +63,32 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
       const search = { ...parseWanted(query.q), cluster, identity, sales, chosen, practiceSale }
       const seeks = (kind: Wanted['kind']): boolean => search.text !== '' && (search.kind ?? kind) === kind
       const none = { items: [], isCut: false }
-      const [invoices, people, lots] = await Promise.all([
+      const [invoices, people, lots, items] = await Promise.all([
         seeks('invoice') ? findInvoices(search, numbers) : none,
         seeks('paddle') ? findPeople(search) : none,
         seeks('lot') ? findLots(search, catalogues) : none,
+        seeks('lot') ? findSingleItems(search, singles) : none,
       ])
       return jsonAnswer(200, {
         invoices: invoices.items.slice(0, shownMax),
         people: people.items.slice(0, shownMax),
         lots: lots.items.slice(0, shownMax),
-        hasMore: [invoices, people, lots].some(({ isCut, items }) => isCut || items.length > shownMax),
+        ...(items.items.length > 0 && { singleItems: await readItems(cluster, items.items.slice(0, shownMax)) }),
+        hasMore: [invoices, people, lots, items].some((found) => found.isCut || found.items.length > shownMax),
       } satisfies OfficeSearchBody)
+    },
+
+    async listSingleItems(call) {
+      const { cluster, query } = call
+      const { ids, next } = await singles.find({
+        cluster,
+        identity: identityOf(call),
+        hasEnded: query.ended !== undefined,
+        limit: Math.ceil(itemsPerPage / cluster.groups.length),
+        after: query.after,
+      })
+      const items = (await readItems(cluster, ids)).toSorted((one, other) => other.opensAt - one.opensAt)
+      return jsonAnswer(200, { items, ...(next && { next }) } satisfies SingleItemsBody)
     },
   } satisfies Partial<Handlers>
 }
@@ -176,10 +196,28 @@ async function readPaddles(
   return held
 }
 
-/** Lots with that number come first. Digits alone are not looked for in descriptions, unless they could be a year. */
+/** Digits alone are not looked for in descriptions, unless they could be a year. */
+const isNumberOnly = ({ kind, number }: Wanted): boolean =>
+  kind === 'lot' || (number !== undefined && number < 1_000)
+
+async function readItems(cluster: Cluster, ids: readonly AuctionId[]): Promise<SingleItemsBody['items']> {
+  const views = await Promise.all(ids.map((auctionId) => cluster.read(reads.auction, { auctionId })))
+  return views.flatMap((view) => (view === undefined ? [] : omit(wireView(view), ['item', 'allocations'])))
+}
+
+/** Items that have not ended come first. */
+async function findSingleItems(search: Search, singles: SingleItems): Promise<Found<AuctionId>> {
+  const { cluster, identity, practiceSale, text } = search
+  if (practiceSale !== undefined || isNumberOnly(search)) return { items: [] }
+
+  const find = (hasEnded: boolean) => singles.find({ cluster, identity, hasEnded, q: text, limit: shownMax })
+  const pages = await Promise.all([find(false), find(true)])
+  return { items: uniq(pages.flatMap(({ ids }) => ids)), isCut: pages.some(({ next }) => next !== undefined) }
+}
+
+/** Lots with that number come first. */
 async function findLots(search: Search, catalogues: Catalogues): Promise<Found<FoundLot>> {
-  const { identity, kind, label, number, text } = search
-  const isNumberOnly = kind === 'lot' || (number !== undefined && number < 1_000)
+  const { identity, label, number, text } = search
   const numbered: FoundLot[] = []
   const worded: FoundLot[] = []
   let searched = 0
@@ -198,7 +236,7 @@ async function findLots(search: Search, catalogues: Catalogues): Promise<Found<F
       }))
     const lot = String(number ?? label ?? '')
     numbered.push(...list([lot]))
-    const matches = isNumberOnly ? [] : readLotRanges(index.search({ q: text }), Number.MAX_SAFE_INTEGER)
+    const matches = isNumberOnly(search) ? [] : readLotRanges(index.search({ q: text }), Number.MAX_SAFE_INTEGER)
     worded.push(...list((matches ?? []).filter((one) => one !== lot)))
   }
   return { items: [...numbered, ...worded] }

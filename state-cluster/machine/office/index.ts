@@ -20,6 +20,7 @@ import { keepBookOf, recordHammer, voidReopened } from './billing/follow-auction
 import { giving } from './billing/giving/index.ts'
 import { hasExtraLines } from './billing/giving/lines.ts'
 import { givingReads } from './billing/giving/reads.ts'
+import { trendReads } from './billing/giving/trend-reads.ts'
 import { guests } from './billing/guests/index.ts'
 import { guestReads } from './billing/guests/reads.ts'
 import { billing } from './billing/index.ts'
@@ -88,6 +89,7 @@ export const officeReads = {
   ...invoiceReads,
   ...cardReads,
   ...givingReads,
+  ...trendReads,
   ...copyReads,
   ...letterReads,
   ...guestReads,

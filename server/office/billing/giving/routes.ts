@@ -4,10 +4,9 @@
  * Source: docs/reference/billing.md; docs/reference/spec.md GIVE1 to GIVE6.
  */
 
-import type { GivingBody, PledgeMadeBody, ProgressBody } from '../../../../protocol/billing/giving.ts'
+import type { GivingBody, PledgeMadeBody } from '../../../../protocol/billing/giving.ts'
 import {
   appealsMax,
-  lotsWithoutBidsMax,
   pledgesPerPersonMax,
   saleItemsMax,
 } from '../../../../protocol/billing/giving-terms.ts'
@@ -15,13 +14,11 @@ import { waitingLinesMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { addCapped } from '../../../../protocol/money.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,
   type Command,
   type GivingView,
-  type LotWithoutBids,
   type PledgeView,
   type Rejected,
   reads,
@@ -34,6 +31,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import { onBook, proposeToBook, sendToBook } from '../find-book.ts'
 import { describePledges } from './pledges.ts'
+import { readProgress } from './progress.ts'
 
 type Context = Pick<DebtSources, 'orderDesk'>
 type Kind = PledgeView['kind']
@@ -140,32 +138,8 @@ async function showGiving(call: Call, book: BillingBookView): Promise<HttpAnswer
 }
 
 async function showProgress(call: Call, book: BillingBookView): Promise<HttpAnswer> {
-  const giving = book.isRemoved ? undefined : await readGiving(call, book)
-  if (giving === undefined) return problemAnswer('sale_not_found')
-  const { appeals, donated: donations, donors, goal, ordered: items } = giving
-  const withoutBids: LotWithoutBids[] = []
-  let [bids, lots] = [0, 0]
-  let after: string | undefined
-  do {
-    const page = await call.cluster.read(reads.lotProgress, { bookId: book.id, ...(after && { after }) })
-    bids = addCapped(bids, page.bids)
-    lots += page.lots
-    withoutBids.push(...page.withoutBids)
-    after = page.next
-  } while (after !== undefined)
-  const answer: ProgressBody = {
-    ...{
-      currency: book.currency,
-      raised: addCapped(addCapped(bids, donations), items),
-      bids,
-      donations,
-      items,
-    },
-    ...(goal > 0 && { goal }),
-    ...{ donors, lots, withoutBids: withoutBids.length, appeals },
-    lotsWithoutBids: withoutBids.slice(0, lotsWithoutBidsMax),
-  }
-  return jsonAnswer(200, answer)
+  const progress = book.isRemoved ? undefined : await readProgress(call.cluster, book.id, book.currency)
+  return progress === undefined ? problemAnswer('sale_not_found') : jsonAnswer(200, progress)
 }
 
 function saveAppeal(call: Call, book: BillingBookView, body: HttpBodyOf<'setAppeal'>): Promise<HttpAnswer> {

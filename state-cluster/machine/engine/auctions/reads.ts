@@ -27,6 +27,7 @@ import { closingPage } from './closing-page.ts'
 import { standing as standingCodec } from './events.ts'
 import { ownSinceEach as ownSinceEachOf, ownSince as ownSinceOf } from './own-events.ts'
 import { auctionPage, ownPage } from './page.ts'
+import { singleItems } from './single-items.ts'
 import {
   type AuctionPage,
   type AuctionQuery,
@@ -282,5 +283,6 @@ export const auctionReads = {
   ownBids,
   ownSince,
   ownSinceEach,
+  singleItems,
   standing,
 }

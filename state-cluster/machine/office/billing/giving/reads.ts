@@ -5,6 +5,7 @@
  */
 
 import {
+  added,
   count,
   flag,
   id,
@@ -20,18 +21,18 @@ import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { readOfGroup } from '../../../core/read.ts'
-import { visibleCount, visibleReserve } from '../../../engine/auctions/visibility.ts'
-import { type Book, isLive } from '../book.ts'
+import type { Auction } from '../../../engine/auctions/auction.ts'
+import type { Book } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
-import { findNetPrice } from '../invoices/follow.ts'
 import { listForgone } from '../invoices/forgone.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { listSharers } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { appealShape, itemShape, perPerson } from './events.ts'
 import { givingOf, isSpent, type Pledge } from './giving.ts'
+import { awaitsFirstBid, listCounted, sumLotShare } from './lot-share.ts'
 
 /** Pledges or lots that one read looks at. */
 const itemsPerPage = 500
@@ -215,7 +216,26 @@ const lotWithoutBids = message('lot without bids', {
   title: text(),
   openingBid: count,
 })
-export type LotWithoutBids = ValueOf<typeof lotWithoutBids>
+
+const lotCounts = message('counts of lots', {
+  scheduled: count,
+  /** Paused lots count too. */
+  open: count,
+  sold: count,
+  /** Of the timed lots that are scheduled or open, and not paused. */
+  closing: optional(record('closing', { firstMs: count, lastMs: count })),
+})
+export type LotCounts = ValueOf<typeof lotCounts>
+
+function countLots(unended: readonly Auction[], sold: number): LotCounts {
+  const scheduled = unended.filter(({ status }) => status === 'scheduled').length
+  const counts = { scheduled, open: unended.length - scheduled, sold }
+  const closes = unended
+    .filter(({ status, terms }) => status !== 'paused' && !terms.isLive)
+    .map(({ closesAtMs }) => closesAtMs)
+  if (closes.length === 0) return counts
+  return { ...counts, closing: { firstMs: Math.min(...closes), lastMs: Math.max(...closes) } }
+}
 
 /** Uses only what a lot's public view shows. Sealed lots, and lots that have not opened, count neither way. */
 const lotProgress = readOfGroup({
@@ -226,30 +246,33 @@ const lotProgress = readOfGroup({
     lots: count,
     withoutBids: list(lotWithoutBids),
     next: optional(id()),
+    counts: added(lotCounts),
   }),
   scope: ofBook,
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
-    const ids = book?.sale?.lotsAfter(after, itemsPerPage) ?? []
+    if (book?.sale === undefined) return { bids: 0, lots: 0, withoutBids: [], counts: countLots([], 0) }
+    const ids = book.sale.lotsAfter(after, itemsPerPage)
     const numberOf = (auctionId: AuctionId): string => lotOfId(auctionId)?.number ?? ''
-    const withoutBids: LotWithoutBids[] = []
-    const forgone = book && listForgone(book)
+    const forgone = listForgone(book)
+
+    const unended: Auction[] = []
     let bids = 0
+    let sold = 0
     for (const id of ids) {
-      for (const purchase of book?.purchasesOfLot(id) ?? [])
-        if (isLive(purchase) && purchase.payerId === purchase.bidderId)
-          bids = addCapped(bids, findNetPrice(book as Book, purchase) - (forgone?.get(purchase.id) ?? 0))
       const lot = state.auctions.inMemory(id)
-      if (lot === undefined || lot.hasEnded || lot.status === 'scheduled') continue
-      if (lot.format.isSealed || lot.format.direction === 'falling') continue
-      const { openingBid, title } = lot.terms
-      if (lot.price === undefined || visibleCount(lot) === 0)
-        withoutBids.push({ id, lot: numberOf(id), title, openingBid })
-      else if (visibleReserve(lot) !== 'not_met') bids = addCapped(bids, lot.price)
+      const purchases = listCounted(book, id)
+      bids = addCapped(bids, sumLotShare(book, forgone, purchases, lot))
+      if (purchases.length > 0) sold += 1
+      if (lot?.hasEnded === false) unended.push(lot)
     }
+
+    const withoutBids = unended
+      .filter(awaitsFirstBid)
+      .map(({ id, terms }) => ({ id, lot: numberOf(id), title: terms.title, openingBid: terms.openingBid }))
     const last = ids[itemsPerPage - 1]
     const lots = ids.filter((id) => state.sales.draftOf(id) === undefined).length
-    return { bids, lots, withoutBids, ...(last && { next: numberOf(last) }) }
+    return { bids, lots, withoutBids, ...(last && { next: numberOf(last) }), counts: countLots(unended, sold) }
   },
 })
 

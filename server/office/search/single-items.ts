@@ -1,0 +1,115 @@
+/**
+ * Finds the auctions outside any sale that a caller manages, for their list and for the office's search.
+ *
+ * The state nodes name the auctions, and this index keeps the seller and the words of each until it changes.
+ * Source: docs/reference/spec.md SEARCH3.
+ */
+import { setImmediate } from 'node:timers/promises'
+import { LRUCache } from 'lru-cache'
+import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
+import { matchWords, type SearchText, searchTextOf } from '../../../protocol/search.ts'
+import { type Cluster, ClusterError, reads, type SingleItem } from '../../../state-cluster/index.ts'
+import { isStaff, may } from '../../engine/access/policy.ts'
+import type { Identity } from '../../engine/auth/auth.ts'
+import { wireView } from '../../engine/frames/frames.ts'
+
+const itemsPerRead = 250
+/** Reads of one group for one request. */
+const readsMax = 8
+const keptCharacters = 16_000_000
+/** Counts against `keptCharacters` for each item, besides its words. */
+const entryCharacters = 400
+/** An item is read again after this long, because a restore can give the same `seq` to another version. */
+const keptMs = 10 * 60_000
+
+interface Entry {
+  readonly seq: number
+  readonly hasEnded: boolean
+  readonly sellerId: SubjectId
+  readonly words: SearchText
+}
+
+export interface ItemQuery {
+  readonly cluster: Cluster
+  readonly identity: Identity
+  readonly hasEnded: boolean
+  readonly q?: string
+  /** Items of each group. */
+  readonly limit: number
+  /** The `next` of the previous page. */
+  readonly after?: string | undefined
+}
+
+export interface ItemPage {
+  readonly ids: readonly AuctionId[]
+  /** For each group, the ordinal before which to continue, or 0 at its end. Absent if all groups are at their end. */
+  readonly next?: string
+}
+
+interface GroupPage {
+  readonly ids: readonly AuctionId[]
+  readonly before: number
+}
+
+export class SingleItems {
+  readonly #entries = new LRUCache<AuctionId, Entry>({
+    maxSize: keptCharacters,
+    sizeCalculation: ({ words }) => words.text.length + entryCharacters,
+    ttl: keptMs,
+  })
+
+  /** Finds nothing while a state node of an earlier release lacks the read. Rejects with `ClusterError`. */
+  async find(query: ItemQuery): Promise<ItemPage> {
+    const cursors = query.after?.split('.').map(Number)
+    try {
+      const pages = await Promise.all(
+        query.cluster.groups.map((groupId, at) => this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0))),
+      )
+      const ids = pages.flatMap((page) => page.ids)
+      const befores = pages.map(({ before }) => before)
+      return befores.some((before) => before > 0) ? { ids, next: befores.join('.') } : { ids }
+    } catch (error) {
+      if (error instanceof ClusterError && error.code === 'unsupported') return { ids: [] }
+      throw error
+    }
+  }
+
+  async #findInGroup(query: ItemQuery, groupId: GroupId, start: number | undefined): Promise<GroupPage> {
+    const { cluster, hasEnded, identity, limit, q = '' } = query
+    const own = may(identity, 'sale.read') ? {} : { sellerId: identity.subject }
+    const hasWords = matchWords(q)
+    const ids: AuctionId[] = []
+
+    let before = start
+    for (let turn = 0; turn < readsMax && before !== 0; turn++) {
+      const wanted = { groupId, hasEnded, limit: itemsPerRead, ...own, ...(before && { before }) }
+      const page = await cluster.read(reads.singleItems, wanted)
+      for (const item of page.items) {
+        const entry = await this.#readEntry(cluster, item)
+        if (entry === undefined || !isStaff(identity, entry) || !hasWords(entry.words)) continue
+        if (ids.length === limit) return { ids, before: item.ordinal + 1 }
+        ids.push(item.id)
+      }
+      before = page.next ?? 0
+      // Lets bids through, which an in-process read would not do by itself.
+      await setImmediate()
+    }
+    return { ids, before: before ?? 0 }
+  }
+
+  async #readEntry(cluster: Cluster, { id, seq }: SingleItem): Promise<Entry | undefined> {
+    const kept = this.#entries.get(id)
+    if (seq === undefined ? kept?.hasEnded : seq === kept?.seq) return kept
+
+    const view = await cluster.read(reads.auction, { auctionId: id })
+    if (view === undefined) return undefined
+    const entry = {
+      seq: view.seq,
+      hasEnded: ['sold', 'passed', 'cancelled'].includes(view.status),
+      sellerId: view.sellerId,
+      words: searchTextOf(wireView(view)),
+    }
+    this.#entries.set(id, entry)
+    return entry
+  }
+}
