@@ -1,4 +1,5 @@
 /** Sells a second one of a lot, and ranks the lots by what a second one would raise. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { UnderbidsBody } from '../../../protocol/copies.ts'
@@ -12,7 +13,7 @@ import { Dialog } from '../base/ui/dialog.tsx'
 import { Checkbox, Form } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { useCreateOnce } from '../staff/edits.ts'
-import { Name } from '../staff/parts.tsx'
+import { PersonLink } from '../staff/person-link.tsx'
 import {
   AmountField,
   HolderField,
@@ -81,7 +82,14 @@ export function SecondOne(props: SecondProps): JSX.Element {
               empty={t`No sold lot has an underbidder.`}
               columns={[
                 [t`Lot`, (one) => <LotName {...one} />],
-                [t`Underbidder`, ({ name, bidderId }) => <Name name={name ?? bidderId} />],
+                [
+                  t`Underbidder`,
+                  ({ name, bidderId }) => (
+                    <PersonLink id={bidderId} saleId={sale.id}>
+                      {name ?? bidderId}
+                    </PersonLink>
+                  ),
+                ],
                 [t`Would raise`, ({ price }) => money(price, currency), 'end'],
                 [
                   t`Actions`,

@@ -1,20 +1,25 @@
 /** Shows whether e-mail is set up, sends a test message, and lists the messages that failed. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useEffect } from 'preact/hooks'
 import type { MailRetry, MailStatus } from '../../../protocol/mail.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { InputError } from '../base/errors.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
-import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { useLoad } from '../base/ui/load.tsx'
 import { momentInWords } from '../base/words.ts'
-import { Link, Name, Panel } from '../staff/parts.tsx'
+import { Link, Panel } from '../staff/parts.tsx'
+import { PersonLink } from '../staff/person-link.tsx'
+import { Kept } from '../staff/settlement-parts.tsx'
 import { Table } from '../staff/table.tsx'
 import { settleDeadLetter } from './house/notifications.tsx'
 import { blameField } from './people/fields.tsx'
+import { useRefresh } from './use-refresh.ts'
 
+/** The failures of e-mail have no topic. */
+const refreshMs = 10_000
 const progressMs = 1_000
 
 type Failure = MailStatus['failures'][number]
@@ -52,14 +57,10 @@ const kindWords: Readonly<Record<string, string>> = {
 export function MailPanel(): JSX.Element {
   const { http } = useApp()
   const status = useLoad(() => http.mailStatus())
-  useEffect(() => {
-    if (!status.data?.retry?.running) return undefined
-    const timer = setTimeout(status.reload, progressMs)
-    return () => clearTimeout(timer)
-  }, [status.data])
+  useRefresh(status, status.data?.retry?.running ? progressMs : refreshMs)
   return (
     <Panel title={t`E-mail delivery`}>
-      <Loaded from={status}>
+      <Kept from={status}>
         {({ configured, from = '', failures, paused, quota, retry, waiting = 0 }) =>
           configured ? (
             <>
@@ -88,7 +89,7 @@ export function MailPanel(): JSX.Element {
             </>
           )
         }
-      </Loaded>
+      </Kept>
     </Panel>
   )
 }
@@ -123,6 +124,12 @@ function TestForm(): JSX.Element {
       />
     </Form>
   )
+}
+
+/** A donor of lots has no record, and a sign-in code may be for a member of staff. */
+function showRecipient({ buyerId, kind, name = buyerId }: Failure): JSX.Element {
+  const hasPage = kind !== 'DONOR_THANKS' && kind !== 'SIGN_IN_CODE'
+  return <PersonLink id={hasPage ? buyerId : undefined}>{name}</PersonLink>
 }
 
 function Failures({
@@ -164,18 +171,17 @@ function Failures({
         keyOf={({ id }) => id}
         empty={t`No messages have failed.`}
         columns={[
-          [t`Name`, ({ name, buyerId }) => <Name name={name ?? buyerId} />],
+          [t`Name`, showRecipient],
           [t`Notification`, ({ kind, at }) => `${kindWords[kind] ?? kind} · ${momentInWords(at)}`],
           [t`Reason`, ({ reason }) => <span class="office-reason">{reason}</span>],
           [t`Actions`, actions, 'end'],
         ]}
       />
-      <div class="actions">
-        {failures.some(({ kind, retrying }) => !retrying && kind !== 'SIGN_IN_CODE') && (
+      {failures.some(({ kind, retrying }) => !retrying && kind !== 'SIGN_IN_CODE') && (
+        <div class="actions">
           <ActionButton label={t`Retry all`} onPress={retryAll} />
-        )}
-        <ActionButton label={t`Refresh`} onPress={reload} />
-      </div>
+        </div>
+      )}
     </>
   )
 }

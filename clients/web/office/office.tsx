@@ -20,7 +20,6 @@ import { CheckoutPage } from './checkout/checkout-page.tsx'
 import { InvoicesPage } from './checkout/invoices-page.tsx'
 import { StaffInvoicePage } from './checkout/staff-invoice.tsx'
 import { BalancesPage } from './customers/balances-page.tsx'
-import { CustomerPage } from './customers/customer-page.tsx'
 import { DoorPage } from './door/door-page.tsx'
 import { DrillNotice } from './drill-notice.tsx'
 import { EveningPage } from './evening/evening-page.tsx'
@@ -41,6 +40,7 @@ import { OrganisationPage } from './organisation-page.tsx'
 import { OverviewPage } from './overview/overview-page.tsx'
 import { GuestsPage } from './people/guests-page.tsx'
 import { PeoplePage } from './people/people-page.tsx'
+import { PersonPage } from './person/person-page.tsx'
 import { ExportsPage } from './settlement/accounts.tsx'
 import { ConsignorsPage } from './settlement/consignors-page.tsx'
 import { ResultsPage } from './settlement/results-page.tsx'
@@ -85,9 +85,10 @@ const featureOfPage: Readonly<Record<string, string>> = {
 const operatorPages: readonly string[] = ['house', 'organisation', 'welcome', 'setup', 'ready', 'cluster']
 
 const pageName = (route: Route): string => ('section' in route && route.section) || route.page
+const menuName = (route: Route): string => (pageName(route) === 'person' ? 'people' : pageName(route))
 
 export function Office({ route }: { readonly route: Route }): JSX.Element {
-  useTitle(titles[pageName(route)] ?? t`Office`)
+  useTitle(titles[menuName(route)] ?? t`Office`)
   const { http, identity } = useApp()
   const methods = useLoad(() => http.signInMethods())
   const featuresOff = methods.data?.featuresOff ?? []
@@ -105,7 +106,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
     )
   return (
     <section class="page stack">
-      {(route.page !== 'manage' || route.section === 'invoice') && <OfficeMenu current={pageName(route)} />}
+      {(route.page !== 'manage' || route.section === 'invoice') && <OfficeMenu current={menuName(route)} />}
       {methods.data?.drill === true && (
         <DrillNotice isReplaced={methods.data.replaced === true} onEnded={methods.reload} />
       )}
@@ -127,6 +128,9 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
 }
 
 function Page({ route }: { readonly route: Route }): JSX.Element {
+  // Every job may open a person, so this comes before the check of a sale's section.
+  if ('personId' in route && route.personId !== undefined)
+    return <PersonPage personId={route.personId} saleId={route.page === 'manage' ? route.id : undefined} />
   if (route.page === 'manage')
     return (
       <SaleAccess id={route.id} section={route.section}>
@@ -134,8 +138,6 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
       </SaleAccess>
     )
   if (route.page === 'edit') return <EditPage id={route.id as AuctionId} />
-  if (route.page === 'office' && route.personId)
-    return <CustomerPage key={route.personId} personId={route.personId} />
   switch (pageName(route)) {
     case 'people':
       return <PeoplePage />
@@ -185,7 +187,7 @@ function ManagePage({
     case 'catalogue':
       return <CataloguePage saleId={id} />
     case 'guests':
-      return <GuestsPage saleId={id} />
+      return <GuestsPage saleId={id} show={show} />
     case 'results':
       return <ResultsPage saleId={id} />
     case 'history':
@@ -201,7 +203,7 @@ function ManagePage({
     case 'checkout':
       return <CheckoutPage saleId={id} />
     case 'invoices':
-      return <InvoicesPage saleId={id} />
+      return <InvoicesPage saleId={id} show={show} />
     case 'letters':
       return <LettersPage saleId={id} />
     case 'settlement':

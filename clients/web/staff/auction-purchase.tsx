@@ -1,4 +1,5 @@
 /** The dialog in which the seller of a standalone auction changes its purchase. Such an auction has no paddles. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PurchaseRecord } from '../../../protocol/billing/purchases.ts'
@@ -10,7 +11,8 @@ import { Dialog } from '../base/ui/dialog.tsx'
 import { FieldError, Form } from '../base/ui/form.tsx'
 import { useCreateOnce } from './edits.ts'
 import { SecondChanceForm } from './offer-forms.tsx'
-import { Name, SelectField } from './parts.tsx'
+import { SelectField } from './parts.tsx'
+import { PersonLink } from './person-link.tsx'
 import { isLive } from './results.ts'
 import { AmountField, Figures, requireAmount, requireReason, WhyField } from './settlement-parts.tsx'
 import { formatAmountField } from './typed-values.ts'
@@ -44,7 +46,12 @@ export function AuctionPurchaseDialog({ purchase, onClose }: AuctionPurchaseProp
     <Dialog title={t`Change the purchase`} onClose={onClose}>
       <Figures
         figures={[
-          [t`Name`, <Name key="name" name={purchase.name ?? purchase.bidderId} />],
+          [
+            t`Name`,
+            <PersonLink key="name" id={purchase.bidderId}>
+              {purchase.name ?? purchase.bidderId}
+            </PersonLink>,
+          ],
           [t`Total`, isLive(purchase) ? money(purchase.total, currency) : t`Purchase cancelled`],
         ]}
       />

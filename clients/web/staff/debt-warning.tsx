@@ -1,26 +1,16 @@
 /** Tells staff that a person owes money outside the record that they are looking at. */
 
-import type { ComponentChildren, JSX } from 'preact'
+import type { JSX } from 'preact'
 import type { OtherDebts } from '../../../protocol/billing/other-debts.ts'
 import { measureUnmet } from '../../../protocol/billing/position-terms.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
-import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLoad } from '../base/ui/load.tsx'
-
-export function AccountLink({
-  personId,
-  children,
-}: {
-  readonly personId: string
-  readonly children: ComponentChildren
-}): JSX.Element {
-  return <a href={hashOf({ page: 'office', section: 'balances', personId })}>{children}</a>
-}
+import { PersonLink } from './person-link.tsx'
 
 const joinAmounts = (amounts: OtherDebts['amounts']): string =>
   amounts.map(({ amount, currency }) => money(amount, currency)).join(' + ')
@@ -52,8 +42,7 @@ export function DebtWarning({
   if (debts === undefined) return null
   return (
     <p class="office-warning">
-      {describeDebts(debts)}{' '}
-      {hasAmounts(debts) && <AccountLink personId={personId}>{t`Open account`}</AccountLink>}
+      {describeDebts(debts)} {hasAmounts(debts) && <PersonLink id={personId}>{t`Open account`}</PersonLink>}
     </p>
   )
 }

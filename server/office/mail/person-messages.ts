@@ -81,7 +81,11 @@ async function listOfBook({ cluster, identity }: Call, bookId: string, personId:
   return found
 }
 
-async function listDue(call: Call, ids: readonly SubjectId[], person: PersonView | undefined): Promise<Due[]> {
+async function listDue(
+  call: Call,
+  ids: readonly SubjectId[],
+  person: PersonView | undefined,
+): Promise<Due[]> {
   const due = await listInvitations(call, person)
   if (await isFeatureOn(call.cluster, 'whole_gala'))
     for (const id of ids)
@@ -119,7 +123,10 @@ function matchFailures(due: readonly Due[], failures: readonly Failure[]): Map<D
 }
 
 /** `delivery` is `undefined` if no mail server is configured. Rejects with `ClusterError`. */
-export async function listPersonMessages(call: Call, delivery: Delivery | undefined): Promise<PersonMessage[]> {
+export async function listPersonMessages(
+  call: Call,
+  delivery: Delivery | undefined,
+): Promise<PersonMessage[]> {
   const { cluster, params } = call
   if (!isId(params['id'])) return []
   const ids = await readFamily(cluster, params['id'] as SubjectId)

@@ -135,7 +135,10 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
     listPersonMessages(call) {
       const { pause } = readMailProgress(context.mailer, context.notifications)
       const delivery = context.mailer && { pausedSinceMs: pause?.sinceMs, listFailures: readFailures }
-      return listPersonMessages(call, delivery).then((messages) => jsonAnswer(200, { messages }), explainOutage)
+      return listPersonMessages(call, delivery).then(
+        (messages) => jsonAnswer(200, { messages }),
+        explainOutage,
+      )
     },
 
     showMailSending: () => showSending(context),

@@ -19,6 +19,7 @@ import { momentInWords } from '../../base/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, PageHead, SelectField } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { problemsVersion } from './state.ts'
@@ -71,15 +72,24 @@ export function ProblemsPage(): JSX.Element {
                 keyOf={({ id }) => id}
                 empty={t`There are no payment problems.`}
                 columns={[
-                  [t`Problem`, (problem) => <Cause problem={problem} />],
-                  [t`Buyer`, ({ bidderId, name }) => <Name name={name ?? bidderId} />],
-                  [t`Invoice`, (problem) => <Subject problem={problem} />],
+                  [t`Problem`, ({ kind }) => problemWords[kind]],
+                  [t`Reason`, describeCause, 'wide'],
+                  [
+                    t`Buyer`,
+                    ({ bidderId, bookId, name }) => (
+                      <PersonLink id={bidderId} saleId={bookId}>
+                        {name ?? bidderId}
+                      </PersonLink>
+                    ),
+                    'title',
+                  ],
+                  [t`Invoice`, (problem) => <Subject problem={problem} />, 'wide'],
                   [
                     t`Deadline`,
                     ({ payBy }) => payBy !== undefined && momentInWords(payBy, organisation.value?.timeZone),
                   ],
-                  [t`Amount`, describeAmount, 'end'],
-                  [t`Actions`, resolveButton, 'end'],
+                  [t`Amount`, describeAmount, 'figure'],
+                  [t`Actions`, resolveButton, 'acts'],
                 ]}
               />
               {hasMore && <p class="hint">{t`More problems will appear as you resolve these.`}</p>}
@@ -103,10 +113,10 @@ const describeAmount = ({ amount, currency, livemode, simulated }: PaymentProble
       ? t`${money(amount, currency)} (simulated)`
       : money(amount, currency)
 
-function Cause({ problem: { kind, reason, reference } }: ProblemProps): JSX.Element {
+function describeCause({ reason, reference }: PaymentProblemBody): JSX.Element | undefined {
+  if (!reason && !reference) return undefined
   return (
     <div class="office-reason">
-      <strong>{problemWords[kind]}</strong>
       {reason && <p>{reason}</p>}
       {reference && <p class="hint">{reference}</p>}
     </div>
@@ -149,6 +159,7 @@ function ResolutionDialog({
       <p>
         <Name name={name ?? bidderId} />: {describeAmount(problem)}
       </p>
+      {describeCause(problem)}
       <p>{problemAdvice[kind]}</p>
       <Subject problem={problem} />
       <DebtWarning personId={bidderId} debts={problem.otherDebts} />

@@ -21,12 +21,14 @@ import {
   InvoiceDocuments,
   InvoiceRows,
   LineRow,
+  ReceiptButton,
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
-import { describeLine, formatSigned } from '../../invoices/words.ts'
+import { describeLine, formatSigned, methodWords } from '../../invoices/words.ts'
 import { confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
 import { balanceChanged, explainFailure, isOutcomeUnknown } from '../../staff/failures.ts'
 import { CappedWarning } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { CardWarnings } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
@@ -35,6 +37,7 @@ import { DepositRefund } from './deposit-refund.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
 import { MoneyForm } from './money-form.tsx'
 import { PaidByField } from './paid-by.tsx'
+import type { CheckoutQueue } from './queue.ts'
 import {
   collectAll,
   hasUninvoiced,
@@ -44,6 +47,7 @@ import {
   type TakenPayment,
   type Tender,
 } from './take-payment.ts'
+import './checkout.css'
 
 interface BuyerDeskProps {
   readonly saleId: string
@@ -54,27 +58,91 @@ interface BuyerDeskProps {
   readonly onPaid: (payment: TakenPayment) => void
 }
 
-export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
+/** The buyer whom the queue is serving, under the result of their last payment. */
+export function ServedBuyer({
+  saleId,
+  queue,
+}: {
+  readonly saleId: string
+  readonly queue: CheckoutQueue
+}): JSX.Element {
+  const served = queue.served.value
+  return (
+    <>
+      <div role="status" class="checkout-result">
+        {served?.payment && <PaymentResult payment={served.payment} currency={served.currency} />}
+      </div>
+      {served && (
+        <BuyerDesk
+          key={served.visit}
+          saleId={saleId}
+          currency={served.currency}
+          buyer={served.buyer}
+          reload={() => queue.reload(served.buyer.bidderId)}
+          onPaid={(payment) => queue.showPayment(served.buyer.bidderId, payment)}
+        />
+      )}
+    </>
+  )
+}
+
+function PaymentResult({
+  payment,
+  currency,
+}: {
+  readonly payment: TakenPayment
+  readonly currency: string
+}): JSX.Element {
+  const { amount, change, invoices, method } = payment
+  return (
+    <>
+      <p>
+        {t`Payment recorded: ${money(amount, currency)} (${methodWords[method]}).`}{' '}
+        {change > 0 && <strong>{t`Change: ${money(change, currency)}`}</strong>}
+      </p>
+      <div class="actions">
+        {invoices.slice(-1).map((invoice) => (
+          <ReceiptButton key={invoice.id} invoice={invoice} />
+        ))}
+      </div>
+    </>
+  )
+}
+
+/** The server's position, and whatever makes it less than the whole story. */
+export function BillPosition({ buyer, currency }: Pick<BuyerDeskProps, 'buyer' | 'currency'>): JSX.Element {
+  return (
+    <>
+      <CappedWarning {...buyer} />
+      <Balance position={buyer.position} currency={currency} />
+      {buyer.invoices.map((invoice) => (
+        <CardWarnings key={invoice.id} invoice={invoice} />
+      ))}
+      {buyer.position.writtenOff > 0 && (
+        <p class="office-warning">{t`${money(buyer.position.writtenOff, currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
+      )}
+    </>
+  )
+}
+
+function BuyerDesk(props: BuyerDeskProps): JSX.Element {
   const { buyer, currency } = props
   return (
     <section class="checkout-desk" aria-label={nameBuyer(buyer)}>
       <div class="panel stack checkout-payment">
         <div>
-          <h2>{nameBuyer(buyer)}</h2>
+          <h2>
+            <PersonLink id={buyer.bidderId} saleId={props.saleId}>
+              {nameBuyer(buyer)}
+            </PersonLink>
+          </h2>
           <p class="hint invoice-text">{buyer.email}</p>
         </div>
         {buyer.stillBidding && (
           <p class="office-warning">{t`This buyer has bids on lots that are still open. Later wins go on a further invoice.`}</p>
         )}
-        <CappedWarning {...buyer} />
         <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
-        <Balance position={buyer.position} currency={currency} />
-        {buyer.invoices.map((invoice) => (
-          <CardWarnings key={invoice.id} invoice={invoice} />
-        ))}
-        {buyer.position.writtenOff > 0 && (
-          <p class="office-warning">{t`${money(buyer.position.writtenOff, currency)} was written off, not paid. To take that money now, open the invoice.`}</p>
-        )}
+        <BillPosition buyer={buyer} currency={currency} />
         <DepositRefund {...props} />
         <Payment {...props} />
       </div>

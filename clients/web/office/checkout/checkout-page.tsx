@@ -2,32 +2,32 @@
 
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
-import type { CheckoutBody } from '../../../../protocol/billing/invoices.ts'
+import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { searchCheckout } from '../../../core/billing/invoices.ts'
+import { messageOf } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
+import { Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
-import { ReceiptButton } from '../../invoices/invoice-parts.tsx'
-import { formatSigned, methodWords } from '../../invoices/words.ts'
-import { Panel } from '../../staff/parts.tsx'
+import { ListBar } from '../../staff/list-bar.tsx'
+import { Contact, Name, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
-import { CheckoutSettings } from '../door/settings.tsx'
+import { CheckoutSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { readWantedText } from '../people/people-list.tsx'
-import { BuyerDesk } from './buyer-desk.tsx'
+import { ServedBuyer } from './buyer-desk.tsx'
 import { CheckoutQueue } from './queue.ts'
-import { nameBuyer, type TakenPayment } from './take-payment.ts'
 import { TillPanel } from './till.tsx'
 import './checkout.css'
 
 const focusTargets = {
-  search: '[name="buyer"]',
+  search: '[name="search"]',
   matches: '.checkout-buyers button',
   payment: '.checkout-payment :is([name="method"], button)',
 } as const
@@ -38,7 +38,10 @@ export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Eleme
     <SaleFrame
       saleId={saleId}
       current="checkout"
-      actions={
+      more={
+        <Permitted to="sale.edit">{hasSelfCheckout && <CheckoutSettingsButton saleId={saleId} />}</Permitted>
+      }
+      beside={
         <DownloadButton
           label={t`Pick-up list (PDF)`}
           path={buildPath('/sales/:id/pick-up-list', { id: saleId })}
@@ -47,7 +50,6 @@ export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Eleme
       }
     >
       <Checkout saleId={saleId} />
-      <Permitted to="sale.edit">{hasSelfCheckout && <CheckoutSettings saleId={saleId} />}</Permitted>
     </SaleFrame>
   )
 }
@@ -56,7 +58,9 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   const { http } = useApp()
   const root = useRef<HTMLDivElement>(null)
   const queue = useMemo(() => new CheckoutQueue(http, saleId), [http, saleId])
-  const [focus, matches, served] = [queue.focus.value, queue.matches.value, queue.served.value]
+  const focus = queue.focus.value
+  const matches = queue.matches.value
+  const served = queue.served.value
   useReloaded('office', saleId, () => queue.followCharges())
   const wanted = readWantedText()
   useEffect(() => {
@@ -105,58 +109,23 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
             )
           }
         >
-          <TextField label={t`Paddle number or name`} name="buyer" value={queue.query} maxLength={100} />
+          <ListBar label={t`Paddle number or name`} search={queue.query} />
         </Form>
       </div>
-      <div role="status" class="checkout-result">
-        {served?.payment && <PaymentResult payment={served.payment} currency={served.currency} />}
-      </div>
-      {served && (
-        <BuyerDesk
-          key={served.visit}
-          saleId={saleId}
-          currency={served.currency}
-          buyer={served.buyer}
-          reload={() => queue.reload(served.buyer.bidderId)}
-          onPaid={(payment) => queue.showPayment(served.buyer.bidderId, payment)}
-        />
-      )}
+      <ServedBuyer saleId={saleId} queue={queue} />
       {matches && (
         <Panel title={t`Choose the buyer`}>
           <Buyers found={matches} onChoose={choose} />
         </Panel>
       )}
-      <p class="hint">{t`Keys: Enter finds the buyer. Space or the arrows choose the method, Tab goes to the amount, and Enter records the payment. Esc starts again.`}</p>
       {served === undefined && matches === undefined && (
         <>
-          <TillPanel saleId={saleId} />
           <Waiting saleId={saleId} onChoose={choose} />
+          <TillPanel saleId={saleId} />
         </>
       )}
+      <p class="hint checkout-keys">{t`Keys: Enter finds the buyer. Space or the arrows choose the method, Tab goes to the amount, and Enter records the payment. Esc starts again.`}</p>
     </div>
-  )
-}
-
-function PaymentResult({
-  payment,
-  currency,
-}: {
-  readonly payment: TakenPayment
-  readonly currency: string
-}): JSX.Element {
-  const { amount, change, invoices, method } = payment
-  return (
-    <>
-      <p>
-        {t`Payment recorded: ${money(amount, currency)} (${methodWords[method]}).`}{' '}
-        {change > 0 && <strong>{t`Change: ${money(change, currency)}`}</strong>}
-      </p>
-      <div class="actions">
-        {invoices.slice(-1).map((invoice) => (
-          <ReceiptButton key={invoice.id} invoice={invoice} />
-        ))}
-      </div>
-    </>
   )
 }
 
@@ -167,15 +136,7 @@ function Waiting({ saleId, onChoose }: { readonly saleId: string; readonly onCho
   const load = useReloaded('office', saleId, () => searchCheckout(http, saleId, ''))
   return (
     <Panel title={t`Still to pay`}>
-      <Loaded from={load}>
-        {(found) =>
-          found.buyers.length === 0 ? (
-            <p class="hint">{t`Nobody owes anything.`}</p>
-          ) : (
-            <Buyers found={found} onChoose={onChoose} />
-          )
-        }
-      </Loaded>
+      <Loaded from={load}>{(found) => <Buyers found={found} onChoose={onChoose} />}</Loaded>
     </Panel>
   )
 }
@@ -187,34 +148,38 @@ function Buyers({
   readonly found: CheckoutBody
   readonly onChoose: Choose
 }): JSX.Element {
+  const app = useApp()
+
+  function choose({ bidderId }: CheckoutBuyerBody): void {
+    onChoose(bidderId).catch((error: unknown) => app.say(messageOf(error), 'bad'))
+  }
+
   function moveFocus(event: KeyboardEvent): void {
     if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return
     event.preventDefault()
-    const row = (event.target as HTMLElement).closest('li')
+    const row = (event.target as HTMLElement).closest('tr')
     row?.[event.key === 'ArrowDown' ? 'nextElementSibling' : 'previousElementSibling']
       ?.querySelector('button')
       ?.focus()
   }
   return (
     <>
-      <ul class="invoice-rows checkout-buyers" onKeyDown={moveFocus}>
-        {found.buyers.map((buyer) => (
-          <li key={buyer.bidderId}>
-            <div class="actions">
-              <ActionButton
-                class="button button-small"
-                label={nameBuyer(buyer)}
-                onPress={() => onChoose(buyer.bidderId)}
-              />
-              <span class="hint">{buyer.email}</span>
-            </div>
-            <span class="invoice-amount">
-              {buyer.balance < 0 && `${t`Refund due`} `}
-              {formatSigned(Math.abs(buyer.balance), found.currency)}
-            </span>
-          </li>
-        ))}
-      </ul>
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the buttons in the rows */}
+      <div class="checkout-buyers" onKeyDown={moveFocus}>
+        <Table
+          rows={found.buyers}
+          keyOf={({ bidderId }) => bidderId}
+          empty={t`Nobody owes anything.`}
+          onOpen={choose}
+          columns={[
+            [t`Paddle`, ({ paddle }) => paddle, 'lead'],
+            [t`Name`, ({ bidderId, name }) => <Name name={name ?? bidderId} />, 'title'],
+            [t`E-mail`, ({ email }) => email && <Contact email={email} />],
+            [t`Status`, ({ balance }) => balance < 0 && t`Refund due`, 'status'],
+            [t`Amount`, ({ balance }) => money(Math.abs(balance), found.currency), 'figure'],
+          ]}
+        />
+      </div>
       {found.hasMore && <p class="hint">{t`There are more people. Search by paddle number or full name.`}</p>}
     </>
   )

@@ -1,4 +1,5 @@
 /** Undoes a payment that was keyed wrongly or has bounced, or moves it to the buyer who made it. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
@@ -10,8 +11,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { describePayment, undoWords } from '../../invoices/words.ts'
-import { AccountLink } from '../../staff/debt-warning.tsx'
 import { SelectField } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { nameBuyer } from './take-payment.ts'
 
@@ -28,8 +29,7 @@ export function CorrectPaymentButton(props: CorrectionProps): JSX.Element | null
   const isOpen = useSignal(false)
   if (payment.undone || payment.provider || payment.method === 'credit' || payment.method === 'deposit')
     return null
-  if (payment.method === 'set_off')
-    return <AccountLink personId={invoice.bidderId}>{t`Open account`}</AccountLink>
+  if (payment.method === 'set_off') return <PersonLink id={invoice.bidderId}>{t`Open account`}</PersonLink>
   function close(): void {
     isOpen.value = false
     onDone()

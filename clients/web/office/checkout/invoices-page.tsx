@@ -15,12 +15,15 @@ import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
+import { Checkbox, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { StatusPill } from '../../invoices/invoice-parts.tsx'
 import { formatSigned, statusWords } from '../../invoices/words.ts'
-import { Name, Panel, SelectField } from '../../staff/parts.tsx'
+import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
+import { ListPanel, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { ChargeAllPanel } from '../cards/charges.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
@@ -28,9 +31,15 @@ import { problemWords } from '../cards/words.ts'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
 
-export function InvoicesPage({ saleId }: { readonly saleId: string }): JSX.Element {
+interface InvoicesPageProps {
+  readonly saleId: string
+  /** `unpaid`, or an invoice's status. */
+  readonly show: string | undefined
+}
+
+export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
   const { http } = useApp()
-  const list = useLoad(() => listAllInvoices(http, saleId))
+  const list = useReloaded('office', saleId, () => listAllInvoices(http, saleId))
   const hasMail = useLoad(() => http.signInMethods()).data?.email === true
   const hasCards = useAreCardsOn()
   const sends = useSignal(true)
@@ -54,6 +63,9 @@ export function InvoicesPage({ saleId }: { readonly saleId: string }): JSX.Eleme
   }
   return (
     <SaleFrame saleId={saleId} current="invoices">
+      <ListPanel title={t`Invoices`}>
+        <Loaded from={list}>{(invoices) => <InvoiceList invoices={invoices} show={show} />}</Loaded>
+      </ListPanel>
       <Permitted to="invoices.issue">
         <Panel title={t`Issue invoices`}>
           <p>{t`Each buyer gets one invoice for everything that has not been invoiced yet. An issued invoice cannot be changed, so add shipping, donations and discounts under Checkout first.`}</p>
@@ -66,34 +78,36 @@ export function InvoicesPage({ saleId }: { readonly saleId: string }): JSX.Eleme
         </Panel>
         {hasCards && <ChargeAllPanel saleId={saleId} reload={list.reload} />}
       </Permitted>
-      <Panel title={t`Invoices`}>
-        <Loaded from={list}>{(invoices) => <InvoiceList invoices={invoices} />}</Loaded>
-      </Panel>
     </SaleFrame>
   )
 }
 
-function InvoiceList({ invoices }: { readonly invoices: readonly InvoiceBody[] }): JSX.Element {
-  const status = useSignal('')
+const filters = [
+  ['', t`All`],
+  ['unpaid', t`Still to pay`],
+  ...invoiceStatuses.map((one) => [one, statusWords[one]] as const),
+] as const
+
+function InvoiceList({
+  invoices,
+  show,
+}: Pick<InvoicesPageProps, 'show'> & { readonly invoices: readonly InvoiceBody[] }): JSX.Element {
+  const status = useSignal<string>(filters.find(([name]) => name === show)?.[0] ?? '')
   const search = useSignal('')
   const currency = invoices[0]?.currency
   if (currency === undefined) return <p class="hint">{t`No invoices have been issued yet.`}</p>
   const text = search.value.trim().toLowerCase()
   const isFound = ({ email, name, number, paddle }: InvoiceBody): boolean =>
     String(paddle) === text || [number, name, email].some((field) => field?.toLowerCase().includes(text))
-  const rows = invoices.filter((one) => (status.value === '' || one.status === status.value) && isFound(one))
+  const isShown = (one: InvoiceBody): boolean =>
+    status.value === 'unpaid' ? one.position.toAsk > 0 : ['', one.status].includes(status.value)
+  const rows = invoices.filter((one) => isShown(one) && isFound(one))
   const owed = rows.reduce((sum, { position }) => addCapped(sum, position.toAsk), 0)
   return (
     <>
-      <div class="field-pair">
-        <SelectField
-          label={t`Status`}
-          name="status"
-          value={status}
-          options={[['', t`All`], ...invoiceStatuses.map((one) => [one, statusWords[one]] as const)]}
-        />
-        <TextField label={t`Search`} name="search" type="search" value={search} />
-      </div>
+      <ListBar label={t`Search`} placeholder={t`Name, paddle or number`} search={search}>
+        <ListFilter label={t`Status`} value={status} options={filters} />
+      </ListBar>
       <Table
         rows={rows}
         keyOf={({ id }) => id}
@@ -102,9 +116,17 @@ function InvoiceList({ invoices }: { readonly invoices: readonly InvoiceBody[] }
           [
             t`Invoice`,
             ({ id, number }) => <a href={hashOf({ page: 'manage', id, section: 'invoice' })}>{number}</a>,
+            'title',
           ],
-          [t`Paddle`, ({ paddle }) => paddle],
-          [t`Name`, ({ bidderId, name }) => <Name name={name ?? bidderId} />],
+          [t`Paddle`, ({ paddle }) => paddle, 'wide'],
+          [
+            t`Name`,
+            ({ bidderId, bookId, name }) => (
+              <PersonLink id={bidderId} saleId={bookId}>
+                {name ?? bidderId}
+              </PersonLink>
+            ),
+          ],
           [
             t`Status`,
             (invoice) => (
@@ -115,9 +137,10 @@ function InvoiceList({ invoices }: { readonly invoices: readonly InvoiceBody[] }
                 )}
               </>
             ),
+            'status',
           ],
-          [t`Total`, ({ total }) => money(total, currency), 'end'],
-          [t`Still to pay`, ({ position }) => formatSigned(netPosition(position), currency), 'end'],
+          [t`Total`, ({ total }) => money(total, currency), 'figure'],
+          [t`Still to pay`, ({ position }) => formatSigned(netPosition(position), currency), 'end', 'wide'],
         ]}
       />
       <p>{t`Invoices: ${rows.length}. Still to pay: ${money(owed, currency)}.`}</p>

@@ -5,7 +5,6 @@ import { getCheckout, searchCheckout } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
-import { FieldError } from '../../base/ui/form.tsx'
 import type { TakenPayment } from './take-payment.ts'
 
 interface Served {
@@ -47,7 +46,7 @@ export class CheckoutQueue {
       this.matches.value = first && found
       this.focus.value = { on: first ? 'matches' : 'search' }
     })
-    if (first === undefined) throw new FieldError('buyer', t`Nobody in this sale matches.`)
+    if (first === undefined) throw new InputError(t`Nobody in this sale matches.`)
   }
 
   /** Serves a buyer from a list. The list may be out of date, so the buyer is read again. */

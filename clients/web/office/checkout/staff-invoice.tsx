@@ -27,6 +27,7 @@ import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { Permitted, SalePermissions } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { type Card, CardRefundDialog, isStripePayment } from '../cards/card-refund.tsx'
 import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
@@ -161,10 +162,13 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
   return { lineActions, paymentActions }
 }
 
-function InvoiceHead({ invoice }: Pick<InvoiceProps, 'invoice'>): JSX.Element {
+type ActionsProps = InvoiceProps & { readonly open: (form: Opened) => () => Promise<void> }
+
+function InvoiceHead(props: ActionsProps): JSX.Element {
+  const { invoice } = props
   const { auctionId, saleId } = invoice
-  return (
-    <PageHead title={t`Invoice ${invoice.number}`}>
+  const links = (
+    <>
       {saleId !== undefined && (
         <Link to={{ page: 'manage', id: saleId, section: 'invoices' }} label={t`All invoices`} />
       )}
@@ -184,17 +188,41 @@ function InvoiceHead({ invoice }: Pick<InvoiceProps, 'invoice'>): JSX.Element {
             />
           ),
       )}
-    </PageHead>
+    </>
+  )
+  return <PageHead title={t`Invoice ${invoice.number}`} beside={links} more={<Corrections {...props} />} />
+}
+
+function Corrections({ invoice, reload, open }: ActionsProps): JSX.Element {
+  const { http } = useApp()
+  const { balance, currency, id, writtenOff = 0 } = invoice
+  return (
+    <Permitted to="payments.record">
+      {invoice.credited < invoice.total && (
+        <>
+          <ActionButton label={t`Credit an amount`} onPress={open({ form: 'credit' })} />
+          <ActionButton label={t`Reissue to another name`} onPress={open({ form: 'reissue' })} />
+        </>
+      )}
+      {invoice.payeeId === undefined && (
+        <Permitted to="invoices.adjust">
+          <WriteOffButtons
+            debt={balance}
+            writtenOff={writtenOff}
+            currency={currency}
+            send={(body, idempotencyKey) =>
+              apiOf(http).writeOffInvoice({ id, body: { ...body, balance }, idempotencyKey })
+            }
+            onChanged={reload}
+          />
+        </Permitted>
+      )}
+    </Permitted>
   )
 }
 
-function MoneyActions({
-  invoice,
-  reload,
-  open,
-}: InvoiceProps & { readonly open: (form: Opened) => () => Promise<void> }): JSX.Element {
-  const { http } = useApp()
-  const { balance, currency, id, position, saleId, writtenOff = 0 } = invoice
+function MoneyActions({ invoice, reload, open }: ActionsProps): JSX.Element {
+  const { balance, position, saleId, writtenOff = 0 } = invoice
   return (
     <Permitted to="payments.record">
       <div class="actions">
@@ -217,25 +245,6 @@ function MoneyActions({
             label={t`Record a refund`}
             onPress={open({ form: 'refund' })}
           />
-        )}
-        {invoice.credited < invoice.total && (
-          <>
-            <ActionButton label={t`Credit an amount`} onPress={open({ form: 'credit' })} />
-            <ActionButton label={t`Reissue to another name`} onPress={open({ form: 'reissue' })} />
-          </>
-        )}
-        {invoice.payeeId === undefined && (
-          <Permitted to="invoices.adjust">
-            <WriteOffButtons
-              debt={balance}
-              writtenOff={writtenOff}
-              currency={currency}
-              send={(body, idempotencyKey) =>
-                apiOf(http).writeOffInvoice({ id, body: { ...body, balance }, idempotencyKey })
-              }
-              onChanged={reload}
-            />
-          </Permitted>
         )}
       </div>
     </Permitted>
@@ -269,13 +278,18 @@ function Invoice({
   const shown = opened.value
   return (
     <>
-      <InvoiceHead invoice={invoice} />
+      <InvoiceHead invoice={invoice} reload={reload} open={open} />
       <div class="checkout-desk">
         <div class="panel stack">
           <div class="checkout-heading">
             <h2>{invoice.title}</h2>
             <StatusPill invoice={invoice} />
           </div>
+          <p class="invoice-text">
+            <PersonLink id={invoice.bidderId} saleId={invoice.saleId}>
+              {invoice.name ?? invoice.bidderId}
+            </PersonLink>
+          </p>
           <Balance {...invoice} />
           <ReservedCredit invoice={invoice} />
           <DebtWarning personId={invoice.bidderId} debts={invoice.otherDebts} />

@@ -3,7 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
-import type { TillBody } from '../../../../protocol/billing/invoices.ts'
+import type { MethodTotalBody, TillBody } from '../../../../protocol/billing/invoices.ts'
 import { getTill } from '../../../core/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -51,6 +51,7 @@ type Row = TillBody['cashiers'][number]
 function Takings({ till }: { readonly till: TillBody }): JSX.Element {
   const { cashiers, currency, paidOut, refunded } = till
   const all: readonly Row[] = cashiers.length > 1 ? [{ ...till, byName: t`All cashiers` }] : []
+  const showTakings = (taken: MethodTotalBody | undefined) => taken && formatSigned(taken.net, currency)
   return (
     <>
       <CappedWarning {...till} />
@@ -59,17 +60,17 @@ function Takings({ till }: { readonly till: TillBody }): JSX.Element {
         keyOf={({ by, byName }) => by ?? byName ?? ''}
         empty={t`No payments were recorded on this day.`}
         columns={[
-          [t`Cashier`, ({ by, byName }) => <Name name={byName ?? by ?? t`Automatic`} />],
+          [t`Cashier`, ({ by, byName }) => <Name name={byName ?? by ?? t`Automatic`} />, 'title'],
           ...paymentMethods.map(
             (method) =>
               [
                 methodWords[method],
-                ({ methods }: Row) =>
-                  formatSigned(methods.find((one) => one.method === method)?.net ?? 0, currency),
+                ({ methods }: Row) => showTakings(methods.find((one) => one.method === method)),
                 'end',
+                'labelled',
               ] as const,
           ),
-          [t`Total`, ({ net }) => <strong>{formatSigned(net, currency)}</strong>, 'end'],
+          [t`Total`, ({ net }) => <strong>{formatSigned(net, currency)}</strong>, 'figure'],
         ]}
       />
       {paidOut !== undefined && (

@@ -9,15 +9,19 @@ import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, TextField } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { AccountLink } from '../../staff/debt-warning.tsx'
-import { Contact, Name, PageHead, Panel } from '../../staff/parts.tsx'
-import { Figures } from '../../staff/settlement-parts.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
+import { ListBar } from '../../staff/list-bar.tsx'
+import { Contact, PageHead, Panel } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
+import { Figures, Kept } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { useRefresh } from '../use-refresh.ts'
 
 type Debtor = DebtorsBody['debtors'][number]
 type Customer = DebtorsBody['inCredit'][number]
+
+/** No topic covers the accounts of all sales. */
+const refreshMs = 10_000
 
 const ages = [t`Not overdue`, t`1–30 days`, t`31–60 days`, t`61–90 days`, t`Over 90 days`]
 
@@ -25,16 +29,12 @@ const keyOf = ({ currency, personId }: Customer): string => `${personId} ${curre
 const showUnlessZero = (amount: number | undefined, currency: string): string =>
   amount ? money(amount, currency) : ''
 
-const showCustomer = ({ email, name, personId, phone }: Customer): JSX.Element => (
-  <div>
-    <div>
-      <AccountLink personId={personId}>
-        <Name name={name ?? personId} />
-      </AccountLink>
-    </div>
-    <Contact email={email} phone={phone} />
-  </div>
+const showName = ({ name, personId }: Customer): JSX.Element => (
+  <PersonLink id={personId}>{name ?? personId}</PersonLink>
 )
+
+const showContact = ({ email, phone }: Customer): JSX.Element | undefined =>
+  email || phone ? <Contact email={email} phone={phone} /> : undefined
 
 const showOwed = ({ carried = 0, currency, owed, waiting = 0 }: Debtor): JSX.Element => (
   <div>
@@ -46,6 +46,7 @@ const showOwed = ({ carried = 0, currency, owed, waiting = 0 }: Debtor): JSX.Ele
 export function BalancesPage(): JSX.Element {
   const { http } = useApp()
   const load = useLoad(() => apiOf(http).listDebtors())
+  useRefresh(load, refreshMs)
   const search = useSignal('')
   const wanted = search.value.trim()
   const matches = matchPerson(wanted)
@@ -53,11 +54,9 @@ export function BalancesPage(): JSX.Element {
     wanted === '' || matches({ name: customer.personId, ...customer })
   return (
     <>
-      <PageHead title={t`Balances`}>
-        <ActionButton label={t`Refresh`} onPress={load.reload} />
-      </PageHead>
-      <TextField label={t`Find a customer`} name="customer" value={search} />
-      <Loaded from={load}>
+      <PageHead title={t`Balances`} />
+      <ListBar label={t`Find a customer`} search={search} />
+      <Kept from={load}>
         {({ debtors, inCredit, totals }) => (
           <>
             <Panel title={t`Debtors`}>
@@ -66,8 +65,10 @@ export function BalancesPage(): JSX.Element {
                   <Figures
                     key={currency}
                     figures={[
-                      ...ages.map((age, at) => [age, money(byAge[at] ?? 0, currency)] as const),
                       [t`Total`, money(owed, currency)],
+                      ...ages.map(
+                        (age, at) => Boolean(byAge[at]) && ([age, money(byAge[at] ?? 0, currency)] as const),
+                      ),
                     ]}
                   />
                 ))}
@@ -76,20 +77,23 @@ export function BalancesPage(): JSX.Element {
                 keyOf={keyOf}
                 empty={t`No customers to show.`}
                 columns={[
-                  [t`Name`, showCustomer],
+                  [t`Name`, showName, 'title'],
+                  [t`Contact`, showContact],
                   ...ages.map(
                     (age, at) =>
                       [
                         age,
                         ({ byAge, currency }: Debtor) => showUnlessZero(byAge[at], currency),
                         'end',
+                        'wide',
                       ] as const,
                   ),
-                  [t`Owes you`, showOwed, 'end'],
+                  [t`Owes you`, showOwed, 'figure'],
                   [
                     t`You owe`,
                     ({ carried = 0, credit, currency }) => showUnlessZero(credit - carried, currency),
                     'end',
+                    'wide',
                   ],
                 ]}
               />
@@ -100,14 +104,15 @@ export function BalancesPage(): JSX.Element {
                 keyOf={keyOf}
                 empty={t`No customers to show.`}
                 columns={[
-                  [t`Name`, showCustomer],
-                  [t`You owe`, ({ credit, currency }) => money(credit, currency), 'end'],
+                  [t`Name`, showName, 'title'],
+                  [t`Contact`, showContact],
+                  [t`You owe`, ({ credit, currency }) => money(credit, currency), 'figure'],
                 ]}
               />
             </Panel>
           </>
         )}
-      </Loaded>
+      </Kept>
     </>
   )
 }

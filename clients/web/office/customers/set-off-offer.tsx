@@ -1,8 +1,8 @@
 /** Names the customers who were not asked for money because they have credit, and leads to their set-off. */
+
 import type { JSX } from 'preact'
 import { t } from '../../base/text.ts'
-import { AccountLink } from '../../staff/debt-warning.tsx'
-import { Name } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 
 interface Customer {
   readonly id: string
@@ -17,9 +17,7 @@ export function SetOffOffer({ customers }: { readonly customers: readonly Custom
       <ul>
         {customers.map(({ id, name }) => (
           <li key={id}>
-            <AccountLink personId={id}>
-              <Name name={name ?? id} />
-            </AccountLink>
+            <PersonLink id={id}>{name ?? id}</PersonLink>
           </li>
         ))}
       </ul>

@@ -22,13 +22,12 @@ import { momentInWords } from '../../base/words.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
 import { LocalLinkWarning, SignInLink } from '../../staff/parts.tsx'
-import { Permitted } from '../../staff/permissions.tsx'
+import { routeToPerson } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { blameField, readDetails, readPaddle, useDetails } from '../people/fields.tsx'
 import { describeSeat } from '../people/people-list.tsx'
 import { confirmNumber, nameSharers, offerSignOut } from '../people/questions.ts'
 import { SwapPaddles } from '../people/swap-paddles.tsx'
-import { StaffBidForm } from './staff-bid.tsx'
 
 interface GuestProps {
   readonly sale: SaleBody
@@ -42,10 +41,9 @@ export function GuestDialog({
 }: GuestProps & { readonly onClose: () => void }): JSX.Element {
   const app = useApp()
   const current = useSignal(first)
-  const step = useSignal<'details' | 'code' | 'bid' | 'swap'>(
-    first.arrivedAt === undefined ? 'details' : 'code',
-  )
+  const step = useSignal<'details' | 'code' | 'swap'>(first.arrivedAt === undefined ? 'details' : 'code')
   const guest = current.value
+  const page = routeToPerson(guest.id, sale.id)
   const goTo = (next: typeof step.value) => async (): Promise<void> => {
     step.value = next
   }
@@ -69,7 +67,6 @@ export function GuestDialog({
       <p>{describeSeat(guest)}</p>
       <Substitution guest={guest} />
       {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
-      {step.value === 'bid' && <StaffBidForm sale={sale} paddle={guest.paddle ?? 0} />}
       {step.value === 'swap' && <SwapPaddles sale={sale} first={guest.paddle} onChanged={onClose} />}
       {step.value === 'code' && (
         <>
@@ -92,11 +89,7 @@ export function GuestDialog({
           </div>
         </>
       )}
-      <Permitted to="lots.call">
-        {step.value !== 'bid' && guest.paddleStatus === 'approved' && (
-          <ActionButton label={t`Bid for this guest`} onPress={goTo('bid')} />
-        )}
-      </Permitted>
+      {location.hash !== hashOf(page) && <a href={hashOf(page)}>{t`Open this guest’s page`}</a>}
     </Dialog>
   )
 }
@@ -278,7 +271,7 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
                 ? t`This guest shares a paddle with ${nameSharers(guest)}, and at least one of them has bid or used their account.`
                 : t`This guest already uses their account.`}{' '}
               {email === undefined
-                ? t`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.`
+                ? t`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.`
                 : t`This code opens the sale, where they sign in with ${email}.`}
             </p>
             <QrCode text={url} label={sale.title} />

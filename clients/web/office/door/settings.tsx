@@ -1,4 +1,5 @@
 /** The terms that limit one guest, and those that guests see when they check themselves out. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { formatPercent } from '../../../../protocol/charges.ts'
@@ -14,9 +15,9 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
-import { More } from '../../staff/parts.tsx'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 
 interface SettingsProps {
@@ -24,13 +25,47 @@ interface SettingsProps {
   readonly onSaved: () => Promise<void>
 }
 
-export function GuestSettings({ sale, onSaved }: SettingsProps): JSX.Element {
+interface SettingsButtonProps extends SettingsProps {
+  readonly label: string
+  readonly form: (props: SettingsProps) => JSX.Element
+}
+
+function SettingsButton({ label, form: Settings, sale, onSaved }: SettingsButtonProps): JSX.Element {
+  const app = useApp()
+  const isOpen = useSignal(false)
+  const show = (open: boolean) => async (): Promise<void> => {
+    isOpen.value = open
+  }
+
+  async function finish(): Promise<void> {
+    await onSaved()
+    isOpen.value = false
+    app.say(t`Saved.`, 'good')
+  }
+
+  return (
+    <>
+      <ActionButton label={label} onPress={show(true)} />
+      {isOpen.value && (
+        <Dialog title={label} onClose={show(false)}>
+          <Settings sale={sale} onSaved={finish} />
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+export function GuestSettingsButton(props: SettingsProps): JSX.Element {
+  return <SettingsButton {...props} label={t`Numbers and limits for guests`} form={GuestForm} />
+}
+
+function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
   const { http } = useApp()
   const { currency } = sale
   const first = useSignal(String(sale.selfPaddlesFrom ?? ''))
   const plausible = useSignal(formatAmountField(sale.plausibleAmount, currency))
   const refusesBids = useSignal(sale.refusesImplausibleBids === true)
-  async function save(): Promise<string> {
+  async function save(): Promise<void> {
     const text = first.value.trim()
     if (!/^([1-9]\d*)?$/.test(text) || Number(text) > selfPaddlesFromMax)
       throw new FieldError('first', t`Enter a whole number from 1 to ${selfPaddlesFromMax}.`)
@@ -40,47 +75,43 @@ export function GuestSettings({ sale, onSaved }: SettingsProps): JSX.Element {
       refusesImplausibleBids: refusesBids.value || null,
     })
     await onSaved()
-    return t`Saved.`
   }
   return (
-    <More title={t`Numbers and limits for guests`}>
-      <div class="panel">
-        {' '}
-        <Form submit={t`Save`} onSubmit={save}>
-          <TextField
-            label={t`First number for guests who register themselves`}
-            name="first"
-            value={first}
-            inputMode="numeric"
-            optional
-            hint={t`Choose a number above your printed paddles.`}
-          />
-          <TextField
-            label={t`Pledges wait for staff above`}
-            name="plausible"
-            value={plausible}
-            inputMode="decimal"
-            optional
-            hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
-          />
-          <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
-          <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.`}</p>
-        </Form>
-      </div>
-    </More>
+    <Form submit={t`Save`} onSubmit={save}>
+      <TextField
+        label={t`First number for guests who register themselves`}
+        name="first"
+        value={first}
+        inputMode="numeric"
+        optional
+        hint={t`Choose a number above your printed paddles.`}
+      />
+      <TextField
+        label={t`Pledges wait for staff above`}
+        name="plausible"
+        value={plausible}
+        inputMode="decimal"
+        optional
+        hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
+      />
+      <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
+      <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set a limit on that guest’s page.`}</p>
+    </Form>
   )
 }
 
 /** Renders nothing once the sale is removed. */
-export function CheckoutSettings({ saleId }: { readonly saleId: string }): JSX.Element | null {
+export function CheckoutSettingsButton({ saleId }: { readonly saleId: string }): JSX.Element | null {
   const { http } = useApp()
   const { data: sale, reload } = useLoad(() => http.sale(saleId as SaleId))
-  const isOpen = useSignal(false)
-  return sale === undefined ? null : (
-    <details class="panel stack" onToggle={(event) => (isOpen.value = event.currentTarget.open)}>
-      <summary>{t`Guests who pay on their phones`}</summary>
-      {isOpen.value && <CheckoutForm sale={sale} onSaved={reload} />}
-    </details>
+  if (sale === undefined) return null
+  return (
+    <SettingsButton
+      label={t`Guests who pay on their phones`}
+      form={CheckoutForm}
+      sale={sale}
+      onSaved={reload}
+    />
   )
 }
 
@@ -91,7 +122,7 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
   const collection = useSignal(sale.collection ?? '')
   const rate = useSignal(cardFee ? formatPercent(cardFee.basisPoints) : '')
   const fixed = useSignal(formatAmountField(cardFee?.fixed || undefined, currency))
-  async function save(): Promise<string> {
+  async function save(): Promise<void> {
     const fee = {
       basisPoints: readPercent('rate', rate.value || '0', 2),
       fixed: readAmountField('fixed', fixed.value, currency) ?? 0,
@@ -103,7 +134,6 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
       cardFee: (rate.value + fixed.value).trim() === '' ? null : fee,
     })
     await onSaved()
-    return t`Saved.`
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>

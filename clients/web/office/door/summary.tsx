@@ -1,4 +1,5 @@
 /** How many guests have arrived, and the pledges and paddles that wait for staff. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
@@ -16,8 +17,9 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { describePledge } from '../../invoices/giving-words.ts'
-import { Link, Name, Panel } from '../../staff/parts.tsx'
+import { Link, Panel } from '../../staff/parts.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { changePaddle, type PaddleStatus } from '../paddle-changes.ts'
 import { BlockForm } from '../people/block-form.tsx'
 import './door.css'
@@ -96,7 +98,10 @@ export function WaitingList({
         return (
           <div class="door-bar" key={id}>
             <p>
-              <Name name={name} /> · {t`Paddle ${paddle}`}
+              <PersonLink id={id} saleId={sale.id}>
+                {name}
+              </PersonLink>{' '}
+              · {t`Paddle ${paddle}`}
             </p>
             <div class="actions">
               <ActionButton label={t`Approve`} about={name} onPress={decide('approved')} />
@@ -137,7 +142,10 @@ function WaitingPledge({
   return (
     <div class="door-bar">
       <p>
-        <Name name={name} /> · <bdi>{describePledge(pledge)}</bdi> · <strong>{sum}</strong>
+        <PersonLink id={bidderId} saleId={sale.id}>
+          {name}
+        </PersonLink>{' '}
+        · <bdi>{describePledge(pledge)}</bdi> · <strong>{sum}</strong>
       </p>
       <div class="actions">
         {button(t`Approve`, approve)}

@@ -106,7 +106,7 @@ function Preview({ contestedLots, invoices, paddle, pledges, preview, purchases 
   )
 }
 
-function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Person }): JSX.Element {
+export function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Person }): JSX.Element {
   const { http } = useApp()
   async function unlink(): Promise<void> {
     await apiOf(http).unlinkPerson({ id: saleId, subject: person.bidderId })
@@ -121,14 +121,11 @@ function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Pe
   )
 }
 
-/** Opens the dialog that links two people or, for a `linked` person, the one that undoes the link. */
 export function LinkButton({
-  linked,
   onClosed,
   saleId,
 }: {
   readonly saleId: SaleId
-  readonly linked?: Person
   readonly onClosed: () => unknown
 }): JSX.Element {
   const isOpen = useSignal(false)
@@ -139,17 +136,7 @@ export function LinkButton({
     isOpen.value = false
     onClosed()
   }
-  return linked ? (
-    <>
-      <ActionButton
-        class="button button-small"
-        label={t`Unlink…`}
-        about={linked.name ?? linked.bidderId}
-        onPress={open}
-      />
-      {isOpen.value && <UnlinkDialog saleId={saleId} person={linked} onClose={close} />}
-    </>
-  ) : (
+  return (
     <>
       <ActionButton label={t`Link two people`} onPress={open} />
       {isOpen.value && <LinkDialog saleId={saleId} onClose={close} />}

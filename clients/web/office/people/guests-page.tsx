@@ -1,35 +1,73 @@
-/** A sale's guests: one row for each, with the paddle, the contact details, the seat and the card. */
+/** A sale's guests: one row for each, which opens that person's page. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PeopleBody } from '../../../../protocol/guests.ts'
+import type { ListedPerson, PeopleBody } from '../../../../protocol/guests.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { searchLengthMax } from '../../../../protocol/limits.ts'
-import type { PaddlesBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { PaddleBody, PaddlesBody, SaleBody } from '../../../../protocol/sale-answers.ts'
 import { matchPerson } from '../../../../protocol/search.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import type { App } from '../../base/app.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { describeSavedCard } from '../../invoices/words.ts'
-import { AccountLink, DebtWarning } from '../../staff/debt-warning.tsx'
-import { Contact, Name, Panel } from '../../staff/parts.tsx'
-import { Permitted, useMay } from '../../staff/permissions.tsx'
-import { Kept } from '../../staff/settlement-parts.tsx'
+import { DebtWarning } from '../../staff/debt-warning.tsx'
+import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
+import { Contact, ListPanel } from '../../staff/parts.tsx'
+import { useMay } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
+import { Kept, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
-import { useAreCardsOn } from '../cards/state.ts'
-import { GuestSettings } from '../door/settings.tsx'
+import { GuestSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { LinkButton } from '../links/link-dialog.tsx'
-import { paddleStatusWords } from '../paddle-changes.ts'
-import { type Guest, GuestActions, holderOf } from './paddle-actions.tsx'
-import { describeSeat, describeStatus, readWantedText } from './people-list.tsx'
-import { AddButtons, type Dialogs, DuplicatesButton, MailHint, useDialogs } from './person-actions.tsx'
+import { decidePaddle, holderOf } from './paddle-actions.tsx'
+import { describeMail, describeSeat, readWantedText, StatusMark } from './people-list.tsx'
+import { AddButton, DuplicatesButton, ListButtons, MailHint, useDialogs } from './person-actions.tsx'
 import { SwapPaddlesButton } from './swap-paddles.tsx'
+
+interface Guest extends PaddleBody {
+  /** Absent for an integrator's account, and after an erasure. */
+  readonly person: ListedPerson | undefined
+}
+
+interface Filter {
+  readonly label: string
+  /** It needs the ids of the sale's bidders, which not every job may read. */
+  readonly needsBidders?: true
+  readonly keeps: (guest: Guest, bidderIds: ReadonlySet<string>) => boolean
+}
+
+const isExpected = ({ person, status }: Guest): boolean =>
+  (status === 'approved' || status === 'waiting') && !person?.isReplaced
+
+/** By the name in the page's address. */
+const filters = new Map<string, Filter>([
+  ['', { label: t`All`, keeps: () => true }],
+  ['waiting', { label: t`Pending`, keeps: ({ status }) => status === 'waiting' }],
+  ['arrived', { label: t`Arrived`, keeps: (one) => isExpected(one) && one.person?.arrivedAt !== undefined }],
+  [
+    'awaited',
+    {
+      label: t`Not arrived`,
+      keeps: (one) => isExpected(one) && one.person !== undefined && one.person.arrivedAt === undefined,
+    },
+  ],
+  ['bidding', { label: t`Have bid`, needsBidders: true, keeps: (one, ids) => ids.has(one.bidderId) }],
+  [
+    'not-bidding',
+    {
+      label: t`Have not bid`,
+      needsBidders: true,
+      keeps: (one, ids) => isExpected(one) && !ids.has(one.bidderId),
+    },
+  ],
+])
 
 /** Waiting requests come first. */
 async function loadGuests({ http }: App, saleId: SaleId, hasPeople: boolean): Promise<Guest[]> {
@@ -55,73 +93,131 @@ function findGuests(guests: readonly Guest[], search: string): readonly Guest[] 
     : guests.filter((guest) => matches({ ...guest, name: `${holderOf(guest)} ${guest.person?.party ?? ''}` }))
 }
 
-export function GuestsPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  const { http } = useApp()
-  const load = useLoad(() => http.sale(saleId))
-  return <Loaded from={load}>{(sale) => <Guests sale={sale} reloadSale={load.reload} />}</Loaded>
+interface GuestsPageProps {
+  readonly saleId: SaleId
+  /** The name of the filter to start with. */
+  readonly show: string | undefined
 }
 
-function Guests({ sale, reloadSale }: { readonly sale: SaleBody; reloadSale(): Promise<void> }): JSX.Element {
+export function GuestsPage({ saleId, show }: GuestsPageProps): JSX.Element {
+  const { http } = useApp()
+  const load = useLoad(() => http.sale(saleId))
+  return <Loaded from={load}>{(sale) => <Guests sale={sale} show={show} reloadSale={load.reload} />}</Loaded>
+}
+
+interface GuestsProps extends Pick<GuestsPageProps, 'show'> {
+  readonly sale: SaleBody
+  readonly reloadSale: () => Promise<void>
+}
+
+function Guests({ sale, show = '', reloadSale }: GuestsProps): JSX.Element {
   const app = useApp()
+  const may = useMay()
   const hasPeople = useIsFeatureOn('people')
   const hasGuestTerms = useIsFeatureOn('one_account')
-  const search = useSignal(readWantedText())
-  const list = useLoad(() => loadGuests(app, sale.id, hasPeople), [hasPeople])
+  const list = useReloaded('office', sale.id, () => loadGuests(app, sale.id, hasPeople), [hasPeople])
   const dialogs = useDialogs({ sales: [sale], sale }, list.reload)
+
+  const seesBids = !sale.draft && (may('money.read') || may('desk.read'))
+  const options = [...filters]
+    .filter(([, { needsBidders }]) => seesBids || !needsBidders)
+    .map(([name, { label }]) => [name, label] as const)
+  const search = useSignal(readWantedText())
+  const shown = useSignal(options.some(([name]) => name === show) ? show : '')
+  const filter = filters.get(shown.value) as Filter
+  const Rows = filter.needsBidders ? BidderRows : GuestRows
+
+  const more = (
+    <>
+      <LinkButton saleId={sale.id} onClosed={list.reload} />
+      <SwapPaddlesButton sale={sale} onChanged={list.reload} />
+      {hasGuestTerms && <DuplicatesButton dialogs={dialogs} />}
+      {hasGuestTerms && may('sale.edit') && <GuestSettingsButton sale={sale} onSaved={reloadSale} />}
+    </>
+  )
   return (
     <SaleFrame
       saleId={sale.id}
       sale={sale}
       current="guests"
-      actions={hasPeople && <AddButtons dialogs={dialogs} />}
+      actions={hasPeople && <AddButton dialogs={dialogs} />}
+      beside={hasPeople && <ListButtons dialogs={dialogs} />}
+      more={more}
     >
-      <MailHint {...dialogs} />
-      <Panel title={t`Guests`}>
-        <TextField
-          label={t`Search`}
-          name="search"
-          type="search"
-          value={search}
-          maxLength={searchLengthMax}
-          hint={t`By name, e-mail, phone or paddle number.`}
-        />
-        <div class="actions">
-          <LinkButton saleId={sale.id} onClosed={list.reload} />
-          <SwapPaddlesButton sale={sale} onChanged={list.reload} />
-          {hasGuestTerms && <DuplicatesButton dialogs={dialogs} />}
-          <ActionButton label={t`Refresh`} onPress={list.reload} />
-        </div>
+      <ListPanel title={t`Guests`}>
+        <ListBar label={t`Search`} placeholder={t`Name, paddle, e-mail or phone`} search={search}>
+          <ListFilter label={t`Show`} value={shown} options={options} />
+        </ListBar>
         <Kept from={list}>
-          {(guests) => <GuestTable sale={sale} guests={guests} search={search.value} dialogs={dialogs} />}
+          {(guests) => (
+            <Rows sale={sale} guests={guests} filter={filter} search={search.value} onChanged={list.reload} />
+          )}
         </Kept>
-      </Panel>
-      <Permitted to="sale.edit">
-        {hasGuestTerms && <GuestSettings sale={sale} onSaved={reloadSale} />}
-      </Permitted>
+      </ListPanel>
+      <MailHint {...dialogs} />
       {dialogs.shown}
     </SaleFrame>
   )
 }
 
-interface GuestTableProps {
+interface RowsProps {
   readonly sale: SaleBody
   readonly guests: readonly Guest[]
+  readonly filter: Filter
   readonly search: string
-  readonly dialogs: Dialogs
+  readonly onChanged: () => Promise<void>
 }
 
-/** A column appears once some guest has something in it. */
-function GuestTable({ sale, guests, search, dialogs }: GuestTableProps): JSX.Element {
-  const may = useMay()
-  const hasCards = useAreCardsOn()
-  const { currency } = sale
-  const found = findGuests(guests, search)
-  const seatOf = ({ person }: Guest) => person && describeSeat(person)
+/** Uses the bidders that the sale's figures count, so that the list and the figure agree. */
+function BidderRows(props: RowsProps): JSX.Element {
+  const { http } = useApp()
+  const { id } = props.sale
+  const load = useReloaded('raised', id, () =>
+    apiOf(http).showSaleFigures({ id, query: { with: 'bidderIds' } }),
+  )
+  return (
+    <Kept from={load}>
+      {({ bidderIds }) =>
+        bidderIds === undefined ? (
+          <p class="hint">{t`This list is available once the upgrade is finished.`}</p>
+        ) : (
+          <GuestRows {...props} bidderIds={bidderIds} />
+        )
+      }
+    </Kept>
+  )
+}
+
+function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }): JSX.Element {
+  const { sale, guests, filter, search, onChanged } = props
+  const app = useApp()
+  const bidderIds = new Set(props.bidderIds)
+  const found = findGuests(guests, search).filter((guest) => filter.keeps(guest, bidderIds))
+
+  const showName = (guest: Guest): JSX.Element => (
+    <PersonLink id={guest.bidderId} saleId={sale.id}>
+      {holderOf(guest)}
+    </PersonLink>
+  )
+  const offerApproval = (guest: Guest): JSX.Element | false =>
+    guest.status === 'waiting' &&
+    !guest.person?.blocked && (
+      <RowButton
+        label={t`Approve`}
+        about={holderOf(guest)}
+        onPress={() => decidePaddle(app, sale, guest, 'approved').then(onChanged)}
+      />
+    )
+  const showContact = ({ email, person, phone }: Guest): JSX.Element | undefined =>
+    email || phone ? (
+      <>
+        <Contact email={email} phone={phone} />
+        {person && describeMail(person) && <p class="hint guest-mail">{describeMail(person)}</p>}
+      </>
+    ) : undefined
+
   return (
     <>
-      <p class="hint" role="status">
-        {found.length > 0 && t`People found: ${found.length}`}
-      </p>
       <Table
         rows={found}
         keyOf={({ bidderId }) => bidderId}
@@ -131,43 +227,30 @@ function GuestTable({ sale, guests, search, dialogs }: GuestTableProps): JSX.Ele
             : t`Nobody is here yet. Add a person, or import a guest list.`
         }
         columns={[
-          [t`Paddle`, ({ paddle }) => paddle],
-          [t`Name`, (guest) => <GuestName guest={guest} />],
-          guests.some(seatOf) && [t`Table and notes`, seatOf],
+          [t`Paddle`, ({ paddle }) => paddle, 'lead'],
+          [t`Name`, showName, 'title'],
+          [t`Table and notes`, ({ person }) => person && describeSeat(person)],
+          [t`Contact`, showContact],
           [
-            t`Status`,
-            ({ isErased, person, status }) =>
-              isErased ? t`Cannot bid` : person ? describeStatus(person) : paddleStatusWords[status],
-          ],
-          guests.some(({ otherDebts }) => otherDebts) && [
             t`Debts`,
-            ({ bidderId, otherDebts }) => <DebtWarning personId={bidderId} debts={otherDebts} />,
+            ({ bidderId, otherDebts }) =>
+              otherDebts && <DebtWarning personId={bidderId} debts={otherDebts} />,
+            'wide',
           ],
-          hasCards && [t`Saved card`, ({ card }) => (card ? describeSavedCard(card) : t`No card`)],
-          guests.some(({ limit }) => limit !== undefined) && [
+          [t`Saved card`, ({ card }) => card && describeSavedCard(card), 'wide'],
+          [
             t`Bidding limit`,
-            ({ limit }) => limit !== undefined && money(limit, currency),
+            ({ limit }) => limit !== undefined && money(limit, sale.currency),
+            'wide',
             'end',
           ],
-          (may('money.read') || may('desk.read')) &&
-            !sale.draft && [
-              t`Committed at current prices`,
-              ({ exposure, linkedTo }) => !linkedTo && money(exposure, currency),
-              'end',
-            ],
-          [t`Actions`, (guest) => <GuestActions sale={sale} guest={guest} dialogs={dialogs} />, 'end'],
+          [t`Status`, (guest) => <StatusMark person={guest.person} paddle={guest} />, 'figure'],
+          [t`Actions`, offerApproval, 'acts'],
         ]}
       />
+      <p class="hint" role="status">
+        {found.length > 0 && t`People found: ${found.length}`}
+      </p>
     </>
-  )
-}
-
-function GuestName({ guest }: { readonly guest: Guest }): JSX.Element {
-  const name = <Name name={holderOf(guest)} />
-  return (
-    <div>
-      <div>{guest.person ? <AccountLink personId={guest.bidderId}>{name}</AccountLink> : name}</div>
-      <Contact email={guest.email} phone={guest.phone} />
-    </div>
   )
 }

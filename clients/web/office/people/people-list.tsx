@@ -1,16 +1,18 @@
-/** The searchable list of people, with the actions on each. */
+/** The searchable list of people, and the parts of a row that other lists share. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
-import type { PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { ListedPerson, PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
+import type { PaddleBody, SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
-import { AccountLink } from '../../staff/debt-warning.tsx'
-import { Contact, Name } from '../../staff/parts.tsx'
+import { Contact } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
+import './people.css'
 
 const typingPauseMs = 200
 const pageSize = 100
@@ -61,21 +63,33 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }
 }
 
-export function describeStatus({
-  bouncedAt,
-  invitedAt,
-  blocked,
-  paddleStatus,
-  emailStatus,
-}: PersonBody): JSX.Element | false {
+export function describeMail({ bouncedAt, emailStatus, invitedAt }: PersonBody): string {
   const notes = [
-    blocked ? t`Blocked` : paddleStatus !== undefined && paddleStatusWords[paddleStatus],
     emailStatus === 'unverified' && t`E-mail not confirmed`,
     bouncedAt === undefined
       ? invitedAt !== undefined && t`Invited by e-mail`
       : t`E-mail bounced: check the address`,
-  ].filter(Boolean)
-  return notes.length > 0 && <span class="office-lines">{notes.join('\n')}</span>
+  ]
+  return notes.filter(Boolean).join(' · ')
+}
+
+interface StatusProps {
+  readonly person: Pick<ListedPerson, 'arrivedAt' | 'blocked'> | undefined
+  readonly paddle: Pick<PaddleBody, 'isErased' | 'status'> | undefined
+}
+
+/** One word for where a person stands. Anything that keeps them from bidding comes before their arrival. */
+export function StatusMark({ person, paddle }: StatusProps): JSX.Element | null {
+  const status = person?.blocked ? 'blocked' : paddle?.status
+  if (status === undefined) return null
+  const mark = (tone: string, text: string): JSX.Element => (
+    <span class="pill guest-status" data-tone={tone}>
+      {text}
+    </span>
+  )
+  if (paddle?.isErased) return mark('refused', t`Cannot bid`)
+  if (status === 'approved' && person?.arrivedAt !== undefined) return mark('arrived', t`Arrived`)
+  return mark(status, paddleStatusWords[status])
 }
 
 export function describeSeat({
@@ -90,20 +104,13 @@ export function describeSeat({
 interface PeopleListProps {
   readonly list: People
   readonly isSearching: boolean
-  readonly actions: (person: PersonBody) => JSX.Element
 }
 
-export function PeopleList({ list, isSearching, actions }: PeopleListProps): JSX.Element {
+export function PeopleList({ list, isSearching }: PeopleListProps): JSX.Element {
   return (
     <Loaded from={list}>
       {({ people, next }) => (
         <>
-          <p class="hint" role="status">
-            {people.length > 0 &&
-              (next === undefined
-                ? t`People found: ${people.length}`
-                : t`People found: more than ${people.length}`)}
-          </p>
           <Table
             rows={people}
             keyOf={({ id }) => id}
@@ -114,20 +121,23 @@ export function PeopleList({ list, isSearching, actions }: PeopleListProps): JSX
             }
             loadMore={next === undefined ? undefined : list.loadMore}
             columns={[
+              [t`Name`, ({ id, name }) => <PersonLink id={id}>{name}</PersonLink>, 'title'],
+              [t`Contact`, ({ email, phone }) => (email || phone) && <Contact email={email} phone={phone} />],
+              [t`Table and notes`, describeSeat],
+              [t`E-mail`, describeMail, 'wide'],
               [
-                t`Name`,
-                ({ id, name }) => (
-                  <AccountLink personId={id}>
-                    <Name name={name} />
-                  </AccountLink>
-                ),
+                t`Status`,
+                (person) => person.blocked && <StatusMark person={person} paddle={undefined} />,
+                'figure',
               ],
-              [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
-              people.some(describeSeat) && [t`Table and notes`, describeSeat],
-              [t`Status`, describeStatus],
-              [t`Actions`, actions, 'end'],
             ]}
           />
+          <p class="hint" role="status">
+            {people.length > 0 &&
+              (next === undefined
+                ? t`People found: ${people.length}`
+                : t`People found: more than ${people.length}`)}
+          </p>
         </>
       )}
     </Loaded>

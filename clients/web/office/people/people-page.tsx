@@ -2,16 +2,15 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { searchLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
-import { PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
+import { ListBar } from '../../staff/list-bar.tsx'
+import { ListPanel, PageHead, useIsOperator } from '../../staff/parts.tsx'
 import { PeopleList, readWantedText, usePeople } from './people-list.tsx'
-import { AddButtons, DuplicatesButton, MailHint, PersonActions, useDialogs } from './person-actions.tsx'
+import { AddButton, DuplicatesButton, ListButtons, MailHint, useDialogs } from './person-actions.tsx'
 
 export function PeoplePage(): JSX.Element {
   const app = useApp()
@@ -26,27 +25,19 @@ function People({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element
   const canAdd = useIsOperator() || sales.length > 0
   return (
     <>
-      <PageHead title={t`People`}>
-        {canAdd && <AddButtons dialogs={dialogs} />}
-        <DuplicatesButton dialogs={dialogs} />
+      <PageHead
+        title={t`People`}
+        beside={canAdd && <ListButtons dialogs={dialogs} />}
+        more={<DuplicatesButton dialogs={dialogs} />}
+      >
+        {canAdd && <AddButton dialogs={dialogs} />}
       </PageHead>
       {!canAdd && <p class="hint">{t`Create a sale first. You can then add people to it.`}</p>}
+      <ListPanel title={t`Everyone, in all sales`}>
+        <ListBar label={t`Search`} placeholder={t`Name, e-mail or phone`} search={search} />
+        <PeopleList list={list} isSearching={search.value.trim() !== ''} />
+      </ListPanel>
       <MailHint {...dialogs} />
-      <Panel title={t`Everyone, in all sales`}>
-        <TextField
-          label={t`Search`}
-          name="search"
-          type="search"
-          value={search}
-          maxLength={searchLengthMax}
-          hint={t`By name, e-mail or phone. Paddles and tables are on each sale’s Guests page.`}
-        />
-        <PeopleList
-          list={list}
-          isSearching={search.value.trim() !== ''}
-          actions={(person) => <PersonActions dialogs={dialogs} person={person} />}
-        />
-      </Panel>
       {dialogs.shown}
     </>
   )

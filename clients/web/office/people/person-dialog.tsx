@@ -1,12 +1,12 @@
-/** Edits one person: contact details, paddle number, invitation and blocking. */
+/** The dialogs that change one person: contact details, paddle number and blocking. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
-import { searchLengthMax } from '../../../../protocol/limits.ts'
+import type { PersonBody } from '../../../../protocol/guests.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PaddleBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -36,26 +36,15 @@ interface PersonProps extends SaleChoice {
   readonly onClose: () => void
 }
 
-async function findInSale(
-  http: HouseHttp,
-  sale: SaleBody,
-  { id, name }: PersonBody,
-): Promise<PersonBody | undefined> {
-  const q = name.slice(0, searchLengthMax).replace(/\p{Surrogate}/gu, '')
-  const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, q, saleId: sale.id }))
-  return pages.flatMap(({ people }) => people).find((person) => person.id === id)
+interface InSale {
+  readonly paddle: PaddleBody | undefined
+  readonly record: PersonBody | undefined
 }
 
-/** Reads a person's paddle in a sale, if they have one. */
-async function findPaddle(
-  http: HouseHttp,
-  sale: SaleBody,
-  person: PersonBody,
-): Promise<PaddleBody | undefined> {
-  const number = (await findInSale(http, sale, person))?.paddle
-  if (number === undefined) return undefined
-  const { paddles } = await http.paddles(sale.id, { after: number - 1, limit: 1 })
-  return paddles.find(({ bidderId }) => bidderId === person.id)
+/** Reads a person as they are now in a sale, in which they may have no paddle yet. */
+async function findInSale(http: HouseHttp, { id: saleId }: SaleBody, id: SubjectId): Promise<InSale> {
+  const { record, sale } = await apiOf(http).showPerson({ id, query: { saleId } })
+  return { paddle: sale?.id === saleId ? sale.paddle : undefined, record }
 }
 
 export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Element {
@@ -96,13 +85,13 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
   const saleId = useSaleId(props)
   const typed = useSignal(String(props.number ?? ''))
   const sale = sales.find(({ id }) => id === saleId.value) as SaleBody
-  const current = useLoad(() => findPaddle(http, sale, person), [sale.id]).data
+  const current = useLoad(() => findInSale(http, sale, person.id), [sale.id]).data?.paddle
   async function save(): Promise<void> {
     const number = readPaddle(typed)
     const change = number === undefined ? {} : { number }
-    const before = await findPaddle(http, sale, person)
-    if (before?.linkedWith && !(await confirmNumber(app, await findInSale(http, sale, person), number)))
-      return
+    const { paddle: before, record } = await findInSale(http, sale, person.id)
+    if (!(await confirmNumber(app, record, number))) return
+
     const { paddle } = await (before === undefined
       ? http.admitBidder(sale.id, { bidderId: person.id, status: 'approved', ...change })
       : changePaddle(http, sale, before, { status: 'approved', ...change })
@@ -128,15 +117,20 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
   )
 }
 
+interface BlockProps extends Omit<PersonProps, 'person'> {
+  /** A bidder without a record can be blocked too. */
+  readonly person: Pick<PersonBody, 'id' | 'name'>
+}
+
 /** An operator can block in all sales or in one, and a seller in one of their own. */
-export function BlockDialog(props: PersonProps): JSX.Element {
+export function BlockDialog(props: BlockProps): JSX.Element {
   const { person, sales, onDone, onClose } = props
   const { http } = useApp()
   const isOperator = useIsOperator()
   const scope = useSignal<string>(props.sale?.id ?? (isOperator ? '' : (sales[0]?.id ?? '')))
   const sale = sales.find(({ id }) => id === scope.value)
   async function block(why: { readonly reason?: string }): Promise<void> {
-    const paddle = sale && (await findPaddle(http, sale, person))
+    const paddle = sale && (await findInSale(http, sale, person.id)).paddle
     if (sale === undefined) await http.blockBidder({ bidderId: person.id, ...why })
     else if (paddle !== undefined) await changePaddle(http, sale, paddle, { status: 'blocked', ...why })
     else await http.admitBidder(sale.id, { bidderId: person.id, status: 'blocked', ...why })
@@ -164,12 +158,12 @@ export function BlockDialog(props: PersonProps): JSX.Element {
 /** Lifts the block on all sales if the reader may, and then the block in `sale`. */
 export async function unblock(
   http: HouseHttp,
-  person: PersonBody,
+  bidderId: SubjectId,
   sale: SaleBody | undefined,
   isOperator: boolean,
 ): Promise<void> {
-  if (isOperator || sale === undefined) await http.blockBidder({ bidderId: person.id, blocked: false })
-  const paddle = sale && (await findPaddle(http, sale, person))
+  if (isOperator || sale === undefined) await http.blockBidder({ bidderId, blocked: false })
+  const paddle = sale && (await findInSale(http, sale, bidderId)).paddle
   if (sale !== undefined && paddle?.status === 'blocked')
     await changePaddle(http, sale, paddle, { status: 'approved' })
 }

@@ -1,5 +1,14 @@
 /** The read of the messages that a book has queued for one person. Source: docs/reference/spec.md LETTER1 to LETTER3, INVOICE17. */
-import { count, id, list, message, optional, record, type ValueOf, word } from '../../../../../lib/wire/codec.ts'
+import {
+  count,
+  id,
+  list,
+  message,
+  optional,
+  record,
+  type ValueOf,
+  word,
+} from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { BookEvent } from '../../../core/domain.ts'

@@ -1,4 +1,4 @@
-/** One customer's account across sales: what is open in each currency, payments, set-offs and history. */
+/** A person's account across sales: what is open in each currency, payments, set-offs and history. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
@@ -10,22 +10,22 @@ import type {
 } from '../../../../protocol/billing/customers.ts'
 import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/http.ts'
+import { ifMissing } from '../../base/buyer-panels.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
-import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
-import { DownloadButton } from '../../documents/download-button.tsx'
+import { Balance } from '../../invoices/invoice-parts.tsx'
 import { formatSigned } from '../../invoices/words.ts'
-import { Contact, Name, PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
+import { Name, Panel, useIsOperator } from '../../staff/parts.tsx'
 import { Figures } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
@@ -33,76 +33,99 @@ import { MoneyForm } from '../checkout/money-form.tsx'
 import type { Tender } from '../checkout/take-payment.ts'
 import { History, listPayments, RecordLink } from './history.tsx'
 
-export function CustomerPage({ personId }: { readonly personId: string }): JSX.Element {
-  const { http, identity } = useApp()
-  const isOperator = useIsOperator()
-  const load = useReloaded('customer', personId, () => apiOf(http).showCustomerAccount({ id: personId }))
-  const history = useLoad(
-    async () => load.data && apiOf(http).showCustomerHistory({ id: personId }),
-    [load.data],
+export interface Account {
+  /** `data` is null if the reader has no such customer. */
+  readonly load: Load<CustomerAccountBody | null>
+  readonly entries: readonly CustomerEntry[]
+  reload(): Promise<void>
+}
+
+export function useAccount(id: string): Account {
+  const { http } = useApp()
+  const load = useReloaded(
+    'customer',
+    id,
+    async () => (await apiOf(http).showCustomerAccount({ id }).catch(ifMissing)) ?? null,
+    [id],
   )
+  const history = useLoad(async () => load.data && apiOf(http).showCustomerHistory({ id }), [load.data])
+  return { load, entries: history.data?.entries ?? [], reload: load.reload }
+}
+
+/** Whether anything is open that the person's bill in this sale does not show. */
+export function hasItemsElsewhere({ load }: Account, saleId: string): boolean {
+  return load.data?.items.some(({ bookId, kind }) => bookId !== saleId || kind === 'statement') === true
+}
+
+interface AccountProps {
+  readonly from: Account
+  readonly onChanged: () => Promise<void>
+}
+
+export function AccountPanels({ from: { entries, load }, onChanged }: AccountProps): JSX.Element {
+  const { identity } = useApp()
+  const isOperator = useIsOperator()
   const paying = useSignal<CustomerBalance | undefined>(undefined)
+
   function closePayment(): void {
     paying.value = undefined
-    void load.reload()
+    void onChanged()
   }
+
   return (
     <Loaded from={load}>
-      {(account) => (
-        <>
-          <PageHead title={account.name ?? personId}>
-            <DownloadButton
-              label={t`Statement of account`}
-              path={buildPath('/people/:id/account/pdf', { id: personId })}
-            />
-          </PageHead>
-          <Contact {...account} />
-          {!isOperator && maySell(identity) && (
-            <p class="hint">{t`This shows only the sales in which you handle money.`}</p>
-          )}
-          {account.pending && (
-            <p class="office-warning">{t`A payment or set-off is still being entered, so these figures will change.`}</p>
-          )}
-          {account.positions.map(
-            ({ currency, writtenOff }) =>
-              writtenOff > 0 && (
-                <p
-                  key={currency}
-                  class="office-warning"
-                >{t`A debt of ${money(writtenOff, currency)} was written off.`}</p>
-              ),
-          )}
-          {account.balances.length === 0 && <p>{t`Nothing is owed either way.`}</p>}
-          {account.balances.map((balance) => (
-            <BalancePanel
-              key={balance.currency}
-              account={account}
-              balance={balance}
-              onChanged={load.reload}
-              onPay={async () => {
-                paying.value = balance
-              }}
-            />
-          ))}
-          <Panel title={t`History`}>
-            <Loaded from={history}>
-              {(found) => (
-                <History account={account} entries={found?.entries ?? []} onChanged={load.reload} />
-              )}
-            </Loaded>
-          </Panel>
-          {paying.value && (
-            <PaymentDialog
-              personId={personId}
-              balance={paying.value}
-              items={account.items}
-              entries={history.data?.entries ?? []}
-              onClose={closePayment}
-            />
-          )}
-        </>
-      )}
+      {(account) =>
+        account && (
+          <>
+            {account.pending && (
+              <p class="office-warning">{t`A payment or set-off is still being entered, so these figures will change.`}</p>
+            )}
+            {account.positions.map(
+              ({ currency, writtenOff }) =>
+                writtenOff > 0 && (
+                  <p
+                    key={currency}
+                    class="office-warning"
+                  >{t`A debt of ${money(writtenOff, currency)} was written off.`}</p>
+                ),
+            )}
+            {account.balances.length === 0 && entries.length > 0 && <p>{t`Nothing is owed either way.`}</p>}
+            {account.balances.map((balance) => (
+              <BalancePanel
+                key={balance.currency}
+                account={account}
+                balance={balance}
+                onChanged={onChanged}
+                onPay={async () => {
+                  paying.value = balance
+                }}
+              />
+            ))}
+            {!isOperator && maySell(identity) && entries.length > 0 && (
+              <p class="hint">{t`This shows only the sales in which you handle money.`}</p>
+            )}
+            {paying.value && (
+              <PaymentDialog
+                personId={account.personId}
+                balance={paying.value}
+                items={account.items}
+                entries={entries}
+                onClose={closePayment}
+              />
+            )}
+          </>
+        )
+      }
     </Loaded>
+  )
+}
+
+export function AccountHistory({ from: { entries, load }, onChanged }: AccountProps): JSX.Element | null {
+  if (!load.data || entries.length === 0) return null
+  return (
+    <Panel title={t`History`}>
+      <History account={load.data} entries={entries} onChanged={onChanged} />
+    </Panel>
   )
 }
 
@@ -137,12 +160,13 @@ interface BalanceProps {
 
 function BalancePanel({
   account,
-  balance: { balance, carried = 0, credit: allCredit, currency, owed, waiting = 0 },
+  balance: { carried = 0, credit: allCredit, currency, owed, waiting = 0 },
   onChanged,
   onPay,
 }: BalanceProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
+  const position = account.positions.find((one) => one.currency === currency)
   const asked = measureUnmet({ amount: owed, carried, waiting })
   const credit = allCredit - carried
   const amount = Math.min(asked, credit)
@@ -158,24 +182,29 @@ function BalancePanel({
   }
   return (
     <Panel title={t`Balance in ${currency}`}>
-      <Figures
-        figures={[
-          [t`Owes you`, money(asked, currency)],
-          ...(waiting > 0 ? [[t`Under review`, money(waiting, currency)] as const] : []),
-          [t`You owe`, money(credit, currency)],
-          [t`Balance`, formatSigned(balance - waiting, currency)],
-        ]}
-      />
+      {position && <Balance position={position} currency={currency} />}
+      {amount > 0 && (
+        <Figures
+          figures={[
+            [t`Owes you`, money(asked, currency)],
+            [t`You owe`, money(credit, currency)],
+          ]}
+        />
+      )}
       <Table<OpenItem>
         rows={account.items.filter((item) => item.currency === currency)}
         keyOf={(item) => account.items.indexOf(item)}
         empty=""
         columns={[
+          [t`Description`, (item) => <RecordLink {...item} />, 'title'],
           [t`Sale`, ({ title }) => <Name name={title} />],
-          [t`Description`, (item) => <RecordLink {...item} />],
-          [t`Due date`, ({ dueAt }) => dueAt !== undefined && momentInWords(dueAt, account.timeZone, 'day')],
-          [t`Days overdue`, ({ daysOverdue }) => daysOverdue || '', 'end'],
-          [t`Amount`, (item) => formatSigned(item.amount, currency), 'end'],
+          [
+            t`Due date`,
+            ({ dueAt }) => dueAt !== undefined && momentInWords(dueAt, account.timeZone, 'day'),
+            'wide',
+          ],
+          [t`Days overdue`, ({ daysOverdue }) => daysOverdue || '', 'end', 'labelled'],
+          [t`Amount`, (item) => formatSigned(item.amount, currency), 'figure'],
         ]}
       />
       {maySell(app.identity) && asked > 0 && (

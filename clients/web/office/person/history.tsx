@@ -102,15 +102,15 @@ export function History({ account, entries, onChanged }: HistoryProps): JSX.Elem
       <Table<CustomerEntry>
         rows={[...entries].reverse()}
         keyOf={(entry) => entries.indexOf(entry)}
-        empty={t`This account has no entries.`}
+        empty=""
         columns={[
           [t`Date`, ({ at }) => momentInWords(at, account.timeZone, 'day')],
           [t`Sale`, ({ title }) => <Name name={title} />],
-          [t`Description`, (entry) => <RecordLink {...entry} />],
+          [t`Description`, (entry) => <RecordLink {...entry} />, 'title'],
           [t`Reference`, ({ reference }) => reference && <Name name={reference} />],
-          [t`Amount`, ({ amount, currency }) => formatSigned(amount, currency), 'end'],
-          [t`Balance`, ({ balance, currency }) => formatSigned(balance, currency), 'end'],
-          maySell(identity) && [t`Actions`, offerUndo, 'end'],
+          [t`Amount`, ({ amount, currency }) => formatSigned(amount, currency), 'figure'],
+          [t`Balance`, ({ balance, currency }) => formatSigned(balance, currency), 'end', 'wide'],
+          maySell(identity) && [t`Actions`, offerUndo, 'acts'],
         ]}
       />
       {undoing.value && (
@@ -140,7 +140,8 @@ function UndoDialog({
 }: UndoProps): JSX.Element {
   const { http } = useApp()
   const sendOnce = useSendOnce()
-  const [reason, bounced] = [useSignal(''), useSignal(false)]
+  const reason = useSignal('')
+  const bounced = useSignal(false)
   async function undo(): Promise<void> {
     const why = {
       reason: reason.value.trim() || (bounced.value ? t`Bounced` : t`Keyed by mistake`),

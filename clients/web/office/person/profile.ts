@@ -1,0 +1,70 @@
+/** Reads one person for their page, and reads again when their sale changes. */
+import { useSignal } from '@preact/signals'
+import { useLayoutEffect } from 'preact/hooks'
+import type { CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
+import type { PersonInSale, PersonOverviewBody } from '../../../../protocol/person-overview.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
+import { getCheckout } from '../../../core/billing/invoices.ts'
+import type { HouseHttp } from '../../../core/index.ts'
+import { ifMissing } from '../../base/buyer-panels.ts'
+import { InputError } from '../../base/errors.ts'
+import { onChange, Rereading } from '../../base/rereading.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { type Load, useLoad } from '../../base/ui/load.tsx'
+
+/** The person's part in the sale on screen. */
+export interface Attendance extends PersonInSale {
+  readonly sale: SaleBody
+  /** The current bill first. A link can leave a second one, which was paid before. */
+  readonly bills: readonly CheckoutBuyerBody[]
+}
+
+export interface Profile extends Omit<PersonOverviewBody, 'sale' | 'name'> {
+  readonly name: string
+  readonly attendance: Attendance | undefined
+}
+
+async function readAttendance(http: HouseHttp, inSale: PersonInSale): Promise<Attendance> {
+  const [sale, checkouts] = await Promise.all([
+    http.sale(inSale.id),
+    Promise.all(inSale.payerIds.map((payerId) => getCheckout(http, inSale.id, payerId))),
+  ])
+  return { ...inSale, sale, bills: checkouts.flatMap(({ buyers }) => buyers) }
+}
+
+async function readProfile(http: HouseHttp, id: string, saleId: string | undefined): Promise<Profile> {
+  const found = await apiOf(http).showPerson({ id, query: { saleId } }).catch(ifMissing)
+  if (found === undefined) throw new InputError(t`This person is not in any of your sales.`)
+
+  const { name, sale, ...overview } = found
+  return {
+    ...overview,
+    name: name ?? (sale?.paddle?.isErased ? t`Details erased` : overview.id),
+    attendance: sale && (await readAttendance(http, sale)),
+  }
+}
+
+/** Without `saleId`, the server chooses the person's latest sale. */
+export function useProfile(personId: string, saleId: string | undefined): Load<Profile> {
+  const { http, session } = useApp()
+  const shownId = useSignal<string | undefined>(undefined)
+  const load = useLoad(async () => {
+    const profile = await readProfile(http, personId, saleId)
+    shownId.value = profile.attendance?.id
+    return profile
+  })
+
+  useLayoutEffect(() => {
+    const id = shownId.value
+    if (id === undefined) return undefined
+    const reading = new Rereading(load.reload)
+    // A bid is no staff action and no record of money, but it changes the total raised.
+    const stops = (['office', 'raised'] as const).map((kind) => onChange(session, kind, id, reading.request))
+    return () => {
+      for (const stop of [...stops, reading.stop]) stop()
+    }
+  }, [shownId.value])
+  return load
+}
