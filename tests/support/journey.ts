@@ -47,7 +47,21 @@ const officeGroups: MenuGroups = {
 }
 const saleGroups: MenuGroups = { Money: ['Totals', 'Results', 'Invoices', 'Letters', 'History'] }
 
+/** Opens a page's "More" menu, or that of the record `about`. */
+export const openMore = (within: Page | Locator, about?: string): Promise<void> =>
+  findButton(within, about === undefined ? 'More actions' : `More actions for ${about}`).click()
+
+const isPhone = (page: Page): boolean => (page.viewportSize()?.width ?? Infinity) <= 768
+
+/** Follows a link in the one menu that the office has on a phone. */
+async function followPhoneMenu(page: Page, tab: string): Promise<void> {
+  await findButton(page, /^Menu: /).click()
+  await findLink(page.getByRole('dialog'), tab).click()
+}
+
 async function followMenu(page: Page, menu: string, groups: MenuGroups, tab: string): Promise<void> {
+  if (isPhone(page)) return await followPhoneMenu(page, tab)
+
   const follow = (name: string, link: string): Promise<void> =>
     findLink(page.getByRole('navigation', { name, exact: true }), link).click()
   const group = Object.keys(groups).find((name) => groups[name]?.includes(tab))
@@ -57,7 +71,9 @@ async function followMenu(page: Page, menu: string, groups: MenuGroups, tab: str
 
 /** Goes to the office from any page, and opens an entry of its menu, or a page under Money or Settings. */
 export async function openOfficeTab(page: Page, tab: string): Promise<void> {
-  await findLink(page, 'Office').click()
+  // A phone has no link to the page that it is on.
+  if (!(isPhone(page) && page.url().endsWith('#/office'))) await findLink(page, 'Office').click()
+  if (isPhone(page)) await findLink(page.locator('.office-bar'), 'Public site').waitFor()
   // The office opens on Sales, and has no menu for someone who can use nothing else.
   if (tab !== 'Sales') await followMenu(page, 'Office', officeGroups, tab)
 }

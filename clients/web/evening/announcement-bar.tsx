@@ -24,7 +24,7 @@ function chooseSale(route: Route): string | undefined {
     lastSaleId = route.id
   lastSaleId ??= localStore.getItem(storageKey) ?? undefined
   if (lastSaleId !== undefined) localStore.setItem(storageKey, lastSaleId)
-  return ['office', 'manage', 'house'].includes(route.page) ? undefined : lastSaleId
+  return ['office', 'manage', 'house', 'edit'].includes(route.page) ? undefined : lastSaleId
 }
 
 /** Call after each navigation. The subscription lasts while the sale and the session stay the same. */

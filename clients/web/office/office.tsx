@@ -183,7 +183,7 @@ function ManagePage({
     case 'jobs':
       return <SaleStaffPage saleId={id} />
     case 'catalogue':
-      return <CataloguePage saleId={id} />
+      return <CataloguePage saleId={id} show={show} />
     case 'guests':
       return <GuestsPage saleId={id} />
     case 'results':

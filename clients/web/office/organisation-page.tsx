@@ -73,7 +73,7 @@ function SettingsForm({
     return t`Saved.`
   }
   return (
-    <Form submit={t`Save`} onSubmit={save}>
+    <Form submit={t`Save`} onSubmit={save} isLong>
       <SiteFields site={site} />
       <LookFields site={site} />
       <div class="field-pair">

@@ -29,7 +29,7 @@ interface TableProps<Row> {
   readonly empty: string
   /** `false` leaves a column out. So does a `cell` that returns nothing for every row on screen. */
   readonly columns: readonly (Column<Row> | false)[]
-  /** Makes the title a button. Without it, a row follows the link in its title. */
+  /** Makes the title a button. Without it, a row follows the link in its title, or else opens its menu. */
   readonly onOpen?: ((row: Row) => void) | undefined
   /** Loads further rows. Absent: there are none. */
   readonly loadMore?: (() => void) | undefined
@@ -64,7 +64,12 @@ function openRow({ currentTarget, target }: JSX.TargetedMouseEvent<HTMLElement>)
   // A control that the click has removed from the page has no row around it any more.
   const isOnControl = !currentTarget.contains(target as Node) || currentTarget.contains(control)
   if (isOnControl || getSelection()?.isCollapsed === false) return
-  currentTarget.querySelector<HTMLElement>('.cell-title a, .cell-title button')?.click()
+
+  const opener =
+    currentTarget.querySelector<HTMLElement>('.cell-title a, .cell-title button') ??
+    currentTarget.querySelector<HTMLElement>('.menu-toggle')
+  // On a wide screen, a menu whose buttons all stand beside it is hidden.
+  if (opener?.offsetParent) opener.click()
 }
 
 export function Table<Row>({ rows, keyOf, empty, columns, onOpen, loadMore }: TableProps<Row>): JSX.Element {

@@ -2,34 +2,55 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
 import type { Lot } from '../../staff/catalogue.ts'
 import { Permitted } from '../../staff/permissions.tsx'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { CatalogueImport } from '../import/index.tsx'
 import { PlatformExport } from '../platforms/platforms-panel.tsx'
+import { Downloads } from './downloads.tsx'
 import { EditDialog } from './form-parts.tsx'
 import { LotEditor } from './lot-editor.tsx'
 import { LotsPanel } from './lots-panel.tsx'
-import { DetailsButton, PublicLink, PublishButton } from './sale-buttons.tsx'
+import { AddLotButton, DetailsButton, PublicLink, PublishButton } from './sale-buttons.tsx'
 import { SectionsPanel } from './sections-panel.tsx'
 import { type CatalogueProps, WithCatalogue } from './with-catalogue.tsx'
 
-export function CataloguePage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
-  return <WithCatalogue saleId={saleId}>{(props) => <Lots {...props} />}</WithCatalogue>
+interface CataloguePageProps {
+  readonly saleId: SaleId
+  /** The name of the filter to start with. */
+  readonly show?: string | undefined
 }
 
-function Lots(props: CatalogueProps): JSX.Element {
+export function CataloguePage({ saleId, show }: CataloguePageProps): JSX.Element {
+  return <WithCatalogue saleId={saleId}>{(props) => <Lots {...props} show={show} />}</WithCatalogue>
+}
+
+/** Leads past a long list of lots to a panel below it. */
+function PanelButton({ title }: { readonly title: string }): JSX.Element {
+  async function show(): Promise<void> {
+    const panel = [...document.querySelectorAll('section')].find(
+      (one) => one.getAttribute('aria-label') === title,
+    )
+    panel?.scrollIntoView()
+    panel?.querySelector<HTMLElement>('input, button')?.focus({ preventScroll: true })
+  }
+  return <ActionButton label={title} onPress={show} />
+}
+
+function Lots({ show, ...props }: CatalogueProps & Pick<CataloguePageProps, 'show'>): JSX.Element {
   const app = useApp()
   const { catalogue, zone, reload } = props
-  const { sale } = catalogue
+  const { lots, sale } = catalogue
+  const hasSections = useIsFeatureOn('whole_gala')
+  const isGrid = useSignal(false)
   const edited = useSignal<Lot | undefined>(undefined)
   const lot = edited.value
-  // The panel keeps its place while the page is open, because moving it would close its dialog.
-  const [sectionsComeFirst] = useState(sale.sections !== undefined)
+
   function edit(next: Lot): void {
     edited.value = next
   }
@@ -37,19 +58,37 @@ function Lots(props: CatalogueProps): JSX.Element {
     edited.value = undefined
     void reload()
   }
-  const actions = (
+  async function showGrid(): Promise<void> {
+    isGrid.value = true
+  }
+
+  const beside = (
     <>
-      <DetailsButton {...props} />
+      <PublishButton {...props} isPrimary={false} />
       <PublicLink sale={sale} />
-      <PublishButton {...props} />
+    </>
+  )
+  const more = (
+    <>
+      {lots.length > 0 && !isGrid.value && <ActionButton label={t`Edit in a table`} onPress={showGrid} />}
+      <PanelButton title={t`Import a catalogue`} />
+      {hasSections && <PanelButton title={t`Sections`} />}
+      <DetailsButton {...props} />
+      {lots.length > 0 && <Downloads sale={sale} />}
     </>
   )
   return (
-    <SaleFrame saleId={sale.id} sale={sale} current="catalogue" actions={actions}>
-      {sectionsComeFirst && <SectionsPanel {...props} />}
-      <LotsPanel {...props} onEdit={edit} />
+    <SaleFrame
+      saleId={sale.id}
+      sale={sale}
+      current="catalogue"
+      actions={!isGrid.value && <AddLotButton {...props} />}
+      beside={beside}
+      more={more}
+    >
+      <LotsPanel {...props} show={show} isGrid={isGrid} onEdit={edit} />
       <CatalogueImport app={app} sale={sale} onImported={reload} />
-      {!sectionsComeFirst && <SectionsPanel {...props} />}
+      <SectionsPanel {...props} />
       {sale.mode !== 'silent' && (
         <Permitted to="results.import">
           <PlatformExport sale={sale} />

@@ -31,10 +31,10 @@ export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.El
     download(`${sale.title}.${format}`, [new Blob([content])])
   }
   return (
-    <div class="actions">
-      <ActionButton class="button button-small" label={t`Download as Excel`} onPress={() => save('xlsx')} />
-      <ActionButton class="button button-small" label={t`Download as CSV`} onPress={() => save('csv')} />
-      <span class="hint">{t`The file includes the staff’s fields, so do not give it to bidders.`}</span>
-    </div>
+    <>
+      <ActionButton label={t`Download as Excel`} onPress={() => save('xlsx')} />
+      <ActionButton label={t`Download as CSV`} onPress={() => save('csv')} />
+      <p class="hint">{t`The file includes the staff’s fields, so do not give it to bidders.`}</p>
+    </>
   )
 }

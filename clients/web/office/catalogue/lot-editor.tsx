@@ -167,7 +167,7 @@ function EditForm({
   }
 
   return (
-    <Form submit={t`Save`} onSubmit={save}>
+    <Form submit={t`Save`} onSubmit={save} isLong>
       {isOver && <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>}
       {isOver && view.status === 'sold' && lotOfId(id) !== undefined && (
         <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.`}</p>

@@ -98,6 +98,7 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
       <Form
         submit={t`Save changes`}
         onSubmit={submit}
+        isLong
         buttons={<ActionButton label={t`Close the table`} onPress={finish} />}
       >
         <p class="hint">{t`Amounts are in ${sale.currency}. Only staff see the shaded columns.`}</p>

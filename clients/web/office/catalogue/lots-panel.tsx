@@ -1,8 +1,7 @@
-/** The lots of a sale: search, a list with an action for each lot, and the switch to editing in a table. */
+/** The lots of a sale: a search and a filter, above either a list or a table for editing. */
 import { useSignal, useSignalEffect } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useMemo } from 'preact/hooks'
-import { searchLengthMax } from '../../../../protocol/limits.ts'
+import { useEffect, useMemo } from 'preact/hooks'
 import { detailsOf, thumbnailOf } from '../../../../protocol/lot-details.ts'
 import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/search.ts'
 import { isEnded } from '../../../core/index.ts'
@@ -10,22 +9,26 @@ import { headline, statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { money } from '../../base/money-text.ts'
 import { listScaledCopies, pictureAddress } from '../../base/picture-address.ts'
-import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, TextField } from '../../base/ui/form.tsx'
+import { ActionButton, type Bound } from '../../base/ui/form.tsx'
+import { usePushed } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
 import type { Lot } from '../../staff/catalogue.ts'
-import { Panel } from '../../staff/parts.tsx'
+import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
+import { Menu } from '../../staff/menu.tsx'
+import { Link, ListPanel, Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { Downloads } from './downloads.tsx'
 import { hasEnded } from './lot-fields.tsx'
+import { listLotFilters } from './lot-filters.ts'
 import { LotGrid } from './lot-grid.tsx'
 import { Pager, takePage } from './pager.tsx'
-import { AddLotButton } from './sale-buttons.tsx'
 import type { CatalogueProps } from './with-catalogue.tsx'
 
 interface LotsPanelProps extends CatalogueProps {
+  /** The name of the filter to start with. */
+  readonly show: string | undefined
+  readonly isGrid: Bound<boolean>
   onEdit(lot: Lot): void
 }
 
@@ -34,48 +37,60 @@ const searchTextFor = ({ terms, view }: Lot): SearchText =>
   searchTextOf({ ...view, tags: [...view.tags, ...Object.values(terms.private ?? {})] })
 
 export function LotsPanel(props: LotsPanelProps): JSX.Element {
-  const { catalogue, reload } = props
+  const { catalogue, isGrid, show, reload } = props
   const { lots } = catalogue
+  const filters = listLotFilters(catalogue)
   const search = useSignal('')
+  const filterName = useSignal(filters.find(({ name }) => name === show)?.name ?? '')
   const page = useSignal(0)
-  const isGrid = useSignal(false)
+  useSignalEffect(() => {
+    if (search.value !== '' || filterName.value !== '') page.value = 0
+  })
+
   const isSearching = search.value.trim() !== ''
   const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
-  const found = isSearching ? lots.filter((_, at) => hasWords(texts[at] as SearchText, search.value)) : lots
-  useSignalEffect(() => {
-    if (search.value !== '') page.value = 0
-  })
-  const showGrid = (isShown: boolean) => async (): Promise<void> => {
-    isGrid.value = isShown
+  const filter = filters.find(({ name }) => name === filterName.value)
+  const found = lots.filter(
+    (lot, at) =>
+      filter?.matches(lot) !== false && (!isSearching || hasWords(texts[at] as SearchText, search.value)),
+  )
+
+  async function closeGrid(): Promise<void> {
+    isGrid.value = false
   }
+
   return (
-    <Panel title={t`Lots`}>
-      {!isGrid.value && (
-        <div class="actions">
-          <AddLotButton {...props} />
-          {lots.length > 0 && <ActionButton label={t`Edit in a table`} onPress={showGrid(true)} />}
-        </div>
-      )}
+    <ListPanel title={t`Lots`}>
       {lots.length > 0 && (
-        <TextField
-          label={t`Search lots`}
-          name="lot-search"
-          type="search"
-          value={search}
-          maxLength={searchLengthMax}
-        />
+        <ListBar label={t`Search lots`} search={search}>
+          <ListFilter
+            label={t`Show`}
+            value={filterName}
+            options={filters.map(({ label, name }) => [name, label])}
+          />
+        </ListBar>
       )}
       {isGrid.value ? (
-        <LotGrid catalogue={catalogue} found={found} page={page} reload={reload} onDone={showGrid(false)} />
+        <LotGrid catalogue={catalogue} found={found} page={page} reload={reload} onDone={closeGrid} />
       ) : (
         <>
           <LotList {...props} rows={takePage(found, page.value)} />
           <Pager page={page} count={found.length} />
-          {lots.length > 0 && <Downloads sale={catalogue.sale} />}
+          {filterName.value === 'unbid' && <FirstBids {...props} />}
         </>
       )}
-    </Panel>
+    </ListPanel>
   )
+}
+
+/** Reloads the lots when one gets its first bid, which is not among the sale's own events. */
+function FirstBids({ catalogue, reload }: CatalogueProps): null {
+  const count = usePushed('progress', catalogue.sale.id)?.withoutBids
+  useEffect(() => {
+    // Open forms detect a colleague's edit by the versions that they were given.
+    if (count !== undefined && document.querySelector('dialog[open]') === null) void reload()
+  }, [count])
+  return null
 }
 
 function LotList({
@@ -111,10 +126,13 @@ function LotList({
       />
     )
     return (
-      <div class="actions">
-        {button(t`Edit`, onEdit)}
+      <Menu about={t`Lot ${lot.terms.lot}`} beside={button(t`Edit`, onEdit)}>
+        <Link
+          to={{ page: 'auction', id: lot.view.id }}
+          label={lot.view.draft ? t`Preview` : t`Public page`}
+        />
         {lot.view.draft ? button(t`Delete`, remove) : !hasEnded(lot.terms) && button(t`Withdraw`, withdraw)}
-      </div>
+      </Menu>
     )
   }
   return (
@@ -126,10 +144,11 @@ function LotList({
           ? t`There are no lots yet. Add one, or import a spreadsheet below.`
           : t`No lot matches this search.`
       }
+      onOpen={onEdit}
       columns={[
-        [t`Lot`, ({ terms }) => terms.lot],
-        [t`Title`, (lot) => <LotTitle {...lot} />],
-        sale.sections !== undefined && [t`Section`, ({ view }) => findSection(sale, view.section)?.title],
+        [t`Lot`, ({ terms }) => terms.lot, 'lead'],
+        [t`Title`, (lot) => <LotTitle {...lot} />, 'title'],
+        [t`Section`, ({ view }) => findSection(sale, view.section)?.title],
         !sale.draft && [
           t`Status`,
           ({ view: { status } }) => (
@@ -137,8 +156,9 @@ function LotList({
               {statusInWords(status)}
             </span>
           ),
+          'status',
         ],
-        lots.some(({ view }) => !view.live) && [
+        [
           t`Closes`,
           ({ view }) =>
             view.status !== 'cancelled' &&
@@ -153,18 +173,18 @@ function LotList({
             isEnded(view) && view.status !== 'sold'
               ? '–'
               : money(headline(view, false).amount, view.currency),
-          'end',
+          'figure',
         ],
-        [t`Actions`, actions, 'end'],
+        [t`Actions`, actions, 'acts'],
       ]}
     />
   )
 }
 
-function LotTitle({ view: { id, item, title } }: Lot): JSX.Element {
+function LotTitle({ view: { item, title } }: Lot): JSX.Element {
   const image = detailsOf(item).images?.[0]
   return (
-    <a class="table-lot office-name" href={hashOf({ page: 'auction', id })}>
+    <span class="table-lot">
       {image && (
         <img
           sizes="200px"
@@ -174,7 +194,7 @@ function LotTitle({ view: { id, item, title } }: Lot): JSX.Element {
           loading="lazy"
         />
       )}
-      {title}
-    </a>
+      <Name name={title} />
+    </span>
   )
 }

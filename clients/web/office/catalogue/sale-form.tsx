@@ -113,7 +113,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
     askedFirst,
   }
   return (
-    <Form submit={t`Create sale`} onSubmit={create}>
+    <Form submit={t`Create sale`} onSubmit={create} isLong>
       <p class="hint">
         {hasCatalogue
           ? t`A new sale is a draft. Only staff see it until you publish it.`

@@ -15,7 +15,9 @@ import { momentInWords } from '../../base/words.ts'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
 import { type Edits, isConflict, useEdits } from '../../staff/edits.ts'
 import { isRefusal } from '../../staff/lot-entry.tsx'
+import { Menu } from '../../staff/menu.tsx'
 import { Name, Panel, SelectField } from '../../staff/parts.tsx'
+import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
@@ -53,25 +55,20 @@ export function SectionsPanel(props: SectionsProps): JSX.Element | null {
       .finally(reload)
   }
   const actions = (section: SectionBody): JSX.Element => (
-    <div class="actions">
-      <ActionButton
-        class="button button-small"
-        label={t`Edit`}
-        about={section.title}
-        onPress={edit(section.id)}
-      />
-      <ActionButton
-        class="button button-small"
-        label={t`Remove`}
-        about={section.title}
-        onPress={() => remove(section)}
-      />
-    </div>
+    <Menu
+      about={section.title}
+      beside={
+        <>
+          <RowButton label={t`Edit`} about={section.title} onPress={edit(section.id)} />
+          <RowButton label={t`Remove`} about={section.title} onPress={() => remove(section)} />
+        </>
+      }
+    />
   )
   const describeClose = ({ closesAt = sale.closesAt, mode }: SectionBody): string =>
     mode === 'live' ? t`Live auction` : closesAt === undefined ? '–' : momentInWords(closesAt, zone)
   return (
-    <Panel title={t`Sections`}>
+    <Panel title={t`Sections`} actions={<ActionButton label={t`Add a section`} onPress={edit('')} />}>
       {sections.length === 0 ? (
         <p class="hint">{t`Use sections for tables that close in turn, lots sold from the stage, or the days of a sale.`}</p>
       ) : (
@@ -79,17 +76,15 @@ export function SectionsPanel(props: SectionsProps): JSX.Element | null {
           rows={sections}
           keyOf={({ id }) => id}
           empty=""
+          onOpen={({ id }) => void edit(id)()}
           columns={[
-            [t`Section`, ({ title }) => <Name name={title} />],
+            [t`Section`, ({ title }) => <Name name={title} />, 'title'],
             [t`Closes`, describeClose],
-            [t`Lots`, ({ id }) => narrowCatalogue(catalogue, id).lots.length, 'end'],
-            [t`Actions`, actions, 'end'],
+            [t`Lots`, ({ id }) => narrowCatalogue(catalogue, id).lots.length, 'end', 'labelled'],
+            [t`Actions`, actions, 'acts'],
           ]}
         />
       )}
-      <div class="actions">
-        <ActionButton label={t`Add a section`} onPress={edit('')} />
-      </div>
       {edited.value !== undefined && (
         <EditDialog title={t`Section`} onClose={() => (edited.value = undefined)}>
           {(unsaved) => <SectionForm {...props} edited={edited} unsaved={unsaved} />}

@@ -1,16 +1,17 @@
 /** The office's menu outside a sale. It lists only what this reader and this organisation use. */
 import type { JSX } from 'preact'
+import { lotOfId } from '../../../../protocol/lots.ts'
 import type { Permission } from '../../../../protocol/permissions.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { mayCreateSales } from '../../base/identity.ts'
 import { isCharity } from '../../base/organisation.ts'
-import type { OfficeSection, Route } from '../../base/route.ts'
+import { type OfficeSection, type Route, routeOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { useLoad } from '../../base/ui/load.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
-import { OfficeSearch } from '../search/office-search.tsx'
+import { OfficeBar, publicSite, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
 type PageName = OfficeSection | 'office' | 'house'
@@ -74,6 +75,14 @@ function useIsOffered(current: string): (name: PageName) => boolean {
   }
 }
 
+function findWayBack(route: Route, isOffered: (name: PageName) => boolean): Route {
+  const saleId = route.page === 'edit' ? lotOfId(route.id)?.saleId : undefined
+  if (saleId !== undefined) return { page: 'manage', id: saleId, section: 'catalogue' }
+  if (route.page !== 'office') return routeTo('office')
+  if (route.personId !== undefined && isOffered('people')) return routeTo('people')
+  return route.section === undefined ? publicSite : routeTo('office')
+}
+
 export function OfficeMenu({ current }: { readonly current: string }): JSX.Element {
   const isOffered = useIsOffered(current)
   const shown = entries.flatMap(([label, pages]) => {
@@ -86,16 +95,19 @@ export function OfficeMenu({ current }: { readonly current: string }): JSX.Eleme
     return views[0] ? [{ label, to: views[0].to, isCurrent, views }] : []
   })
   const entry = shown.find(({ isCurrent }) => isCurrent)
+  const groups: readonly TabGroup[] = [
+    ['', shown.flatMap(({ views }) => (views.length === 1 ? views : []))],
+    ...shown.filter(({ views }) => views.length > 1).map(({ label, views }): TabGroup => [label, views]),
+  ]
   return (
     <>
-      <div class="office-bar">
+      <OfficeBar name={t`Office`} back={findWayBack(routeOf(location.hash), isOffered)} groups={groups}>
         {shown.length > 1 && (
           <nav class="office-tabs" aria-label={t`Office`}>
             <TabLinks tabs={shown} />
           </nav>
         )}
-        <OfficeSearch />
-      </div>
+      </OfficeBar>
       {entry && <Views label={entry.label} tabs={entry.views} />}
     </>
   )

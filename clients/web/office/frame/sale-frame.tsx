@@ -9,7 +9,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { useLoad } from '../../base/ui/load.tsx'
 import { PageHead } from '../../staff/parts.tsx'
 import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
-import { OfficeSearch } from '../search/office-search.tsx'
+import { OfficeBar, type TabGroup } from './office-bar.tsx'
 import { type Tab, TabLinks, Views } from './tabs.tsx'
 
 export const stageNames = { prepare: t`Prepare`, run: t`Run`, settle: t`Settle` } as const
@@ -53,6 +53,10 @@ interface SaleFrameProps {
   readonly sale?: SaleBody
   /** For a sale that has been removed. */
   readonly title?: string | undefined
+  /** Replaces the sale's title, on the page of one record. */
+  readonly heading?: string | undefined
+  /** Where a phone's back arrow leads. Default: the office's sales. */
+  readonly back?: Route | undefined
   /** The page's one main action. `beside` and `more` are as in `PageHead`. */
   readonly actions?: ComponentChildren
   readonly beside?: ComponentChildren
@@ -61,16 +65,20 @@ interface SaleFrameProps {
 }
 
 export function SaleFrame(props: SaleFrameProps): JSX.Element {
-  const { saleId, current, sale, title, actions, beside, more, children } = props
+  const { saleId, current, sale, title, heading, back, actions, beside, more, children } = props
   const { http } = useApp()
   const loaded = useLoad(async () => sale ?? http.sale(saleId as SaleId)).data
   const shown = sale ?? loaded
   return (
     <>
-      <PageHead title={shown?.title ?? title ?? salePageNames[current]} beside={beside} more={more}>
+      <PageHead
+        title={heading ?? shown?.title ?? title ?? salePageNames[current]}
+        beside={beside}
+        more={more}
+      >
         {actions}
       </PageHead>
-      <SaleMenu saleId={saleId} current={current} isDraft={shown?.draft === true} />
+      <SaleMenu saleId={saleId} current={current} back={back} isDraft={shown?.draft === true} />
       {children}
     </>
   )
@@ -79,8 +87,9 @@ export function SaleFrame(props: SaleFrameProps): JSX.Element {
 function SaleMenu({
   saleId,
   current,
+  back = { page: 'office' },
   isDraft,
-}: Pick<SaleFrameProps, 'saleId' | 'current'> & { readonly isDraft: boolean }): JSX.Element {
+}: Pick<SaleFrameProps, 'saleId' | 'current' | 'back'> & { readonly isDraft: boolean }): JSX.Element {
   const may = useMay()
   const listTabs = (names: readonly SalePageName[]): Tab[] =>
     names
@@ -96,7 +105,7 @@ function SaleMenu({
   const isInMoney = moneyViews.includes(current)
   const moneyTab = money.slice(0, 1).map(({ to }) => ({ label: t`Money`, to, isCurrent: isInMoney }))
   // A draft has only its first stage, in which its appeals are prepared too.
-  const groups: readonly (readonly [string, readonly Tab[]])[] = isDraft
+  const groups: readonly TabGroup[] = isDraft
     ? [['', listTabs(['overview', ...pagesOfStage.prepare, 'giving'])]]
     : [
         ['', listTabs(['overview'])],
@@ -104,9 +113,13 @@ function SaleMenu({
         [stageNames.run, listTabs(pagesOfStage.run)],
         [stageNames.settle, [...listTabs(pagesOfStage.settle), ...moneyTab]],
       ]
+  // A phone's menu has room for the views of Money too.
+  const phoneGroups = groups.map(
+    ([stage, tabs]): TabGroup => [stage, tabs.flatMap((tab) => (tab === moneyTab[0] ? money : [tab]))],
+  )
   return (
     <>
-      <div class="office-bar">
+      <OfficeBar name={salePageNames[current]} back={back} groups={phoneGroups}>
         <nav class="sale-menu" aria-label={t`This sale`}>
           {groups.map(
             ([stage, tabs]) =>
@@ -120,8 +133,7 @@ function SaleMenu({
               ),
           )}
         </nav>
-        <OfficeSearch />
-      </div>
+      </OfficeBar>
       {isInMoney && <Views label={t`Money`} tabs={money} />}
     </>
   )

@@ -14,7 +14,8 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
-import { Name, Panel } from '../../staff/parts.tsx'
+import { Panel } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 
 const roles = [
@@ -113,7 +114,11 @@ export function BlocksPanel(): JSX.Element {
             keyOf={({ bidderId }) => bidderId}
             empty={t`Nobody is blocked.`}
             columns={[
-              [t`Bidder`, ({ bidderId, name }) => <Name name={name ?? bidderId} />],
+              [
+                t`Bidder`,
+                ({ bidderId, name }) => <PersonLink id={bidderId}>{name ?? bidderId}</PersonLink>,
+                'title',
+              ],
               [t`Reason`, (row) => <span class="office-reason">{row.reason}</span>],
               [
                 t`Actions`,
@@ -125,7 +130,7 @@ export function BlocksPanel(): JSX.Element {
                     onPress={() => http.blockBidder({ bidderId, blocked: false }).then(list.reload)}
                   />
                 ),
-                'end',
+                'acts',
               ],
             ]}
           />

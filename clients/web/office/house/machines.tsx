@@ -85,14 +85,15 @@ function MachineTable({ cluster: { members, self } }: { readonly cluster: Member
               {name === self && <small>{t`You are using this one`}</small>}
             </span>
           ),
+          'title',
         ],
         [t`Status`, (member) => <MachineStatus member={member} />],
-        [t`Address`, ({ address }) => address],
+        [t`Address`, ({ address }) => address, 'wide'],
         [t`Release`, ({ version }) => version],
         members.length > 1 && [
           '',
           ({ name }) => <ActionButton label={t`Remove`} about={name} onPress={() => remove(name)} />,
-          'end',
+          'acts',
         ],
       ]}
     />

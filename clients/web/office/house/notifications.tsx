@@ -8,7 +8,9 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
-import { Name, Panel } from '../../staff/parts.tsx'
+import { Menu } from '../../staff/menu.tsx'
+import { Panel } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { AccountField, readAccount } from './access.tsx'
 
@@ -29,7 +31,7 @@ export function WebhooksPanel(): JSX.Element {
       {buyer && (
         <div class="stack" key={buyer.id}>
           <h3>
-            <Name name={buyer.name} />
+            <PersonLink id={buyer.id}>{buyer.name}</PersonLink>
           </h3>
           <Webhooks buyerId={buyer.id} first={buyer.endpoint} />
         </div>
@@ -67,18 +69,23 @@ export function DeadLettersPanel(): JSX.Element {
               keyOf={({ id }) => id}
               empty={t`No failed notifications.`}
               columns={[
-                [t`Bidder`, ({ recipient }) => <Name name={recipient} />],
-                [t`Notification`, ({ at, kind }) => `${kind} · ${momentInWords(at)}`],
+                [t`Bidder`, ({ recipient }) => <PersonLink id={recipient}>{recipient}</PersonLink>, 'title'],
+                [t`Notification`, ({ at, kind }) => `${kind} · ${momentInWords(at)}`, 'status'],
                 [t`Reason`, ({ reason }) => <span class="office-reason">{reason}</span>],
                 [
                   t`Actions`,
-                  ({ id }) => (
-                    <div class="actions">
-                      {showButton(id, 'retry', t`Try again`)}
-                      {showButton(id, 'drop', t`Remove`)}
-                    </div>
+                  ({ id, recipient }) => (
+                    <Menu
+                      about={recipient}
+                      beside={
+                        <>
+                          {showButton(id, 'retry', t`Try again`)}
+                          {showButton(id, 'drop', t`Remove`)}
+                        </>
+                      }
+                    />
                   ),
-                  'end',
+                  'acts',
                 ],
               ]}
             />

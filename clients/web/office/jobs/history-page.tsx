@@ -1,22 +1,44 @@
 /** The History page: what the staff did in one sale, the latest first. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../../protocol/sale-staff.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { allPages } from '../../base/all-pages.ts'
+import type { App } from '../../base/app.ts'
 import { organisation } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, Checkbox, TextField } from '../../base/ui/form.tsx'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { Checkbox } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
-import { Name, Panel } from '../../staff/parts.tsx'
+import { ListBar } from '../../staff/list-bar.tsx'
+import { ListPanel, Name } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { describeAct, describeAmount, describeJobs } from './words.ts'
 
-function toRow(entry: HistoryEntry, currency: string) {
+const pageSize = 1_000
+
+interface Row {
+  readonly id: HistoryEntry['id']
+  readonly at: number
+  readonly who: string
+  readonly what: string
+  /** The lot, invoice and paddle that the action concerns. */
+  readonly records: string
+  readonly personId: string | undefined
+  readonly personName: string | undefined
+  readonly details: readonly string[]
+  /** What a search looks through. */
+  readonly text: string
+  readonly hasAmounts: boolean
+}
+
+function toRow(entry: HistoryEntry, currency: string): Row {
   const {
     act,
     actor,
@@ -29,43 +51,74 @@ function toRow(entry: HistoryEntry, currency: string) {
     lot,
     paddle,
     person,
-    personName,
+    personName = person,
     reason,
   } = entry
   const who = actorName ?? (actor === 'operator' ? t`Operator` : actor) ?? t`Automatic`
   const what = describeAct(entry)
-  const about = [lot && t`Lot ${lot}`, invoice, paddle && t`Paddle ${paddle}`, personName ?? person]
-    .filter(Boolean)
-    .join(', ')
+  const records = [lot && t`Lot ${lot}`, invoice, paddle && t`Paddle ${paddle}`].filter(Boolean).join(', ')
   const details = [
     ...amounts.map((amount) => describeAmount(amount, currency)),
     ...(act === 'set_sale_staff' ? [describeJobs(fields)] : []),
     ...(reason ? [reason] : []),
   ]
-  const text = [who, what, about, ...details].join(' ').toLowerCase()
-  return { id, at, who, what, about, details, text, hasAmounts: amounts.length > 0 }
+  const text = [who, what, records, personName, ...details].join(' ').toLowerCase()
+  return {
+    id,
+    at,
+    who,
+    what,
+    records,
+    personId: person,
+    personName,
+    details,
+    text,
+    hasAmounts: amounts.length > 0,
+  }
+}
+
+/** The history only grows, so this reads the last of the known pages again, and any that follow it. */
+async function loadPages(
+  { http }: App,
+  saleId: string,
+  known: readonly SaleHistoryBody[],
+): Promise<readonly SaleHistoryBody[]> {
+  const pages = known.slice(0, -1)
+  let after = pages.at(-1)?.next
+  do {
+    const page = await apiOf(http).listSaleHistory({
+      id: saleId,
+      query: { limit: pageSize, ...(after && { after }) },
+    })
+    pages.push(page)
+    after = page.next
+  } while (after !== undefined)
+  return pages
 }
 
 export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const { http } = useApp()
-  const zone = useLoad(() => http.sale(saleId as SaleId)).data?.timeZone ?? organisation.value?.timeZone
-  const history = useLoad(async () => {
-    const pages = await allPages<string, SaleHistoryBody>((query) =>
-      apiOf(http).listSaleHistory({ id: saleId, query }),
-    )
-    return pages.flatMap(({ currency, entries }) => entries.map((entry) => toRow(entry, currency))).reverse()
+  const app = useApp()
+  const zone = useLoad(() => app.http.sale(saleId as SaleId)).data?.timeZone ?? organisation.value?.timeZone
+  const pages = useRef<readonly SaleHistoryBody[]>([])
+  const history = useReloaded('office', saleId, async () => {
+    pages.current = await loadPages(app, saleId, pages.current)
+    return pages.current
+      .flatMap(({ currency, entries }) => entries.map((entry) => toRow(entry, currency)))
+      .reverse()
   })
   const search = useSignal('')
   const isMoneyOnly = useSignal(false)
+  const opened = useSignal<Row | undefined>(undefined)
   const wanted = search.value.trim().toLowerCase()
+
+  function open(row: Row | undefined): void {
+    opened.value = row
+  }
+
   return (
-    <SaleFrame
-      saleId={saleId}
-      current="history"
-      actions={<ActionButton label={t`Refresh`} onPress={history.reload} />}
-    >
-      <Panel title={t`History`}>
-        <TextField label={t`Search`} name="search" type="search" value={search} />
+    <SaleFrame saleId={saleId} current="history">
+      <ListPanel title={t`History`}>
+        <ListBar label={t`Search`} search={search} />
         <Checkbox label={t`Only changes to amounts`} checked={isMoneyOnly} />
         <Loaded from={history}>
           {(rows) => (
@@ -75,21 +128,47 @@ export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Elemen
               )}
               keyOf={({ id }) => id}
               empty={t`No actions match.`}
+              onOpen={open}
               columns={[
-                [t`When`, ({ at }) => momentInWords(at, zone)],
+                [t`When`, ({ at }) => momentInWords(at, zone), 'status'],
                 [t`Who`, ({ who }) => <Name name={who} />],
-                [t`Action`, ({ what }) => what],
-                [t`Concerning`, ({ about }) => about && <bdi>{about}</bdi>],
-                [
-                  t`Details`,
-                  ({ details }) =>
-                    details.length > 0 && <bdi class="office-contact">{details.join('\n')}</bdi>,
-                ],
+                [t`Action`, ({ what }) => what, 'title'],
+                [t`Concerning`, (row) => describeSubject(row, saleId)],
+                [t`Details`, describeDetails, 'wide'],
               ]}
             />
           )}
         </Loaded>
-      </Panel>
+      </ListPanel>
+      {opened.value && (
+        <Dialog title={opened.value.what} onClose={() => open(undefined)}>
+          <p class="hint">
+            <bdi>{opened.value.who}</bdi> · {momentInWords(opened.value.at, zone)}
+          </p>
+          {describeSubject(opened.value, saleId)}
+          {describeDetails(opened.value)}
+        </Dialog>
+      )}
     </SaleFrame>
   )
+}
+
+function describeSubject({ personId, personName, records }: Row, saleId: string): JSX.Element | false {
+  return (
+    Boolean(records || personName) && (
+      <span>
+        {records}
+        {records && personName && ', '}
+        {personName && (
+          <PersonLink id={personId} saleId={saleId}>
+            {personName}
+          </PersonLink>
+        )}
+      </span>
+    )
+  )
+}
+
+function describeDetails({ details }: Row): JSX.Element | false {
+  return details.length > 0 && <bdi class="office-contact">{details.join('\n')}</bdi>
 }

@@ -12,6 +12,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
+import { Menu } from '../../staff/menu.tsx'
 import { Contact, Name, PageHead, Panel, SelectField, SignInLink, useIsOperator } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -125,10 +126,14 @@ function Staff({ sale }: { readonly sale: SaleBody | undefined }): JSX.Element {
   const chooseJobs = (member: Member): void =>
     open(sale && <JobsDialog saleId={sale.id} sellerId={sale.sellerId} member={member} onClose={close} />)
   const actions = (row: Row): JSX.Element => (
-    <div class="actions">
-      {row.takesJobs && (
-        <RowButton label={t`Choose jobs`} about={row.name ?? row.id} onPress={() => chooseJobs(row)} />
-      )}
+    <Menu
+      about={row.name ?? row.id}
+      beside={
+        row.takesJobs && (
+          <RowButton label={t`Choose jobs`} about={row.name ?? row.id} onPress={() => chooseJobs(row)} />
+        )
+      }
+    >
       {row.invited ? (
         <OperatorActions member={row.invited} showLink={showLink} open={open} />
       ) : (
@@ -136,7 +141,7 @@ function Staff({ sale }: { readonly sale: SaleBody | undefined }): JSX.Element {
         row.name !== undefined &&
         row.jobs?.[0] && <SignOutButton id={row.id} name={row.name} saleId={sale.id} />
       )}
-    </div>
+    </Menu>
   )
   return (
     <>
@@ -153,24 +158,15 @@ function Staff({ sale }: { readonly sale: SaleBody | undefined }): JSX.Element {
               keyOf={({ id }) => id}
               empty={t`You have not invited anyone yet.`}
               columns={[
-                [
-                  t`Name`,
-                  ({ id, invited, name = id }) => (
-                    <div>
-                      <div>
-                        <Name name={name} />
-                      </div>
-                      <Contact email={invited?.email} />
-                    </div>
-                  ),
-                ],
+                [t`Name`, ({ id, name = id }) => <Name name={name} />, 'title'],
+                [t`E-mail`, ({ invited }) => invited?.email && <Contact email={invited.email} />, 'wide'],
                 isOperator && [t`Role`, ({ invited }) => invited && roleWords[invited.role]],
                 sale !== undefined && [
                   t`Jobs`,
                   ({ isAuctioneer, jobs = [], takesJobs }) =>
                     takesJobs && (isAuctioneer ? t`Auctioneer` : describeJobs(jobs)),
                 ],
-                [t`Actions`, actions, 'end'],
+                [t`Actions`, actions, 'acts'],
               ]}
             />
           )}

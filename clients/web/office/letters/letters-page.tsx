@@ -16,8 +16,10 @@ import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
+import { Menu } from '../../staff/menu.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { SetOffOffer } from '../customers/set-off-offer.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
@@ -173,16 +175,27 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
           <ActionButton class="button button-primary" label={words.send} onPress={() => send()} />
         )}
         <button type="button" class="button" onClick={setEditing(true)}>{t`Change the words`}</button>
-        {recipients.length > count('in_credit') && <DownloadButton label={t`Print all letters`} path={pdf} />}
-        {hasMail && unreached > count('practice') && (
-          <DownloadButton
-            label={t`Print for those without e-mail`}
-            path={pdf}
-            query={{ only: 'without-email' }}
-          />
-        )}
+        <Menu
+          about={words.title}
+          beside={
+            <>
+              {recipients.length > count('in_credit') && (
+                <DownloadButton label={t`Print all letters`} path={pdf} />
+              )}
+              {hasMail && unreached > count('practice') && (
+                <DownloadButton
+                  label={t`Print for those without e-mail`}
+                  path={pdf}
+                  query={{ only: 'without-email' }}
+                />
+              )}
+            </>
+          }
+        />
       </div>
-      {recipients.length > 0 && <Recipients letter={letter} send={hasMail ? send : undefined} />}
+      {recipients.length > 0 && (
+        <Recipients kind={kind} saleId={saleId} letter={letter} send={hasMail ? send : undefined} />
+      )}
       {isEditing.value && (
         <WordingDialog
           title={words.title}
@@ -196,12 +209,12 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
   )
 }
 
-interface RecipientsProps {
+interface RecipientsProps extends Pick<PanelProps, 'kind' | 'saleId'> {
   readonly letter: LetterBody
   readonly send: ((only: Recipient) => Promise<void>) | undefined
 }
 
-function Recipients({ letter: { currency, recipients }, send }: RecipientsProps): JSX.Element {
+function Recipients({ kind, saleId, letter: { currency, recipients }, send }: RecipientsProps): JSX.Element {
   function describe({ outdatedAmount, queuedAt = 0, status }: Recipient): string {
     if (status === 'due' && outdatedAmount !== undefined)
       return t`Out of date: the last letter was for ${money(outdatedAmount, currency)}`
@@ -212,11 +225,16 @@ function Recipients({ letter: { currency, recipients }, send }: RecipientsProps)
   const offer = (one: Recipient) =>
     send &&
     (one.status === 'due' || one.status === 'queued') && (
-      <ActionButton
-        class="button button-small"
-        label={one.status === 'due' ? t`Send` : t`Send another copy`}
+      <Menu
         about={one.name ?? one.id}
-        onPress={() => send(one)}
+        beside={
+          <ActionButton
+            class="button button-small"
+            label={one.status === 'due' ? t`Send` : t`Send another copy`}
+            about={one.name ?? one.id}
+            onPress={() => send(one)}
+          />
+        }
       />
     )
   return (
@@ -227,11 +245,23 @@ function Recipients({ letter: { currency, recipients }, send }: RecipientsProps)
         keyOf={({ id }) => id}
         empty=""
         columns={[
-          [t`Name`, ({ id, name }) => <Name name={name ?? id} />],
-          [t`E-mail`, ({ email }) => email],
-          [t`Amount`, ({ amount }) => money(amount, currency), 'end'],
+          [
+            t`Name`,
+            // A lot's donor is a name on that lot, and has no page.
+            ({ id, name }) =>
+              kind === 'donors' ? (
+                <Name name={name ?? id} />
+              ) : (
+                <PersonLink id={id} saleId={saleId}>
+                  {name ?? id}
+                </PersonLink>
+              ),
+            'title',
+          ],
+          [t`E-mail`, ({ email }) => email, 'wide'],
+          [t`Amount`, ({ amount }) => money(amount, currency), 'figure'],
           [t`Status`, describe],
-          [t`Actions`, offer, 'end'],
+          [t`Actions`, offer, 'acts'],
         ]}
       />
     </details>

@@ -113,17 +113,23 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
             rows={statements}
             keyOf={({ saleId }) => saleId}
             empty={t`Nothing has been sold under the platform fee. Listings from before the fee may be missing here.`}
+            onOpen={({ saleId }) => void show(saleId)()}
             columns={[
-              [t`Title`, ({ saleTitle }) => <Name name={saleTitle} />],
+              [t`Title`, ({ saleTitle }) => <Name name={saleTitle} />, 'title'],
               [
                 t`Status`,
                 ({ lots }) =>
                   lots.length > 0 &&
                   (lots.every(({ isPaid }) => isPaid) ? t`Buyer has paid` : t`Buyer has not paid`),
               ],
-              [t`Hammer total`, ({ currency, sold }) => formatSigned(sold, currency), 'end'],
-              [t`Platform fee`, ({ commission, currency }) => formatSigned(commission, currency), 'end'],
-              [t`Left to pay`, ({ balance, currency }) => formatSigned(balance, currency), 'end'],
+              [t`Hammer total`, ({ currency, sold }) => formatSigned(sold, currency), 'end', 'wide'],
+              [
+                t`Platform fee`,
+                ({ commission, currency }) => formatSigned(commission, currency),
+                'end',
+                'wide',
+              ],
+              [t`Left to pay`, ({ balance, currency }) => formatSigned(balance, currency), 'figure'],
               [
                 t`Actions`,
                 ({ saleId, saleTitle }) => (
@@ -135,6 +141,7 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
                   />
                 ),
                 'end',
+                'wide',
               ],
             ]}
           />
@@ -167,7 +174,7 @@ function SiteWebhooks(): JSX.Element {
             keyOf={({ id }) => id}
             empty={t`Purchases, invoices, payments, refunds and payouts are posted to the addresses you add here.`}
             columns={[
-              [t`Address`, ({ url }) => <span class="office-contact">{url}</span>],
+              [t`Address`, ({ url }) => <span class="office-contact">{url}</span>, 'title'],
               [
                 t`Status`,
                 ({ lastError }) =>
@@ -183,7 +190,7 @@ function SiteWebhooks(): JSX.Element {
                     onPress={remove(id)}
                   />
                 ),
-                'end',
+                'acts',
               ],
             ]}
           />

@@ -126,7 +126,7 @@ export function SetupPanel(props: SetupPanelProps): JSX.Element {
             isTest.current = target === testButton.current
           }}
         >
-          <Form submit={t`Save`} onSubmit={submit} buttons={buttons}>
+          <Form submit={t`Save`} onSubmit={submit} buttons={buttons} isLong>
             {props.children}
           </Form>
         </div>

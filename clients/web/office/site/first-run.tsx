@@ -41,7 +41,7 @@ function OrganisationForm({ settings }: { readonly settings: HouseSettings }): J
   const site = useSite(settings)
   const next = hashOf({ page: 'office', section: 'new-sale' })
   return (
-    <Form submit={t`Save and continue`} onSubmit={() => site.save().then(() => app.go(next))}>
+    <Form submit={t`Save and continue`} onSubmit={() => site.save().then(() => app.go(next))} isLong>
       <SiteFields site={site} />
       <More>
         <LookFields site={site} />

@@ -1,0 +1,47 @@
+/** The choices that narrow the office's list of lots. An address names one as `?show=NAME`. */
+import { factsOfFormat } from '../../../../protocol/formats.ts'
+import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { statusInWords } from '../../auction/auction-card.ts'
+import { findSection } from '../../auction/sale-words.ts'
+import { t } from '../../base/text.ts'
+import type { Catalogue, Lot } from '../../staff/catalogue.ts'
+
+export interface LotFilter {
+  readonly name: string
+  readonly label: string
+  matches(lot: Lot): boolean
+}
+
+/** The lots that the sale's progress counts as being without a bid. */
+function awaitsFirstBid({ view }: Lot): boolean {
+  const { direction, isSealed } = factsOfFormat(view.format)
+  const isOnSale = view.status === 'open' || view.status === 'paused'
+  return isOnSale && view.bidCount === 0 && !isSealed && direction !== 'falling'
+}
+
+export function listLotFilters({ sale }: Catalogue): readonly LotFilter[] {
+  const byStatus = (['open', 'sold', 'passed', 'cancelled'] as const).map(
+    (status): LotFilter => ({
+      name: status,
+      label: statusInWords(status),
+      matches: ({ view }) => view.status === status,
+    }),
+  )
+  const bySection = (sale.sections ?? []).map(
+    ({ id, title }): LotFilter => ({
+      name: `section-${id}`,
+      label: title,
+      matches: ({ view }) => findSection(sale, view.section)?.id === id,
+    }),
+  )
+  return [
+    { name: '', label: t`All lots`, matches: () => true },
+    ...(sale.draft ? [] : [{ name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid }, ...byStatus]),
+    {
+      name: 'no-picture',
+      label: t`Without a picture`,
+      matches: ({ view }) => !detailsOf(view.item).images?.[0],
+    },
+    ...bySection,
+  ]
+}
