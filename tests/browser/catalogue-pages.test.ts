@@ -6,7 +6,7 @@ import { detailsOf } from '../../protocol/lot-details.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, waitForText } from '../support/journey.ts'
+import { openMore, findButton, findLink, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { sampleLot, screens, tokenFor } from './views.ts'
 
@@ -140,17 +140,20 @@ test.runIf(here)('an organiser prepares a draft, previews it and publishes it', 
     ['Download as Excel', 'Gala.xlsx'],
     ['Download as CSV', 'Gala.csv'],
   ] as const) {
+    await openMore(page)
     const [file] = await Promise.all([page.waitForEvent('download'), findButton(page, button).click()])
     expect(file.suggestedFilename()).toBe(name)
     if (name.endsWith('csv'))
       expect(readFileSync(await file.path(), 'utf8')).toMatch(/^\uFEFFlot,.*Spa day,1200.50.*Pat Example/s)
   }
+  await openMore(page)
   await findButton(page, 'Edit details').click()
   await page.getByLabel('Description').fill('For the library roof.')
   await submit(page, 'Save')
+  await openMore(page, 'Lot 1A')
   await findButton(page, 'Withdraw 1A').click()
   await findButton(page, 'Withdraw').click()
-  await waitForText(page, 'Withdrawn')
+  await waitForText(page.getByRole('table'), 'Withdrawn')
   await findButton(page, 'Add a lot').click()
   await page.getByLabel('Lot number').fill('1A')
   await fill(page, { Title: 'Rug', 'Opening bid': '60' })
@@ -164,6 +167,7 @@ test.runIf(here)('the table saves the good rows, and keeps what was typed in the
   const { id } = await http.createSale({ title: 'Clocks' })
   await http.batchLots(id, { lots: Array.from({ length: 51 }, (_, at) => sampleLot(at + 1)) })
   const page = await open(`manage/${id}/catalogue`)
+  await openMore(page)
   await findButton(page, 'Edit in a table').click()
   const cell = (name: string) => page.getByLabel(name, { exact: true })
   await cell('Reserve, lot 1').fill('5')

@@ -195,6 +195,7 @@ test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invit
   await clerk.reload()
   await sees(clerk, 'What to do next')
 
+  await press(page, 'More actions for Clara')
   await press(page, 'Remove Clara')
   await press(page.getByRole('dialog'), 'Remove')
   await sees(page, 'You have not invited anyone yet.')

@@ -22,8 +22,8 @@ export interface Look {
   readonly viewport: { readonly width: number; readonly height: number }
 }
 
-/** `click`: a selector to click first. */
-type View = readonly [name: string, address: string, english: string, spanish: string, click?: string]
+/** `clicks`: selectors to click first. */
+type View = readonly [name: string, address: string, english: string, spanish: string, ...clicks: string[]]
 
 /** Views by the token of their reader; `''` is a visitor. */
 type Views = ReadonlyMap<string, readonly View[]>
@@ -94,13 +94,16 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
   const { id } = await seller.createSale({ title: 'Autumn sale', draft: true })
   await addLots(seller, id, 2)
   const [draft, live] = [`manage/${id}/catalogue`, `manage/${published}/catalogue`]
+  const more = '.page-head .menu-toggle'
   return [
     ['draft', `manage/${id}`, 'Publish the sale', 'Publica el remate'],
-    ['publish', draft, 'Publish now', 'Publicar ahora', '.page-head .button-primary'],
+    ['publish', `manage/${id}`, 'Publish now', 'Publicar ahora', 'button:text-matches("^(Publish|Publicar)$"):visible'],
+    ['catalogue', live, 'A library globe', 'A library globe'],
+    ['more', live, 'Download as CSV', 'como CSV', more],
     ['edit-lot', `edit/${lotIdOf(published, '1')}`, 'This lot has bids', 'Este lote tiene pujas'],
-    ['lot-table', live, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
+    ['lot-table', live, 'shaded columns', 'columnas sombreadas', more, '.page-head .menu-list > button'],
     ['preview', `sale/${id}`, 'preview of a draft', 'borrador'],
-    ['edit-sale', draft, 'Cover picture', 'Foto de portada', '.page-head button'],
+    ['edit-sale', draft, 'Cover picture', 'Foto de portada', more, '.menu-list > :text-matches("Edit details|Editar (los )?d")'],
   ]
 }
 
@@ -171,6 +174,7 @@ export async function furnish(house: House): Promise<Views> {
     ['office', 'office', 'Your sold items', 'Nuevo remate'],
     ['new-sale', 'office/new-sale', 'More options', 'Más opciones'],
     ['overview', `manage/${id}`, 'Follow the bidding', 'Sigue las pujas'],
+    ['history', `manage/${id}/history`, 'Closed a lot', 'Cerró un lote'],
     ['guests', `manage/${id}/guests`, 'Pending', 'Pendiente'],
     ...(await catalogueViews(abe, id)),
   ]
@@ -192,11 +196,11 @@ export async function* visit(browser: Browser, url: string, views: Views, look: 
       await page.waitForURL(`${url}/#/`)
       await page.reload()
     }
-    for (const [name, address, english, spanish, click] of own) {
+    for (const [name, address, english, spanish, ...clicks] of own) {
       await page.evaluate("document.querySelector('main')?.replaceChildren()")
       if (address === '') await page.reload()
       else await page.goto(`${url}/#/${address}`)
-      if (click !== undefined) await page.locator(click).first().click()
+      for (const click of clicks) await page.locator(click).first().click()
       const text = page.getByText(look.locale === 'en-US' ? english : spanish)
       await text.filter({ visible: true }).first().waitFor()
       await page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' })

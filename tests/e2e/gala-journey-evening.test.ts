@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { hasChromium, type Page } from '../support/browser.ts'
-import {
+import { isPhone, openMore,
   defineSteps,
   findButton,
   findLink,
@@ -99,6 +99,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
   }
 
   async function closeSection(title: string): Promise<void> {
+    if (isPhone(organiser)) await openMore(organiser, title)
     await findButton(findPanel(organiser, title), 'Close now').click()
     await waitForText(organiser.getByRole('dialog'), 'Lots to close: 2.')
     await findButton(organiser, 'Close the lots').click()

@@ -51,7 +51,7 @@ const saleGroups: MenuGroups = { Money: ['Totals', 'Results', 'Invoices', 'Lette
 export const openMore = (within: Page | Locator, about?: string): Promise<void> =>
   findButton(within, about === undefined ? 'More actions' : `More actions for ${about}`).click()
 
-const isPhone = (page: Page): boolean => (page.viewportSize()?.width ?? Infinity) <= 768
+export const isPhone = (page: Page): boolean => (page.viewportSize()?.width ?? Infinity) <= 768
 
 /** Follows a link in the one menu that the office has on a phone. */
 async function followPhoneMenu(page: Page, tab: string): Promise<void> {

@@ -14,8 +14,11 @@ import { t } from '../base/text.ts'
 
 const rowsStep = 50
 
-/** A column's place in a row on a phone. `wide` has none. A column that names no place is a detail. */
-const places = ['lead', 'title', 'figure', 'status', 'acts', 'wide'] as const
+/**
+ * A column's place in a row on a phone. A column that names no place is a detail, which may be cut short. A `note` is
+ * shown whole below the details, for a text that no record holds. `wide` is left out.
+ */
+const places = ['lead', 'title', 'figure', 'status', 'acts', 'note', 'wide'] as const
 
 /** `end` aligns a column to the right. `labelled` puts the column's title before a detail on a phone. */
 type Trait = (typeof places)[number] | 'end' | 'labelled'

@@ -166,6 +166,8 @@ function EditForm({
     onSaved(saved)
   }
 
+  // A reason that is required comes first, where a phone shows it together with the title.
+  const reasonField = !isOver && !view.draft && <ReasonField reason={reason} isRequired={terms.hasBids} />
   return (
     <Form submit={t`Save`} onSubmit={save} isLong>
       {isOver && <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>}
@@ -175,6 +177,7 @@ function EditForm({
       {!isOver && terms.hasBids && (
         <p class="office-warning">{t`This lot has bids. You can correct its text and pictures, and lower its reserve. The bidders are told about corrections.`}</p>
       )}
+      {first.terms.hasBids && reasonField}
       {(!isOver || !hasEnded(first.terms)) && (
         <PublicFields
           terms={terms}
@@ -194,7 +197,7 @@ function EditForm({
         />
       )}
       <PrivateFields edits={edits} />
-      {!isOver && !view.draft && <ReasonField reason={reason} isRequired={terms.hasBids} />}
+      {!first.terms.hasBids && reasonField}
     </Form>
   )
 }

@@ -165,7 +165,7 @@ function LotList({
             !view.live &&
             (isEnded(view) && view.closesAt > app.session.serverNowMs()
               ? t`Ended early`
-              : momentInWords(view.closesAt, zone)),
+              : describeClose(view.closesAt, zone, app.session.serverNowMs())),
         ],
         [
           sale.draft ? t`Opening bid` : t`Price`,
@@ -179,6 +179,12 @@ function LotList({
       ]}
     />
   )
+}
+
+/** Leaves out today's date, so that the time fits in a row on a phone. */
+function describeClose(atMs: number, zone: string, nowMs: number): string {
+  const isToday = momentInWords(atMs, zone, 'day') === momentInWords(nowMs, zone, 'day')
+  return momentInWords(atMs, zone, isToday ? 'zonedMinute' : 'whole')
 }
 
 function LotTitle({ view: { item, title } }: Lot): JSX.Element {

@@ -11,6 +11,7 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { momentInWords } from '../../base/words.ts'
 import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, narrowCatalogue } from '../../staff/catalogue.ts'
+import { Menu } from '../../staff/menu.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
@@ -57,6 +58,17 @@ export function TimeControls(props: TimeProps): JSX.Element {
     </>
   )
   if (props.onlyExtends) return extend
+
+  const closing = (
+    <>
+      {lots.some(({ view }) => !isEnded(view)) && (
+        <CloseLotsButton saleId={sale.id} section={section} label={closeLabel} onChanged={reload} />
+      )}
+      {!isPaused && timed.some(({ status }) => status === 'sold' || status === 'passed') && (
+        <ActionButton label={t`Undo the close`} onPress={open('reopen')} />
+      )}
+    </>
+  )
   return (
     <>
       {isPaused && !section && (
@@ -74,12 +86,7 @@ export function TimeControls(props: TimeProps): JSX.Element {
         {!isPaused && timed.some(({ status }) => status === 'open') && !section && (
           <ActionButton label={t`Pause`} onPress={send('pause')} />
         )}
-        {lots.some(({ view }) => !isEnded(view)) && (
-          <CloseLotsButton saleId={sale.id} section={section} label={closeLabel} onChanged={reload} />
-        )}
-        {!isPaused && timed.some(({ status }) => status === 'sold' || status === 'passed') && (
-          <ActionButton label={t`Undo the close`} onPress={open('reopen')} />
-        )}
+        <Menu about={sale.sections?.find(({ id }) => id === section)?.title ?? t`Bidding`} beside={closing} />
       </div>
       {opened.value === 'reopen' && <ReopenDialog {...props} onClose={close} />}
     </>

@@ -122,15 +122,16 @@ function Finder(): JSX.Element {
       <button
         type="button"
         class="office-finder-open"
-        aria-label={t`Open the search`}
         ref={opener}
         onClick={open}
       >
         <Icon name="search" />
+<span class="visually-hidden">{t`Open the search`}</span>
       </button>
       <OfficeSearch />
-      <button type="button" class="office-finder-close" aria-label={t`Close the search`} onClick={close}>
+      <button type="button" class="office-finder-close" onClick={close}>
         <Icon name="close" />
+<span class="visually-hidden">{t`Close the search`}</span>
       </button>
     </div>
   )

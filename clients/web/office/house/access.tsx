@@ -119,7 +119,7 @@ export function BlocksPanel(): JSX.Element {
                 ({ bidderId, name }) => <PersonLink id={bidderId}>{name ?? bidderId}</PersonLink>,
                 'title',
               ],
-              [t`Reason`, (row) => <span class="office-reason">{row.reason}</span>],
+              [t`Reason`, (row) => <span class="office-reason">{row.reason}</span>, 'note'],
               [
                 t`Actions`,
                 ({ bidderId, name }) => (

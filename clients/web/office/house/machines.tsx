@@ -87,8 +87,8 @@ function MachineTable({ cluster: { members, self } }: { readonly cluster: Member
           ),
           'title',
         ],
-        [t`Status`, (member) => <MachineStatus member={member} />],
-        [t`Address`, ({ address }) => address, 'wide'],
+        [t`Status`, (member) => <MachineStatus member={member} />, 'note'],
+        [t`Address`, ({ address }) => address],
         [t`Release`, ({ version }) => version],
         members.length > 1 && [
           '',

@@ -70,8 +70,8 @@ export function DeadLettersPanel(): JSX.Element {
               empty={t`No failed notifications.`}
               columns={[
                 [t`Bidder`, ({ recipient }) => <PersonLink id={recipient}>{recipient}</PersonLink>, 'title'],
-                [t`Notification`, ({ at, kind }) => `${kind} · ${momentInWords(at)}`, 'status'],
-                [t`Reason`, ({ reason }) => <span class="office-reason">{reason}</span>],
+                [t`Notification`, ({ at, kind }) => `${kind} · ${momentInWords(at)}`],
+                [t`Reason`, ({ reason }) => <span class="office-reason">{reason}</span>, 'note'],
                 [
                   t`Actions`,
                   ({ id, recipient }) => (

@@ -178,7 +178,7 @@ function SiteWebhooks(): JSX.Element {
               [
                 t`Status`,
                 ({ lastError }) =>
-                  lastError ? t`Failing, and will be retried: ${lastError}` : t`No failures`,
+                  lastError ? t`Failing, and will be retried: ${lastError}` : t`No failures`, 'note',
               ],
               [
                 t`Actions`,
