@@ -13,15 +13,7 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import {
-  enterCard,
-  findButton,
-  findLink,
-  findRow,
-  submitDialog,
-  toStripeSettings,
-  waitForText,
-} from '../support/journey.ts'
+import { enterCard, findButton, findLink, findRow, submitDialog, toStripeSettings, waitForText, pressInMore } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, martillo, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
@@ -234,7 +226,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await http.send('PATCH', `/sales/${id}`, { ...premium(1_800), reason: 'Wrong rate' })
     await expect.poll(async () => (await listAllInvoices(http, id)).length).toBe(2)
     await office.goto(`${house.url}/#/manage/${(await listAllInvoices(http, id))[1]?.id}/invoice`)
-    await findButton(office, 'Credit an amount').click()
+    await pressInMore(office, 'Credit an amount')
     await submitDialog(office, { Amount: '30', Reason: 'Chipped' }, 'Issue credit note')
     await findButton(office, 'Refund to card').click()
     await inspect(office, 'moved-refund')
@@ -251,9 +243,9 @@ describe.runIf(hasChromium())('card pages', () => {
       bounced: true,
     })
     await office.reload()
-    await findButton(office, 'Write off').click()
+    await pressInMore(office, 'Write off')
     await submitDialog(office, { Reason: 'Never heard of again' }, 'Write off the debt')
-    await findButton(office, 'Take back the write-off').waitFor()
+    await office.getByText('Take back the write-off').waitFor({ state: 'attached' })
     await inspect(office, 'written-off')
     await office.goto(`${house.url}/#/manage/${id}/results`)
     await waitForText(findRow(office, 'Cleo'), /written off/i)
@@ -285,10 +277,10 @@ describe.runIf(hasChromium())('card pages', () => {
     await findButton(office, 'Record it anyway').click()
     await findButton(office, 'Record repayment').waitFor()
     await inspect(office, 'overpaid-consignor')
-    await findButton(office, 'Write off').click()
+    await pressInMore(office, 'Write off')
     await office.getByLabel('Reason').fill('Moved abroad')
     await findButton(office, 'Write off the debt').click()
-    await findButton(office, 'Take back the write-off').waitFor()
+    await office.getByText('Take back the write-off').waitFor({ state: 'attached' })
     expect(await http.get(`/sales/${id}/statements`)).toMatchObject({
       statements: [{ due: 8_000, writtenOff: 12_000, balance: 0 }],
     })
@@ -320,7 +312,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await inspect(page, 'own-bills')
 
     await office.goto(`${house.url}/#/manage/${id}/checkout`)
-    await office.locator('input[name=buyer]').fill('Dan')
+    await office.getByLabel('Paddle number or name').fill('Dan')
     await office.keyboard.press('Enter')
     await findButton(office, 'Record the deposit’s refund').waitFor()
     await inspect(office, 'spare-deposit')

@@ -12,7 +12,7 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
+import { findButton, findLink, findPanel, submitDialog, waitForText, pressInMore } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
@@ -248,14 +248,14 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await findButton(page.getByRole('dialog'), 'Record payment').click()
     await findButton(page, 'Record it anyway').click()
     await waitForText(page, 'Received on Mar 6, 2024')
-    await findButton(page, 'Credit an amount').click()
+    await pressInMore(page, 'Credit an amount')
     await page.getByLabel('Taken off').selectOption('Hammer price')
     await inspect(page, 'allowance')
     await submitDialog(page, { Amount: '22', Reason: 'Chipped' }, 'Issue credit note')
     await waitForBalance(page, '$25.00')
     await inspect(page, 'bounced-and-cleared')
 
-    await findButton(page, 'Reissue to another name').click()
+    await pressInMore(page, 'Reissue to another name')
     await submitDialog(page, { 'Name or company': 'Right Ltd' }, 'Reissue invoice')
     await waitForText(page, 'Right Ltd')
     await inspect(page, 'reissued')

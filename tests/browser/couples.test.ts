@@ -4,7 +4,7 @@ import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, waitForText } from '../support/journey.ts'
+import { findButton, waitForText, openPerson, openSaleTab, pressInMore } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens } from './views.ts'
@@ -39,7 +39,7 @@ async function open(
 }
 
 async function link(office: Page): Promise<void> {
-  await findButton(office, 'Link two people').click()
+  await pressInMore(office, 'Link two people')
   await office.getByLabel('Person who joins').selectOption({ label: 'Bob Lee (2)' })
   await office.getByLabel('Shares the paddle and bill of').selectOption({ label: 'Ann Lee (1)' })
   await waitForText(office, 'the price may fall on these lots: 1')
@@ -67,9 +67,11 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   await waitForText(ann, 'maximum bids with Bob Lee')
   await waitForText(bob, /maximum (of|is) \$90/)
   await waitForText(bob, 'The price has since been lowered')
-  await office.getByRole('button', { name: /^Unlink/ }).click()
+  await openPerson(office, 'Bob Lee')
+  await pressInMore(office, /^Unlink/)
   await findButton(office, 'Undo the link').click()
   await waitForText(bob, /outbid/i)
+  await openSaleTab(office, 'Guests')
   await link(office)
   await waitForText(bob, 'You are in the lead')
   await bob.reload()

@@ -4,7 +4,7 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, findRow, waitForText } from '../support/journey.ts'
+import { findButton, findLink, findRow, waitForText, openPerson, pressInMore, submitDialog } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 
 const here = hasChromium()
@@ -267,8 +267,10 @@ test.runIf(here)(
     expect(await seller.auction(idOf(1))).toMatchObject({ price: 12_000, highBidder: 'paddle-2' })
 
     await page.goto(`${house.url}/#/manage/${saleId}/guests`)
-    for (const name of ['Block', 'Remove bids…'])
-      await findRow(page, 'bob').getByRole('button', { name }).click()
+    await openPerson(page, 'bob')
+    await pressInMore(page, 'Block')
+    await submitDialog(page, {}, 'Block')
+    await findButton(page, 'Remove bids…').click()
     await remove()
     expect(await seller.auction(idOf(1))).toMatchObject({ price: null })
     expect(complaints).toEqual([])

@@ -6,7 +6,7 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { enterCard, findButton, toStripeSettings, waitForText } from '../support/journey.ts'
+import { enterCard, findButton, toStripeSettings, waitForText, findLink, pressInMore } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { testCards } from '../support/stripe/account.ts'
@@ -88,7 +88,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
     await look(page, 'code')
     await press(page, 'Next guest')
-    await page.getByLabel('Hide arrivals').check()
+    await page.getByLabel('Show').selectOption('Not arrived')
     await press(page, /Guest of Hill/)
     await page.getByLabel('Name').fill('<b>Ivo</b> Marsh')
     await look(page, 'details')
@@ -141,7 +141,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
 
   test('a large gift is approved, and two taps undo a prankster', async () => {
     await go(office, `manage/${saleId}/guests`)
-    await office.getByText('Numbers and limits for guests').click()
+    await pressInMore(office, 'Numbers and limits for guests')
     await office.getByLabel('First number').fill('500')
     await office.getByLabel('Pledges wait for staff above').fill('1000')
     await press(office, 'Save')
@@ -176,7 +176,8 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await go(office, `manage/${saleId}/door`)
     await press(office, /Rita Regular/)
     const link = await office.getByLabel('Link', { exact: true }).inputValue()
-    await press(office, 'Bid for this guest')
+    await findLink(office, 'Open this guest’s page').click()
+    await pressInMore(office, 'Bid for this guest')
     await office.getByLabel('Lot number').fill('3')
     for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
     await waitForText(office, 'Paddle 214 has bid $150.00.')
@@ -187,7 +188,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
 
   test('a guest leaves early and pays one total, and the desk follows a return', async () => {
     await go(office, `manage/${saleId}/checkout`)
-    await office.getByText('Guests who pay on their phones').click()
+    await pressInMore(office, 'Guests who pay on their phones')
     await office.getByLabel('Where to collect').fill('The school office, Monday from 9.')
     await press(office, 'Save')
     await waitForText(office, 'Saved.')

@@ -3,14 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import {
-  enterCard,
-  findButton,
-  findLink,
-  submitDialog,
-  toStripeSettings,
-  waitForText,
-} from '../support/journey.ts'
+import { enterCard, findButton, findLink, submitDialog, toStripeSettings, waitForText, openPerson, pressInMore } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
@@ -74,7 +67,7 @@ describe.runIf(hasChromium())('listed guests', () => {
 
   test('GUEST10, GUEST11 the invitation has the organiser’s words, and a link that saves a card', async () => {
     await office.goto(`${house.url}/#/manage/${saleId}/guests`)
-    await press(office, 'Invite everyone')
+    await pressInMore(office, 'Invite everyone')
     await press(office, 'Add your own words')
     await office.getByLabel('Your words', { exact: true }).fill('Dear {name}, it is black tie.')
     await press(office, 'Save and preview')
@@ -114,7 +107,7 @@ describe.runIf(hasChromium())('listed guests', () => {
     ])
       await http.send('POST', `/sales/${saleId}/donations`, { paddle, amount })
     await office.goto(`${house.url}/#/manage/${saleId}/guests`)
-    await press(office, 'Swap two paddles')
+    await pressInMore(office, 'Swap two paddles')
     await office.getByLabel('One paddle').fill('12')
     await office.getByLabel('The other paddle').fill('13')
     await press(office, 'Continue')
@@ -154,7 +147,7 @@ describe.runIf(hasChromium())('listed guests', () => {
     }
 
     await office.goto(`${house.url}/#/manage/${id}/guests`)
-    await press(office, 'Swap two paddles')
+    await pressInMore(office, 'Swap two paddles')
     await office.getByLabel('One paddle').fill('1')
     await office.getByLabel('The other paddle').fill('2')
     await press(office, 'Continue')
@@ -162,7 +155,8 @@ describe.runIf(hasChromium())('listed guests', () => {
     await press(office, 'Swap the paddles')
     await waitForText(office, 'Dee Marr now has paddle 2')
 
-    for (const name of ['More Eve Noon', 'Block Eve Noon']) await press(office, name)
+    await openPerson(office, 'Eve Noon')
+    await pressInMore(office, 'Block')
     await office.getByLabel('Also cancel their unpaid pledges and orders.').check()
     await look('block', /Will be removed.*\$400.00/s)
     await press(office, 'Block')

@@ -5,7 +5,7 @@ import { formatLocalTime } from '../../protocol/local-time.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, submitDialog, waitForText } from '../support/journey.ts'
+import { findButton, submitDialog, waitForText, findLink, pressInMore } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'
@@ -107,7 +107,8 @@ test.runIf(here)(
     const { id, page } = await openGala()
     await page.goto(`${house.url}/#/manage/${id}/door`)
     await page.getByRole('button', { name: /Bob Brown/ }).click()
-    await findButton(page, 'Bid for this guest').click()
+    await findLink(page, 'Open this guest’s page').click()
+    await pressInMore(page, 'Bid for this guest')
     await page.getByLabel('Lot number').fill('1')
     await page.getByLabel('This is the guest’s maximum').check()
     await page.getByLabel('Amount').fill('300')

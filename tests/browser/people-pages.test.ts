@@ -1,4 +1,5 @@
 /** An organiser uses the People, Staff and Organisation pages in Chromium, by their visible labels. */
+import { openPerson, openSaleTab, pressInMore } from '../support/journey.ts'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -98,27 +99,29 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await press(dialog, 'Add')
   await rowOf(page, 'Walter Walker').getByText('214').waitFor()
 
-  await press(page, 'More Ann Lee')
-  await press(page, 'Paddle Ann Lee')
+  await openPerson(page, 'Ann Lee')
+  await pressInMore(page, 'Paddle')
   await dialog.getByLabel('Paddle number').fill('214')
   await page.keyboard.press('Enter')
   await sees(dialog, 'Someone else in this sale has that number.')
   await dialog.getByLabel('Paddle number').fill('77')
   await page.keyboard.press('Enter')
-  await rowOf(page, 'Ann Lee').getByText('77', { exact: true }).waitFor()
+  await sees(page, /^Paddle 77$/)
 
-  await press(page, 'More Walter Walker')
-  await press(page, 'Block Walter Walker')
+  await openSaleTab(page, 'Guests')
+  await openPerson(page, 'Walter Walker')
+  await pressInMore(page, 'Block')
   await press(dialog, 'Block')
-  await press(page, 'Unblock Walter Walker')
-  await rowOf(page, 'Walter Walker').getByText('Approved').waitFor()
-  await press(page, 'Edit Walter Walker')
+  await press(page, 'Unblock')
+  await sees(page, 'Approved')
+  await press(page, 'Edit')
   await dialog.getByLabel(/^E-mail/).fill('walter@example.org')
   await dialog.getByLabel('I know that this e-mail address is theirs').check()
   await press(dialog, 'Save')
   await sees(page, 'walter@example.org')
   expect((await http.people({ q: 'walter' })).people).toMatchObject([{ emailStatus: 'vouched' }])
 
+  await openSaleTab(page, 'Guests')
   await press(page, 'Invite everyone')
   await sees(dialog, 'which guests cannot open from home')
   await press(dialog, 'Send invitations')
@@ -127,12 +130,13 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
     expect((await mail.next(`${name}@example.org`)).subject).toContain('Gala')
   await press(dialog, 'Close')
 
-  await page.getByLabel('Search').fill('lee')
+  await page.getByLabel('Search', { exact: true }).fill('lee')
   await sees(page, 'People found: 1')
-  await press(page, 'Invite Ann Lee')
+  await openPerson(page, 'Ann Lee')
+  await pressInMore(page, 'Invite')
   await press(dialog, 'Send anyway')
   await sees(page, 'The invitation to Ann Lee is queued')
-  await press(page, 'QR code Ann Lee')
+  await press(page, 'QR code')
   await dialog.getByRole('img', { name: 'Sign-in code for Ann Lee' }).waitFor()
   const phone = await signIn(await dialog.getByLabel('Link').inputValue())
   const token = await phone.evaluate<string>("JSON.parse(localStorage['martillo.identity']).token")

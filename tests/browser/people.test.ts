@@ -2,6 +2,7 @@
  * A guest's pages on a phone: registration, codes, notices, the watch list and the account. The site has a plain HTTP name
  * other than localhost, as on a local network, so the browser withholds the APIs that need a secure context.
  */
+import { findLink, openSaleTab, pressInMore } from '../support/journey.ts'
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
@@ -330,12 +331,15 @@ test.runIf(here)(
     await go(office, `#/office/people/${saleId}`)
     await sees(office, 'Invited by e-mail')
     await inspect(office, 'invited')
-    await office.getByRole('button', { name: /^More.*Una/ }).click()
-    await office.getByRole('button', { name: /^Merge.*Una/ }).click()
+    await findLink(office, /^Una/).click()
+    await office.getByRole('heading', { name: /^Una/ }).waitFor()
+    await pressInMore(office, 'Merge')
     await office.getByLabel('Find the second record').fill('nobody')
     await sees(office, 'Nobody matches')
     await press(office, 'Close')
-    await press(office, 'Find duplicates')
+    await openSaleTab(office, 'Guests')
+    await office.getByLabel('Show').waitFor()
+    await pressInMore(office, 'Find duplicates')
     await office.getByRole('button', { name: 'Compare' }).click()
     await press(office, 'Keep the second instead')
     await sees(office, 'paddle 106 becomes')

@@ -1,4 +1,5 @@
 /** An operator gives out jobs, each person gets their own pages, and a bookkeeper reads the history, in Chromium. */
+import { openPerson } from '../support/journey.ts'
 import { expect, onTestFinished, test } from 'vitest'
 import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
@@ -70,6 +71,7 @@ test.runIf(hasChromium())(
     await go(`#/manage/${id}/settlement`)
     await page.getByText('That page is not part of your job').waitFor()
     await page.getByRole('link', { name: 'Guests' }).click()
+    await openPerson(page, 'Ann Example')
     await press(/QR code/)
     const link = await page.getByLabel('Link', { exact: true }).inputValue()
     const { token } = await anonymous.redeemSignInCode(link.split('/').at(-1) ?? '')

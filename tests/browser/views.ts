@@ -175,7 +175,8 @@ export async function furnish(house: House): Promise<Views> {
     ['new-sale', 'office/new-sale', 'More options', 'Más opciones'],
     ['overview', `manage/${id}`, 'Follow the bidding', 'Sigue las pujas'],
     ['history', `manage/${id}/history`, 'Closed a lot', 'Cerró un lote'],
-    ['guests', `manage/${id}/guests`, 'Pending', 'Pendiente'],
+    ['guests', `manage/${id}/guests`, 'People found', 'Personas encontradas'],
+    ['person', `manage/${id}/guests/ann`, 'Lots won', 'Lotes ganados'],
     ...(await catalogueViews(abe, id)),
   ]
   return new Map([

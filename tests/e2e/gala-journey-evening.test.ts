@@ -4,22 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { hasChromium, type Page } from '../support/browser.ts'
-import { isPhone, openMore,
-  defineSteps,
-  findButton,
-  findLink,
-  findPanel,
-  findRow,
-  installMartillo,
-  Journey,
-  nextWeek,
-  openFold,
-  openSaleTab,
-  readSaleAddress,
-  submitDialog,
-  toCsvFile,
-  waitForText,
-} from '../support/journey.ts'
+import { isPhone, openMore, defineSteps, findButton, findLink, findPanel, findRow, installMartillo, Journey, nextWeek, openFold, openSaleTab, readSaleAddress, submitDialog, toCsvFile, waitForText, pressInMore } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 
 const saleTitle = 'Autumn gala'
@@ -156,7 +141,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
     ana = await registerAndBid('Ana', 'Wine table', 'Case of Rioja')
     ben = await registerAndBid('Ben', 'Main hall', 'Spa day')
     await openTab('Guests')
-    await findButton(organiser, 'Link two people').click()
+    await pressInMore(organiser, 'Link two people')
     await organiser.getByLabel('Person who joins').selectOption('Ben Rivera (1001)')
     await organiser.getByLabel('Shares the paddle and bill of').selectOption('Ana Rivera (1000)')
     await submitDialog(organiser, {}, 'Link them')

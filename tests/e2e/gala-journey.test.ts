@@ -13,27 +13,7 @@ import { listInvoices } from '../../clients/core/billing/invoices.ts'
 import { buildWorkbook, textRow } from '../../clients/core/testing/workbook.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, type Page } from '../support/browser.ts'
-import {
-  defineSteps,
-  enterCard,
-  findButton,
-  findLink,
-  findPanel,
-  findRow,
-  installMartillo,
-  Journey,
-  localNetworkHost,
-  nextWeek,
-  openFold,
-  openOfficeTab,
-  openSaleTab,
-  readSaleAddress,
-  submitDialog,
-  toCsvFile,
-  toPhotoFile,
-  toStripeSettings,
-  waitForText,
-} from '../support/journey.ts'
+import { defineSteps, enterCard, findButton, findLink, findPanel, findRow, installMartillo, Journey, localNetworkHost, nextWeek, openFold, openOfficeTab, openSaleTab, readSaleAddress, submitDialog, toCsvFile, toPhotoFile, toStripeSettings, waitForText, openPerson } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { runProgram } from '../support/package.ts'
 import { hasTool, startHouse, until } from '../support/processes.ts'
@@ -142,7 +122,8 @@ describe.runIf(canRun).each([
   async function signInByQrCode(person: string): Promise<Page> {
     await openOfficeTab(organiser, 'People')
     await findPanel(organiser, 'Everyone, in all sales').getByLabel('Search').fill(person)
-    await findButton(organiser, `QR code ${person}`).click()
+    await openPerson(organiser, person)
+    await findButton(organiser, 'QR code').click()
     const code = organiser.getByRole('img', { name: `Sign-in code for ${person}` })
     const [link = ''] = await readQrCodes(await code.screenshot())
     if (person === guests[0]?.name) await journey.screenshot(organiser, 'sign-in-qr-code')
@@ -662,7 +643,7 @@ describe.runIf(canRun).each([
     const till = await findPanel(cashier, 'Till').locator('tbody tr').all()
     const rows = await Promise.all(till.map((row) => row.getByRole('cell').allTextContents()))
     const takings = (cash: number, cheque: number, card: number): string[] =>
-      [cash, cheque, 0, card, cash + cheque + card].map(usd)
+      [cash, cheque, card, cash + cheque + card].map((dollars) => (dollars === 0 ? '' : usd(dollars)))
     expect(rows).toHaveLength(hasMail ? 4 : 3)
     expect(rows).toContainEqual([expect.any(String), ...takings(mayaOwes, 0, 0)])
     expect(rows).toContainEqual([

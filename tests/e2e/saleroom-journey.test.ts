@@ -7,24 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { hasChromium, type Page } from '../support/browser.ts'
-import {
-  defineSteps,
-  enterCard,
-  findButton,
-  findLink,
-  findPanel,
-  findRow,
-  installMartillo,
-  Journey,
-  nextWeek,
-  openFold,
-  openOfficeTab,
-  openSaleTab,
-  submitDialog,
-  toCsvFile,
-  toStripeSettings,
-  waitForText,
-} from '../support/journey.ts'
+import { defineSteps, enterCard, findButton, findLink, findPanel, findRow, installMartillo, Journey, nextWeek, openFold, openOfficeTab, openSaleTab, submitDialog, toCsvFile, toStripeSettings, waitForText, openPerson, pressInMore, openMore } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { removeFolder, root, temporaryFolder } from '../support/processes.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
@@ -715,12 +698,12 @@ describe.runIf(hasChromium())('saleroom', () => {
     await openSaleTab(manager, 'Guests')
     const row = findRow(findPanel(manager, 'Guests'), dealer.name)
     await waitForText(row, `Also owes ${pounds(owedFor(3, 4, 6))}`)
-    await findButton(row, /^More/).click()
-    await findButton(row, /^Block/).click()
+    await openPerson(manager, dealer.name)
+    await pressInMore(manager, 'Block')
     await submitDialog(manager, {}, 'Block')
-    await findButton(row, /^Unblock/).click()
+    await findButton(manager, 'Unblock').click()
     await submitDialog(manager, {}, 'Approve anyway')
-    await waitForText(row, 'Approved')
+    await waitForText(manager, 'Approved')
     await journey.screenshot(manager, 'debtor-with-a-paddle')
   })
 
@@ -732,8 +715,8 @@ describe.runIf(hasChromium())('saleroom', () => {
 
   step('13. the debtor and a consignor buy in the second sale', async () => {
     await openOfficeTab(manager, 'People')
-    await findButton(manager, 'More Consignor 8').click()
-    await findButton(manager, 'Paddle Consignor 8').click()
+    await openPerson(manager, 'Consignor 8')
+    await pressInMore(manager, 'Paddle')
     await manager.getByRole('dialog').getByLabel('Sale').selectOption(nextTitle)
     await submitDialog(manager, { 'Paddle number': '408' }, 'Approve')
     clerk = manager
@@ -770,6 +753,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await waitForText(findRow(findPanel(manager, 'Balance in GBP'), nextTitle), pounds(excess))
     await expect.poll(() => findRow(manager, 'BACS 77').count(), { timeout: 30_000 }).toBe(2)
     await journey.screenshot(manager, 'account')
+    await openMore(manager)
     await downloadPdf(manager, 'Statement of account')
   })
 
@@ -792,6 +776,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await findButton(manager, /^Undo Set-off/).waitFor({ state: 'detached' })
     await findLink(manager, 'Set-off · Net proceeds').waitFor()
     await journey.screenshot(manager, 'set-off')
+    await openMore(manager)
     await downloadPdf(manager, 'Statement of account')
     await setOff()
     await journey.killServer()

@@ -51,6 +51,18 @@ const saleGroups: MenuGroups = { Money: ['Totals', 'Results', 'Invoices', 'Lette
 export const openMore = (within: Page | Locator, about?: string): Promise<void> =>
   findButton(within, about === undefined ? 'More actions' : `More actions for ${about}`).click()
 
+/** Presses a button in the page's "More" menu. */
+export async function pressInMore(page: Page, name: string | RegExp): Promise<void> {
+  await openMore(page)
+  await findButton(page.locator('.menu.is-open'), name).click()
+}
+
+/** Opens a person's page from a list, and waits for it. */
+export async function openPerson(page: Page, name: string): Promise<void> {
+  await findLink(page.getByRole('table'), name).click()
+  await page.getByRole('heading', { name, level: 1 }).waitFor()
+}
+
 export const isPhone = (page: Page): boolean => (page.viewportSize()?.width ?? Infinity) <= 768
 
 /** Follows a link in the one menu that the office has on a phone. */

@@ -61,7 +61,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Cobradas: {0}. A la espera del banco: {1}. Fallidas: {2}. Omitidas: {3}.',
   'Saved cards': 'Tarjetas guardadas',
   'Saved card': 'Tarjeta guardada',
-  'No card': 'Sin tarjeta',
   'This charges the balance of each issued invoice. Buyers without a saved card are skipped. It is safe to repeat: nobody is charged twice.':
     'Se cobra el saldo de cada factura emitida. Se omite a quien no tiene tarjeta guardada. Puedes repetirlo: a nadie se le cobra dos veces.',
   'Charge all saved cards': 'Cobrar a todas las tarjetas guardadas',

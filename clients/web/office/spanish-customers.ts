@@ -44,7 +44,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esto solo registra dinero en este remate. Si el pago también cubría otros, anótalo completo en la cuenta del cliente.',
   Payout: 'Pago al consignante',
   Repayment: 'Devolución',
-  'This account has no entries.': 'Esta cuenta no tiene movimientos.',
   'This takes back all {0}, in every sale that it reached.':
     'Se anula el importe completo de {0} en todos los remates a los que se aplicó.',
   'The bank returned it': 'El banco lo ha devuelto',

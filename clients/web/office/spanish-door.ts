@@ -4,8 +4,6 @@ export const spanish: Readonly<Record<string, string>> = {
     '¿Es correcto el importe de {0}? Irá directo al proyector.',
   'Check-in': 'Recepción',
   'Find a guest': 'Buscar a un invitado',
-  'A few letters of a name or party, or a paddle or table number.':
-    'Unas letras del nombre o del grupo, o un número de paleta o de mesa.',
   'Details erased': 'Datos borrados',
   'Cannot bid': 'No puede pujar',
   'Somebody else has come instead, and takes the seat of {0}':
@@ -15,7 +13,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The check-in is undone, and {0} has the seat again.': 'Se ha deshecho la llegada y {0} recupera su sitio.',
   'Instead of {0}': 'En lugar de {0}',
   '{0} has come instead': '{0} ha venido en su lugar',
-  'Hide arrivals': 'Ocultar llegadas',
   Arrived: 'Ha llegado',
   Arrivals: 'Llegadas',
   'Checked in {0}': 'Llegada: {0}',
@@ -44,8 +41,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Se ha cambiado la dirección, pero alguien ha entrado como {0} con {1}. Si era otra persona, cierra su sesión y revisa sus pujas.',
   'Sign out all their devices': 'Cerrar todas sus sesiones',
   'Approve this paddle': 'Aprobar esta paleta',
-  'Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.':
-    'Si no tiene su teléfono, un operador puede darle acceso en otro, o el personal de mesa puede pujar por él. Ambas cosas se hacen en esta página.',
   'This code opens the sale, where they sign in with {0}.':
     'Este código abre el remate, donde puede entrar con {0}.',
   'This sale has no lot with that number.': 'Este remate no tiene ningún lote con ese número.',

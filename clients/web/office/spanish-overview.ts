@@ -13,8 +13,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Toma unos minutos, y después puedes cambiarlo todo.',
   'The new sale gets its currency, rates, increments and conditions.':
     'El nuevo remate recibe su moneda, tarifas, incrementos y condiciones.',
-  'These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.':
-    'Son saltos por encima de ese importe y de diez veces la puja inicial. Para permitir uno, fija el límite de ese invitado en la lista de arriba.',
   Money: 'Dinero',
   Prepare: 'Preparar',
   Run: 'Dirigir',
@@ -74,8 +72,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Stage: 'Etapa',
   'Change the date, copy, rehearse and more': 'Cambiar la fecha, copiar, ensayar y más',
   'Everyone, in all sales': 'Todos, en todos los remates',
-  'By name, e-mail or phone. Paddles and tables are on each sale’s Guests page.':
-    'Por nombre, correo o teléfono. Las paletas y las mesas están en la página Invitados de cada remate.',
   'Purchases with unknown charges: {0}. Enter their charges under Results.':
     'Compras con cargos desconocidos: {0}. Escribe sus cargos en Resultados.',
   'Is it only one thing?': '¿Es una sola cosa?',

@@ -10,7 +10,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Ask {0} to scan this code with their phone’s camera.':
     'Pide a {0} que escanee este código con la cámara de su teléfono.',
   'Block in': 'Bloquear en',
-  'By name, e-mail, phone or paddle number.': 'Por nombre, correo, teléfono o número de paleta.',
   'Closing reminder': 'Recordatorio de cierre',
   'column {0}': 'columna {0}',
   Contact: 'Contacto',
