@@ -37,11 +37,13 @@ const foundPerson = z.strictObject({
 
 const foundLot = z.strictObject({ id: auctionId, lot: text, title: text, sale: foundSale })
 
-const singleItems = list(auctionView.omit({ item: true, allocations: true }))
+const singleItems = list(auctionView)
 
 /** 200 of GET /single-items. */
 export const singleItemsBody = z.strictObject({
-  items: singleItems.describe('Newest first within a page. A page may be empty and still have a `next`'),
+  items: singleItems.describe(
+    'Newest first within a page, and without their descriptions. A page may be empty and still have a `next`',
+  ),
   next: text.exactOptional().describe('Pass as `after` to get the next page; absent on the last page'),
 })
 export type SingleItemsBody = z.infer<typeof singleItemsBody>

@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import { amount, count, instantMs, list, saleId, subjectId } from '../fields.ts'
 import { idShape } from '../ids.ts'
-import { progressSalesMax, trendPointsMax } from './giving-terms.ts'
 import { progressBody } from './giving.ts'
+import { progressSalesMax, trendPointsMax } from './giving-terms.ts'
 import { positionBody } from './position.ts'
 
 const salesError = `must be the ids of 1 to ${progressSalesMax} sales, separated by commas`

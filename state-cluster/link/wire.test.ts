@@ -404,7 +404,7 @@ describe('the link on the wire', () => {
       lotShares: { bookId: 'spring', after: '12A' },
       pledgeShares: { bookId: 'spring', after: 500 },
       lotHistories: { bookId: 'spring', lots: [{ id: 'spring:12A' as AuctionId, afterSeq: 3 }] },
-      singleItems: { groupId: 0 as GroupId, hasEnded: true, before: 300, limit: 50 },
+      singleItems: { groupId: 0 as never, hasEnded: true, before: 300, limit: 50 },
       pledge: { bookId: 'spring', id: 'spring:l4' },
       pledges: { bookId: 'spring', kind: 'item', payerId: 'bob' as SubjectId, after: 7 },
       drawnFunds: { bookId: 'spring', id: 'spring:m4' },

@@ -99,7 +99,6 @@ test.runIf(here)(
     const [offer] = (await listSaleOffers(http, id)).offers
     expect((offer?.expiresAt ?? 0) - (offer?.at ?? 0)).toBe(1_800_000)
     await answerOffer(bob, offer?.id ?? '', true)
-    await findButton(page, 'Refresh Results').click()
     await waitForText(findRow(findPanel(page, 'Results'), 'bob'), 'Second chance')
     expect(await listBuyers(id)).toEqual([['1', 'bob', 1_000]])
   },

@@ -450,7 +450,6 @@ describe.runIf(hasChromium())('saleroom', () => {
     await type('h', 'Reopen lot 7')
     await findLink(bidder, 'My bids').click()
 
-    await findButton(manager, 'Refresh Results').click()
     await waitForText(findRow(findPanel(manager, 'Results'), 'Dining chair 6'), 'Sold below the reserve')
     await findButton(manager, 'Sell or offer lot 4').click()
     await manager.getByRole('dialog').getByLabel('Paddle number').fill(dealer.paddle)

@@ -93,7 +93,7 @@ export function ListPage({ filter }: { readonly filter: ListFilter }): JSX.Eleme
 
   const { auctions, next, sales } = listing.value
   return (
-    <section class="page browse">
+    <section class="page browse browse-lots">
       <Loaded from={first}>
         {() => (
           <>

@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
 import { messageOf } from '../base/errors.ts'
@@ -98,7 +99,8 @@ export function SellerControls({ auction }: { readonly auction: AuctionView }): 
   }
   const controls = listControls(app.http, auction)
   const saleId = lotOfId(auction.id)?.saleId
-  if (controls.length === 0) return null
+  const mayMove = saleId !== undefined && auction.status === 'cancelled' && !isPractice(saleId)
+  if (controls.length === 0 && !mayMove) return null
   return (
     <section class="panel" aria-labelledby="desk-title">
       <h2 id="desk-title">{t`Auctioneer’s controls`}</h2>
@@ -109,6 +111,12 @@ export function SellerControls({ auction }: { readonly auction: AuctionView }): 
             {one.label}
           </Button>
         ))}
+        {mayMove && (
+          <a
+            class="button"
+            href={hashOf({ page: 'manage', id: saleId, section: 'results' })}
+          >{t`Move to another sale`}</a>
+        )}
         {saleId && <RemoveBidsButton class="button" saleId={saleId} lot={auction} />}
       </div>
     </section>

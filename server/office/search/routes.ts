@@ -7,7 +7,13 @@ import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { readLotRanges } from '../../../protocol/lot-ranges.ts'
-import type { FoundLot, FoundPerson, FoundSale, OfficeSearchBody, SingleItemsBody } from '../../../protocol/office-search.ts'
+import type {
+  FoundLot,
+  FoundPerson,
+  FoundSale,
+  OfficeSearchBody,
+  SingleItemsBody,
+} from '../../../protocol/office-search.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../engine/access/features.ts'
@@ -73,8 +79,12 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
         invoices: invoices.items.slice(0, shownMax),
         people: people.items.slice(0, shownMax),
         lots: lots.items.slice(0, shownMax),
-        ...(items.items.length > 0 && { singleItems: await readItems(cluster, items.items.slice(0, shownMax)) }),
-        hasMore: [invoices, people, lots, items].some((found) => found.isCut || found.items.length > shownMax),
+        ...(items.items.length > 0 && {
+          singleItems: await readItems(cluster, items.items.slice(0, shownMax)),
+        }),
+        hasMore: [invoices, people, lots, items].some(
+          (found) => found.isCut || found.items.length > shownMax,
+        ),
       } satisfies OfficeSearchBody)
     },
 
@@ -202,7 +212,7 @@ const isNumberOnly = ({ kind, number }: Wanted): boolean =>
 
 async function readItems(cluster: Cluster, ids: readonly AuctionId[]): Promise<SingleItemsBody['items']> {
   const views = await Promise.all(ids.map((auctionId) => cluster.read(reads.auction, { auctionId })))
-  return views.flatMap((view) => (view === undefined ? [] : omit(wireView(view), ['item', 'allocations'])))
+  return views.flatMap((view) => (view === undefined ? [] : wireView(omit(view, ['item', 'allocations']))))
 }
 
 /** Items that have not ended come first. */
@@ -236,7 +246,9 @@ async function findLots(search: Search, catalogues: Catalogues): Promise<Found<F
       }))
     const lot = String(number ?? label ?? '')
     numbered.push(...list([lot]))
-    const matches = isNumberOnly(search) ? [] : readLotRanges(index.search({ q: text }), Number.MAX_SAFE_INTEGER)
+    const matches = isNumberOnly(search)
+      ? []
+      : readLotRanges(index.search({ q: text }), Number.MAX_SAFE_INTEGER)
     worded.push(...list((matches ?? []).filter((one) => one !== lot)))
   }
   return { items: [...numbered, ...worded] }

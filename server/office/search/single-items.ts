@@ -63,7 +63,9 @@ export class SingleItems {
     const cursors = query.after?.split('.').map(Number)
     try {
       const pages = await Promise.all(
-        query.cluster.groups.map((groupId, at) => this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0))),
+        query.cluster.groups.map((groupId, at) =>
+          this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0)),
+        ),
       )
       const ids = pages.flatMap((page) => page.ids)
       const befores = pages.map(({ before }) => before)

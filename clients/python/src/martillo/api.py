@@ -318,6 +318,14 @@ class Api:
         """Shows the total raised and the lots without bids."""
         return cast(models.ProgressBody, await self._house.request("GET", path_of("sales", id, "progress"), result="json"))
 
+    async def show_sale_figures(self, id: str, *, with_: Literal['bidderIds'] | None = None) -> models.ShowSaleFiguresResponse:
+        """Shows a sale's total over time, how many guests have bid, and what is still to collect."""
+        return cast(models.ShowSaleFiguresResponse, await self._house.request("GET", path_of("sales", id, "figures"), result="json", query={"with": with_}))
+
+    async def list_sale_progress(self, *, sales: str | None = None) -> models.ListSaleProgressResponse:
+        """Shows the totals of several sales on which the caller works."""
+        return cast(models.ListSaleProgressResponse, await self._house.request("GET", path_of("progress"), result="json", query={"sales": sales}))
+
     async def add_appeal(self, id: str, body: models.SetAppealRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AppealBody:
         """Adds a fund-a-need appeal."""
         return cast(models.AppealBody, await self._house.request("POST", path_of("sales", id, "appeals"), result="json", body=body or {}, key=idempotency_key, headers=headers))
@@ -627,8 +635,12 @@ class Api:
         return cast(models.PayCustomerAccountResponse, await self._house.request("POST", path_of("people", id, "account", "transfers", transfer_id, "undo"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def search_office(self, *, q: str | None = None, sale_id: str | None = None) -> models.SearchOfficeResponse:
-        """Finds people, paddles, lots and invoices in all sales that the caller works on."""
+        """Finds people, paddles, lots, single items and invoices in all sales that the caller works on."""
         return cast(models.SearchOfficeResponse, await self._house.request("GET", path_of("search"), result="json", query={"q": q, "saleId": sale_id}))
+
+    async def list_single_items(self, *, ended: Literal['true'] | None = None, after: str | None = None) -> models.ListSingleItemsResponse:
+        """Lists the caller's auctions that belong to no sale. An operator gets those of every seller."""
+        return cast(models.ListSingleItemsResponse, await self._house.request("GET", path_of("single-items"), result="json", query={"ended": ended, "after": after}))
 
     async def open_card_checkout(self, id: str, body: models.OpenCardCheckoutRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CardPageBody:
         """Returns Stripe's page on which the balance of an invoice can be paid."""

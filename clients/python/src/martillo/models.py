@@ -1231,6 +1231,17 @@ _ProgressBody_lotsWithoutBids = TypedDict("_ProgressBody_lotsWithoutBids", {
     "openingBid": "int",
 })
 
+_ProgressBody_lotCounts = TypedDict("_ProgressBody_lotCounts", {
+    "scheduled": "int",
+    "open": "int",
+    "sold": "int",
+})
+
+_ProgressBody_closing = TypedDict("_ProgressBody_closing", {
+    "firstAt": "int",
+    "lastAt": "int",
+})
+
 ProgressBody = TypedDict("ProgressBody", {
     "currency": "str",
     "raised": "int",
@@ -1243,6 +1254,36 @@ ProgressBody = TypedDict("ProgressBody", {
     "withoutBids": "int",
     "lotsWithoutBids": "list[_ProgressBody_lotsWithoutBids]",
     "appeals": "list[AppealBody]",
+    "lotCounts": "NotRequired[_ProgressBody_lotCounts]",
+    "closing": "NotRequired[_ProgressBody_closing]",
+})
+
+_ShowSaleFiguresResponse_trend = TypedDict("_ShowSaleFiguresResponse_trend", {
+    "at": "int",
+    "raised": "int",
+})
+
+_ShowSaleFiguresResponse_unsettled = TypedDict("_ShowSaleFiguresResponse_unsettled", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "waiting": "int",
+})
+
+ShowSaleFiguresResponse = TypedDict("ShowSaleFiguresResponse", {
+    "trend": "NotRequired[list[_ShowSaleFiguresResponse_trend]]",
+    "bidders": "NotRequired[int]",
+    "bidderIds": "NotRequired[list[str]]",
+    "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
+})
+
+_ListSaleProgressResponse_sales = TypedDict("_ListSaleProgressResponse_sales", {
+    "raised": "int",
+    "lotCounts": "NotRequired[_ProgressBody_lotCounts]",
+    "id": "str",
+})
+
+ListSaleProgressResponse = TypedDict("ListSaleProgressResponse", {
+    "sales": "list[_ListSaleProgressResponse_sales]",
 })
 
 SetAppealRequest = TypedDict("SetAppealRequest", {
@@ -2509,11 +2550,63 @@ _SearchOfficeResponse_lots = TypedDict("_SearchOfficeResponse_lots", {
     "sale": "_SearchOfficeResponse_people_sale",
 })
 
+_SearchOfficeResponse_singleItems = TypedDict("_SearchOfficeResponse_singleItems", {
+    "id": "str",
+    "title": "str",
+    "tags": "list[str]",
+    "format": "str",
+    "currency": "str",
+    "status": "Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']",
+    "openingBid": "int",
+    "price": "int | None",
+    "askingBid": "int",
+    "bidCount": "int",
+    "highBidder": "str | None",
+    "reserve": "Literal['none', 'not_met', 'met']",
+    "buyNow": "int | None",
+    "increments": "NotRequired[list[_AuctionView_increments]]",
+    "bidsOnLadder": "NotRequired[Literal[True]]",
+    "softClose": "NotRequired[_AuctionView_softClose]",
+    "formatTerms": "NotRequired[dict[str, float | str]]",
+    "schedule": "NotRequired[_AuctionView_schedule]",
+    "opensAt": "int",
+    "closesAt": "int",
+    "revealing": "NotRequired[Literal[True]]",
+    "extensions": "int",
+    "extendedByOutage": "NotRequired[Literal[True]]",
+    "live": "NotRequired[Literal[True]]",
+    "onPaper": "NotRequired[Literal[True]]",
+    "section": "NotRequired[str]",
+    "chargeClass": "NotRequired[str]",
+    "lotFee": "NotRequired[int]",
+    "version": "NotRequired[int]",
+    "corrections": "NotRequired[list[_AuctionView_corrections]]",
+    "relistedSeq": "NotRequired[int]",
+    "seq": "int",
+    "epoch": "int",
+    "owner": "str",
+    "sellerId": "str",
+    "hammerPrice": "NotRequired[int | None]",
+    "winner": "NotRequired[str | None]",
+    "atClose": "NotRequired[_AuctionView_atClose]",
+    "relistedAs": "NotRequired[str]",
+    "ranking": "NotRequired[list[_AuctionView_ranking]]",
+    "draft": "NotRequired[Literal[True]]",
+    "you": "NotRequired[_AuctionView_you]",
+    "outcome": "NotRequired[_AuctionView_outcome1 | _AuctionView_outcome2]",
+})
+
 SearchOfficeResponse = TypedDict("SearchOfficeResponse", {
     "invoices": "list[InvoiceBody]",
     "people": "list[_SearchOfficeResponse_people]",
     "lots": "list[_SearchOfficeResponse_lots]",
+    "singleItems": "NotRequired[list[_SearchOfficeResponse_singleItems]]",
     "hasMore": "bool",
+})
+
+ListSingleItemsResponse = TypedDict("ListSingleItemsResponse", {
+    "items": "list[_SearchOfficeResponse_singleItems]",
+    "next": "NotRequired[str]",
 })
 
 OpenCardCheckoutRequest = TypedDict("OpenCardCheckoutRequest", {
@@ -3878,12 +3971,6 @@ ShowTaxReportResponse = TypedDict("ShowTaxReportResponse", {
     "rows": "list[_ShowTaxReportResponse_rows]",
 })
 
-_SaleTotalsBody_unsettled = TypedDict("_SaleTotalsBody_unsettled", {
-    "toAsk": "int",
-    "toRefund": "int",
-    "waiting": "int",
-})
-
 SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "capped": "NotRequired[Literal[True]]",
     "saleId": "str",
@@ -3913,7 +4000,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "testPayments": "NotRequired[int]",
     "writtenOff": "NotRequired[int]",
     "outstanding": "int",
-    "unsettled": "NotRequired[_SaleTotalsBody_unsettled]",
+    "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
     "commission": "int",
     "incomplete": "int",
 })

@@ -15,11 +15,13 @@ const dayS = 86_400
 interface ChartProps {
   readonly height: number
   readonly data: uPlot.AlignedData
+  /** The time zone of the time axis. Default: the reader's. */
+  readonly zone?: string
   /** Builds the chart's options, again whenever the page's colours change. Later changes to this prop are ignored. */
   readonly options: (look: ChartLook) => Omit<uPlot.Options, 'height' | 'width'>
 }
 
-export function Chart({ height, data, options }: ChartProps): JSX.Element {
+export function Chart({ height, data, zone, options }: ChartProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null)
   const shown = useRef<{ data: uPlot.AlignedData; plot?: uPlot }>({ data }).current
   useLayoutEffect(() => {
@@ -31,7 +33,7 @@ export function Chart({ height, data, options }: ChartProps): JSX.Element {
     function draw(): void {
       shown.plot?.destroy()
       const width = Math.max(240, element.clientWidth)
-      shown.plot = new uPlot({ ...options(lookOf(element)), width, height }, shown.data, element)
+      shown.plot = new uPlot({ ...options(lookOf(element, zone)), width, height }, shown.data, element)
     }
     draw()
     const resized = new ResizeObserver(() => {
@@ -47,7 +49,7 @@ export function Chart({ height, data, options }: ChartProps): JSX.Element {
       document.removeEventListener('themechange', draw)
       shown.plot?.destroy()
     }
-  }, [height])
+  }, [height, zone])
   // Axes without data would have made-up values.
   const empty = data[0].length === 0 ? t`Nothing to show yet` : undefined
   return <div class="chart" aria-hidden="true" data-empty={empty} ref={box} />
@@ -62,7 +64,7 @@ interface ChartLook {
   readonly timeAxis: uPlot.Axis
 }
 
-function lookOf(element: HTMLElement): ChartLook {
+function lookOf(element: HTMLElement, zone: string | undefined): ChartLook {
   const style = getComputedStyle(element)
   const colour = (name: string): string => style.getPropertyValue(name).trim()
   const axis = {
@@ -83,7 +85,7 @@ function lookOf(element: HTMLElement): ChartLook {
       space: 90,
       size: 30,
       grid: { show: false },
-      values: (plot, seconds) => seconds.map(timeFormat(plot).format),
+      values: (plot, seconds) => seconds.map(timeFormat(plot, zone).format),
     },
   }
 }
@@ -91,11 +93,11 @@ function lookOf(element: HTMLElement): ChartLook {
 /**
  * Shows dates if the axis spans more than a day, and times otherwise. Seconds are added below ten minutes.
  */
-function timeFormat(plot: uPlot): { format: (seconds: number) => string } {
+function timeFormat(plot: uPlot, zone: string | undefined): { format: (seconds: number) => string } {
   const { min = 0, max = 0 } = plot.scales['x'] ?? {}
   const spanS = (max ?? 0) - (min ?? 0)
   const part = spanS > dayS ? 'monthDay' : spanS < 600 ? 'second' : 'minute'
-  return { format: (seconds) => momentInWords(seconds * 1_000, undefined, part) }
+  return { format: (seconds) => momentInWords(seconds * 1_000, zone, part) }
 }
 
 /** Returns a padded range for an axis of amounts. */

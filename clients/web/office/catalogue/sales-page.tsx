@@ -1,6 +1,5 @@
-/** The office's first page: the list of sales, and recent orders. */
+/** The office's first page: the sales, the single items, and recent orders. */
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { organisation } from '../../base/organisation.ts'
 import { hashOf, type Route } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -10,36 +9,37 @@ import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { OrdersPanel } from '../../orders/orders-panel.tsx'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Link, PageHead, useIsOperator } from '../../staff/parts.tsx'
-import { Permitted, permissionOfSection, useMay } from '../../staff/permissions.tsx'
-import { Table } from '../../staff/table.tsx'
+import { useMay } from '../../staff/permissions.tsx'
+import { SaleList } from '../overview/sale-list.tsx'
+import { SingleItemList, useSingleItems } from '../overview/single-items.tsx'
 
 const newSale: Route = { page: 'office', section: 'new-sale' }
-
-export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
-  if (sale.practice)
-    return <span class="pill pill-draft">{sale.draft ? t`Practice draft` : t`Practice`}</span>
-  if (sale.hidden) return <span class="pill pill-quiet">{t`Hidden from lists`}</span>
-  return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
-}
 
 export function SalesPage(): JSX.Element {
   const app = useApp()
   const scope = useIsOperator() ? 'all' : 'sold'
+  const mayCreate = useMay()('sales.create')
   const sales = useReloaded('listings', 'all', () => loadHeldSales(app))
+  const singles = useSingleItems()
+  const hasItems = (singles.data?.items.length ?? 0) > 0
+  const hasSales = (sales.data?.length ?? 0) > 0
+
   return (
     <>
-      <PageHead title={t`Sales`}>
-        {(sales.data?.length ?? 0) > 0 && (
-          <Permitted to="sales.create">
-            <Link to={{ page: 'sell' }} label={t`Sell one item`} />
-            <a class="button button-primary" href={hashOf(newSale)}>{t`New sale`}</a>
-          </Permitted>
+      <PageHead
+        title={t`Sales`}
+        beside={mayCreate && sales.data && <Link to={{ page: 'sell' }} label={t`Sell one item`} />}
+      >
+        {mayCreate && (hasSales || hasItems) && (
+          <a class="button button-primary" href={hashOf(newSale)}>{t`New sale`}</a>
         )}
       </PageHead>
-      <Loaded from={sales}>{(rows) => (rows.length === 0 ? <NoSales /> : <SaleList sales={rows} />)}</Loaded>
-      <Permitted to="sales.create">
-        <OrdersPanel side={scope} />
-      </Permitted>
+      <Loaded from={sales}>
+        {(rows) => (hasSales ? <SaleList sales={rows} /> : !hasItems && <NoSales />)}
+      </Loaded>
+      {singles.error !== undefined && <Loaded from={singles}>{() => null}</Loaded>}
+      {singles.data && hasItems && <SingleItemList list={singles.data} onMore={singles.showMore} />}
+      {mayCreate && <OrdersPanel side={scope} />}
     </>
   )
 }
@@ -66,53 +66,5 @@ function NoSales(): JSX.Element {
         {isFirstRun ? t`Get started` : t`New sale`}
       </a>
     </div>
-  )
-}
-
-function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element {
-  const linkCount = (sale: SaleBody, section: 'catalogue' | 'guests', count: number): JSX.Element | number =>
-    sale.permissions?.includes(permissionOfSection(section)) ? (
-      <a class="office-count" href={hashOf({ page: 'manage', id: sale.id, section })}>
-        {count}
-      </a>
-    ) : (
-      count
-    )
-  return (
-    <section class="panel" aria-label={t`Sales`}>
-      <Table
-        rows={sales}
-        keyOf={({ id }) => id}
-        empty=""
-        columns={[
-          [
-            t`Sale`,
-            ({ id, title }) => (
-              <a class="office-name" href={hashOf({ page: 'manage', id })}>
-                {title}
-              </a>
-            ),
-          ],
-          [t`Status`, (sale) => <SaleBadge sale={sale} />],
-          [t`Lots`, (sale) => linkCount(sale, 'catalogue', sale.lots), 'end'],
-          [t`Guests`, (sale) => linkCount(sale, 'guests', sale.paddles), 'end'],
-          [
-            t`Actions`,
-            ({ id, draft, mode, permissions }) =>
-              !draft &&
-              permissions?.includes('lots.call') &&
-              (mode === 'silent' ? (
-                <a
-                  class="button button-small"
-                  href={hashOf({ page: 'manage', id, section: 'evening' })}
-                >{t`Run the sale`}</a>
-              ) : (
-                <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>
-              )),
-            'end',
-          ],
-        ]}
-      />
-    </section>
   )
 }

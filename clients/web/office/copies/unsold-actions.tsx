@@ -1,4 +1,4 @@
-/** The controls that move unsold lots to another sale or return them to their owners, and the list of lots that have left. */
+/** The controls that move lots to another sale or return them to their owners, and the lists of withdrawn and moved lots. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { UnsoldLotsBody } from '../../../../protocol/copies.ts'
@@ -13,6 +13,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import { useCreateOnce } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
+import { Menu } from '../../staff/menu.tsx'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -127,6 +128,34 @@ function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
   )
 }
 
+export function WithdrawnLotsPanel({
+  withdrawn,
+  ...props
+}: Pick<LotsProps, 'sale' | 'onChanged'> & { readonly withdrawn: UnsoldLotsBody['lots'] }): JSX.Element {
+  const title = t`Withdrawn lots`
+  const forAll = withdrawn.length > 1 && (
+    <Menu about={title} beside={<DisposeButtons {...props} lots={withdrawn.map(({ lot }) => lot)} isAll />} />
+  )
+
+  return (
+    <Panel title={title} actions={forAll}>
+      <Table
+        rows={withdrawn}
+        keyOf={({ lot }) => lot}
+        empty=""
+        columns={[
+          [t`Lot`, (one) => <LotName {...one} />, 'title'],
+          [
+            t`Actions`,
+            ({ lot }) => <Menu about={t`lot ${lot}`} beside={<DisposeButtons {...props} lots={[lot]} />} />,
+            'acts',
+          ],
+        ]}
+      />
+    </Panel>
+  )
+}
+
 export function GoneLotsPanel({
   gone,
   zone,
@@ -156,7 +185,7 @@ export function GoneLotsPanel({
         keyOf={({ lot }) => lot}
         empty=""
         columns={[
-          [t`Lot`, (one) => <LotName {...one} />],
+          [t`Lot`, (one) => <LotName {...one} />, 'title'],
           [
             t`Went to`,
             ({ movedTo: id }) =>
@@ -168,8 +197,8 @@ export function GoneLotsPanel({
                 </a>
               ),
           ],
-          [t`Date`, ({ at = 0 }) => momentInWords(at, zone)],
-          [t`Actions`, (one) => button([one], false), 'end'],
+          [t`Date`, ({ at = 0 }) => momentInWords(at, zone), 'wide'],
+          [t`Actions`, (one) => button([one], false), 'acts'],
         ]}
       />
       {gone.length > 1 && <div class="actions">{button(gone, true)}</div>}

@@ -12,8 +12,10 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { Money } from '../../base/ui/money.tsx'
 import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
 import { describePledge } from '../../invoices/giving-words.ts'
-import { Name, Panel } from '../../staff/parts.tsx'
+import { Menu } from '../../staff/menu.tsx'
+import { Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { DoorSummary } from '../door/summary.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
@@ -101,23 +103,36 @@ function Pledges({ saleId, pledges, reload }: PledgesProps): JSX.Element {
         keyOf={({ id }) => id}
         empty={t`Nobody has pledged yet.`}
         columns={[
-          [t`Paddle`, ({ paddle }) => paddle],
-          [t`Name`, ({ name = '' }) => <Name name={name} />],
+          [t`Paddle`, ({ paddle }) => paddle, 'lead'],
+          [
+            t`Name`,
+            ({ bidderId, name }) => (
+              <PersonLink id={bidderId} saleId={saleId}>
+                {name ?? bidderId}
+              </PersonLink>
+            ),
+            'title',
+          ],
           [t`For`, (pledge) => <bdi>{describePledge(pledge)}</bdi>],
-          [t`Status`, showStatus],
-          [t`Amount`, ({ currency, total }) => money(total, currency), 'end'],
+          [t`Status`, showStatus, 'status'],
+          [t`Amount`, ({ currency, total }) => money(total, currency), 'figure'],
           [
             t`Actions`,
             (pledge) =>
               pledge.status !== 'cancelled' && (
-                <ActionButton
-                  class="button button-small"
-                  label={t`Cancel`}
+                <Menu
                   about={describe(pledge)}
-                  onPress={() => cancel(pledge)}
+                  beside={
+                    <ActionButton
+                      class="button button-small"
+                      label={t`Cancel`}
+                      about={describe(pledge)}
+                      onPress={() => cancel(pledge)}
+                    />
+                  }
                 />
               ),
-            'end',
+            'acts',
           ],
         ]}
       />

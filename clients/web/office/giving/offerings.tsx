@@ -14,6 +14,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { readQuantity, readRequiredAmount } from '../../giving/typed.ts'
+import { Menu } from '../../staff/menu.tsx'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { readAmountField } from '../../staff/typed-values.ts'
@@ -27,11 +28,41 @@ interface OfferingsProps {
 const formatField = (amount: number | undefined, currency: string): string =>
   amount === undefined ? '' : plainAmount(amount, currency)
 
+function DonationSettings({ saleId, giving, reload }: OfferingsProps): JSX.Element {
+  const app = useApp()
+  const { currency } = giving
+  const donations = useSignal(giving.donations)
+  const goal = useSignal(formatField(giving.goal, currency))
+
+  async function save(): Promise<string> {
+    const request = { donations: donations.value, goal: readAmountField('goal', goal.value, currency) ?? 0 }
+    await setGiving(app.http, saleId, request)
+    await reload()
+    return t`Saved.`
+  }
+
+  return (
+    <Panel title={t`Donations and goal`}>
+      <Form submit={t`Save`} onSubmit={save}>
+        <Checkbox label={t`Ask for donations on the sale’s page`} checked={donations} />
+        <div class="giving-goal">
+          <TextField
+            label={t`Goal`}
+            name="goal"
+            value={goal}
+            inputMode="decimal"
+            optional
+            hint={t`Bids, donations and fixed-price items all count towards it.`}
+          />
+        </div>
+      </Form>
+    </Panel>
+  )
+}
+
 export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Element {
   const app = useApp()
   const { appeals, currency, items } = giving
-  const donations = useSignal(giving.donations)
-  const goal = useSignal(formatField(giving.goal, currency))
   const dialog = useSignal<JSX.Element | undefined>(undefined)
   function onClose(): void {
     dialog.value = undefined
@@ -44,12 +75,6 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
   const editItem = (item?: SaleItemBody) => async (): Promise<void> => {
     dialog.value = <ItemDialog {...shared} known={item} hasTax={giving.taxBasisPoints > 0} />
   }
-  async function save(): Promise<string> {
-    const request = { donations: donations.value, goal: readAmountField('goal', goal.value, currency) ?? 0 }
-    await setGiving(app.http, saleId, request)
-    await reload()
-    return t`Saved.`
-  }
   function offerActions(
     { id, title }: AppealBody | SaleItemBody,
     edit: () => Promise<void>,
@@ -60,12 +85,13 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
         await remove?.(app.http, saleId, id).finally(reload)
     }
     const small = { class: 'button button-small', about: title }
-    return (
-      <span class="actions">
+    const buttons = (
+      <>
         <ActionButton {...small} label={t`Edit`} onPress={edit} />
         {remove && <ActionButton {...small} label={t`Remove`} onPress={removeIt} />}
-      </span>
+      </>
     )
+    return <Menu about={title} beside={buttons} />
   }
   const showTitle = ({ open, title }: AppealBody | SaleItemBody): JSX.Element => (
     <span>
@@ -74,34 +100,20 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
   )
   return (
     <>
-      <Panel title={t`Donations and goal`}>
-        <Form submit={t`Save`} onSubmit={save}>
-          <Checkbox label={t`Ask for donations on the sale’s page`} checked={donations} />
-          <div class="giving-goal">
-            <TextField
-              label={t`Goal`}
-              name="goal"
-              value={goal}
-              inputMode="decimal"
-              optional
-              hint={t`Bids, donations and fixed-price items all count towards it.`}
-            />
-          </div>
-        </Form>
-      </Panel>
+      <DonationSettings saleId={saleId} giving={giving} reload={reload} />
       <Panel title={t`Fund-a-need appeals`}>
         <Table
           rows={appeals}
           keyOf={({ id }) => id}
           empty={t`An appeal asks for gifts to one purpose, at levels that you choose.`}
           columns={[
-            [t`Title`, showTitle],
-            [t`Pledges`, ({ pledges }) => pledges, 'end'],
-            [t`Raised`, ({ raised }) => money(raised, currency), 'end'],
+            [t`Title`, showTitle, 'title'],
+            [t`Pledges`, ({ pledges }) => pledges, 'labelled', 'end'],
+            [t`Raised`, ({ raised }) => money(raised, currency), 'figure'],
             [
               t`Actions`,
               (one) => offerActions(one, editAppeal(one), one.pledges === 0 ? removeAppeal : undefined),
-              'end',
+              'acts',
             ],
           ]}
         />
@@ -115,13 +127,18 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
           keyOf={({ id }) => id}
           empty={t`Guests buy these without bidding: seats at a dinner, T-shirts.`}
           columns={[
-            [t`Title`, showTitle],
-            [t`Price`, ({ price }) => money(price, currency), 'end'],
-            [t`Units sold`, ({ sold, stock }) => (stock === undefined ? sold : `${sold} / ${stock}`), 'end'],
+            [t`Title`, showTitle, 'title'],
+            [t`Price`, ({ price }) => money(price, currency), 'figure'],
+            [
+              t`Units sold`,
+              ({ sold, stock }) => (stock === undefined ? sold : `${sold} / ${stock}`),
+              'labelled',
+              'end',
+            ],
             [
               t`Actions`,
               (one) => offerActions(one, editItem(one), one.sold === 0 ? removeItem : undefined),
-              'end',
+              'acts',
             ],
           ]}
         />

@@ -19,7 +19,8 @@ import { ActionButton, type Bound, Field, Form, TextField } from '../../base/ui/
 import { readPaddleNumbers, readQuantity, readRequiredAmount } from '../../giving/typed.ts'
 import { findCode } from '../../invoices/giving-words.ts'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
-import { Name, Panel, SelectField } from '../../staff/parts.tsx'
+import { Panel, SelectField } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 
 type Wanted =
   | { readonly amount: number; readonly appealId?: string }
@@ -229,6 +230,7 @@ function useEntries(saleId: string, reload: () => Promise<void>, refocus: () => 
         .map((entry) => (
           <EntryLine
             key={entry.id}
+            saleId={saleId}
             entry={entry}
             send={send}
             undo={undo}
@@ -243,6 +245,7 @@ function useEntries(saleId: string, reload: () => Promise<void>, refocus: () => 
 }
 
 interface EntryLineProps {
+  readonly saleId: string
   readonly entry: Entry
   send(entry: Entry): Promise<void>
   undo(entry: Entry, made: PledgeMadeBody): Promise<void>
@@ -257,7 +260,7 @@ function explain(failure: unknown, { wanted }: Entry): string {
   return messageOf(failure)
 }
 
-function EntryLine({ entry, send, undo, dismiss }: EntryLineProps): JSX.Element {
+function EntryLine({ saleId, entry, send, undo, dismiss }: EntryLineProps): JSX.Element {
   const { failure, isUndone, made, paddle, summary } = entry
   const who = t`Paddle ${paddle}`
   function describe(): readonly [tone: string, text: string, button?: string, press?: () => Promise<void>] {
@@ -275,7 +278,12 @@ function EntryLine({ entry, send, undo, dismiss }: EntryLineProps): JSX.Element 
   return (
     <li data-tone={tone}>
       <span>
-        <strong>{who}</strong> <Name name={made?.name ?? ''} />
+        <strong>{who}</strong>{' '}
+        {made?.name && (
+          <PersonLink id={made.bidderId} saleId={saleId}>
+            {made.name}
+          </PersonLink>
+        )}
       </span>
       <bdi>{summary}</bdi>
       <span class="pledge-result">{text}</span>

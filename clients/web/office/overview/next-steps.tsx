@@ -1,6 +1,6 @@
 /** What is left to do in each stage of a sale. The first open step has the primary button. */
 import type { ComponentChildren, JSX } from 'preact'
-import type { SaleId } from '../../../../protocol/ids.ts'
+import type { DoorBody } from '../../../../protocol/door.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { money } from '../../base/money-text.ts'
@@ -8,7 +8,7 @@ import { hashOf, type Route } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
@@ -23,7 +23,12 @@ import { listMissingServices } from '../setup/readiness.tsx'
 /** The stage "settle" lists no more than these, so that the most urgent stand out. */
 const settleStepsMax = 3
 
-export function NextSteps(props: CatalogueProps & { readonly stage: Stage }): JSX.Element {
+interface NextStepsProps extends CatalogueProps {
+  readonly stage: Stage
+  readonly door: DoorBody | undefined
+}
+
+export function NextSteps(props: NextStepsProps): JSX.Element {
   const { stage } = props
   return (
     <ul class="overview-steps">
@@ -85,19 +90,16 @@ function SetupStep(): JSX.Element | false {
 }
 
 /** Returns an empty text if nothing waits for staff. */
-function useWaitingText(id: SaleId): string {
-  const { http } = useApp()
-  const hasDoor = useIsFeatureOn('one_account')
-  const door = useReloaded('office', id, async () => (hasDoor ? apiOf(http).showDoor({ id }) : null)).data
+function describeWaiting(door: DoorBody | undefined): string {
   const count = (door?.waitingPaddles.length ?? 0) + (door?.waitingPledges.length ?? 0)
   return count > 0 ? t`Paddles and pledges that wait for approval: ${count}.` : ''
 }
 
-function PrepareSteps(props: CatalogueProps): JSX.Element {
+function PrepareSteps(props: NextStepsProps): JSX.Element {
   const { sale, lots } = props.catalogue
   const { id, draft, paddles } = sale
   const hasLots = lots.length > 0
-  const waiting = useWaitingText(id)
+  const waiting = describeWaiting(props.door)
   const takesWrittenBids = !draft && hasLots && sale.mode === 'live'
   const isUnpublished = draft || sale.unpublishedLots !== undefined
   return (
@@ -147,15 +149,13 @@ function PrepareSteps(props: CatalogueProps): JSX.Element {
   )
 }
 
-function RunSteps(props: CatalogueProps): JSX.Element {
+function RunSteps(props: NextStepsProps): JSX.Element {
   const { sale, lots } = props.catalogue
   const { id } = sale
-  const progress = usePushed('progress', id)
   const ended = lots.filter(({ terms }) => hasEnded(terms)).length
-  const waiting = useWaitingText(id)
+  const waiting = describeWaiting(props.door)
   const text = [
     t`Lots closed: ${ended} of ${lots.length}.`,
-    progress && t`Total so far: ${money(progress.raised, progress.currency)}.`,
     waiting,
     sale.pausedAt !== undefined && t`Bidding is paused. Each lot keeps the time that it had left.`,
   ]

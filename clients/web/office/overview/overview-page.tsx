@@ -1,50 +1,54 @@
-/** The page on which a sale opens: its stage, what to do next, and its schedule. */
+/** The page on which a sale opens: its figures, what to do next, and its schedule. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { isSaleroom, publicUrl } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { QrCode } from '../../base/ui/qr-code.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { unsavedForms } from '../../base/unsaved.ts'
-import type { Catalogue } from '../../staff/catalogue.ts'
 import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { ChangeDateButton } from '../catalogue/change-date.tsx'
-import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { Schedule } from '../catalogue/publish.tsx'
 import { DetailsButton, PublicLink } from '../catalogue/sale-buttons.tsx'
-import { SaleBadge } from '../catalogue/sales-page.tsx'
 import { type CatalogueProps, WithCatalogue } from '../catalogue/with-catalogue.tsx'
 import { SaleCopyActions } from '../copies/sale-actions.tsx'
-import { routeToSalePage, SaleFrame, type Stage, salePageNames, stageNames } from '../frame/sale-frame.tsx'
+import { routeToSalePage, SaleFrame, salePageNames, stageNames } from '../frame/sale-frame.tsx'
 import { NextSteps } from './next-steps.tsx'
+import { SaleFigures } from './sale-figures.tsx'
+import { SaleBadge } from './sale-list.tsx'
+import { countLots, findStage } from './stage.ts'
 import './overview.css'
 
 export function OverviewPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   return <WithCatalogue saleId={saleId}>{(props) => <Overview {...props} />}</WithCatalogue>
 }
 
-function findStage({ sale, lots }: Catalogue, nowMs: number): Stage {
-  if (sale.draft || sale.unpublishedLots !== undefined || lots.length === 0) return 'prepare'
-  if (lots.every(({ terms }) => hasEnded(terms))) return 'settle'
-  const hasBegun = lots.some(({ view }) => view.status === 'open' || view.status === 'sold')
-  return !hasBegun && (sale.opensAt ?? 0) > nowMs ? 'prepare' : 'run'
-}
-
 function Overview(props: CatalogueProps): JSX.Element {
-  const { sale } = props.catalogue
-  const stage = findStage(props.catalogue, useApp().session.serverNowMs())
-  const actions = (
+  const { http, session } = useApp()
+  const { sale, lots } = props.catalogue
+  const { id } = sale
+  const stage = findStage(sale, countLots(lots), session.serverNowMs())
+  const hasDoor = useIsFeatureOn('one_account')
+  const door = useReloaded('office', id, async () =>
+    hasDoor ? apiOf(http).showDoor({ id }) : undefined,
+  ).data
+
+  const beside = (
     <>
       <DetailsButton {...props} />
       {stage !== 'settle' && <PublicLink sale={sale} />}
     </>
   )
   return (
-    <SaleFrame saleId={sale.id} sale={sale} current="overview" actions={actions}>
+    <SaleFrame saleId={id} sale={sale} current="overview" beside={beside}>
+      {!sale.draft && <SaleFigures sale={sale} stage={stage} zone={props.zone} door={door} />}
       <div class="overview">
         <div class="stack">
           <Panel title={t`What to do next`}>
@@ -55,7 +59,7 @@ function Overview(props: CatalogueProps): JSX.Element {
                 </li>
               ))}
             </ol>
-            <NextSteps {...props} stage={stage} />
+            <NextSteps {...props} stage={stage} door={door} />
           </Panel>
           <More title={t`Change the date, copy, rehearse and more`}>
             <OtherActions {...props} />

@@ -1,10 +1,17 @@
 /** Puts the search's results into words, each with the page on which staff act on it. */
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import type { FoundLot, FoundPerson, OfficeSearchBody } from '../../../../protocol/office-search.ts'
+import type {
+  FoundLot,
+  FoundPerson,
+  OfficeSearchBody,
+  SingleItemsBody,
+} from '../../../../protocol/office-search.ts'
+import { statusInWords } from '../../auction/auction-card.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { describeStatus } from '../../invoices/words.ts'
+import { routeToPerson } from '../../staff/person-link.tsx'
 
 export interface Result {
   readonly key: string
@@ -27,15 +34,9 @@ function describeInvoice(invoice: InvoiceBody): Result {
 }
 
 function describePerson({ email, id, name, paddle, sale }: FoundPerson): Result {
-  const query = new URLSearchParams({ q: String(paddle ?? email ?? name) })
-  // A cashier has no list of guests, and serves them at the checkout.
-  const section = sale?.permissions.includes('paddles.admit') ? 'guests' : 'checkout'
-  const page = sale
-    ? `${hashOf({ page: 'manage', id: sale.id })}/${section}`
-    : hashOf({ page: 'office', section: 'people' })
   return {
     key: `${id} ${sale?.id}`,
-    href: `${page}?${query}`,
+    href: hashOf(routeToPerson(id, sale?.id)),
     name,
     detail: join(paddle !== undefined && t`Paddle ${paddle}`, sale?.title, email),
   }
@@ -48,10 +49,17 @@ const describeLot = ({ id, lot, sale, title }: FoundLot): Result => ({
   detail: sale.title,
 })
 
+const describeItem = ({ id, status, title }: SingleItemsBody['items'][number]): Result => ({
+  key: id,
+  href: hashOf({ page: 'auction', id }),
+  name: title,
+  detail: join(t`Single item`, statusInWords(status, false)),
+})
+
 /** A number names few invoices, but a paddle and a lot in every sale. Those alternate, so that the best of each is in view. */
-export const listResults = ({ invoices, lots, people }: OfficeSearchBody): Result[] => [
+export const listResults = ({ invoices, lots, people, singleItems = [] }: OfficeSearchBody): Result[] => [
   ...invoices.map(describeInvoice),
-  ...[people.map(describePerson), lots.map(describeLot)]
+  ...[people.map(describePerson), lots.map(describeLot), singleItems.map(describeItem)]
     .flatMap((results) => results.map((result, rank) => ({ result, rank })))
     .sort((one, other) => one.rank - other.rank)
     .map(({ result }) => result),

@@ -12,11 +12,13 @@ import { Button } from '../../base/ui/button.tsx'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
-import { AccountLink } from '../../staff/debt-warning.tsx'
 import { isSame, useCreateOnce } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
-import { Contact, Link, listCurrencies, Name, PageHead, Panel, SelectField } from '../../staff/parts.tsx'
-import { Permitted } from '../../staff/permissions.tsx'
+import { ListBar } from '../../staff/list-bar.tsx'
+import { Menu } from '../../staff/menu.tsx'
+import { Contact, Link, ListPanel, listCurrencies, PageHead, SelectField } from '../../staff/parts.tsx'
+import { Permitted, useMay } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { AmountField, Kept, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatAmountField, readAmountField } from '../../staff/typed-values.ts'
@@ -46,6 +48,7 @@ export function ConsignorsPage(): JSX.Element {
     if (chosenCurrency.value === '') chosenCurrency.value = (await loadHeldSales(app))[0]?.currency ?? 'USD'
     return (await apiOf(app.http).listConsignors()).consignors
   })
+  const mayEdit = useMay()('consignors.edit')
   const search = useSignal('')
   const edited = useSignal<Partial<ConsignorBody> | undefined>(undefined)
   const matches = matchPerson(search.value)
@@ -53,12 +56,28 @@ export function ConsignorsPage(): JSX.Element {
     edited.value = undefined
     void list.reload()
   }
+  function offerEdit(consignor: ConsignorBody): JSX.Element {
+    function edit(): void {
+      edited.value = consignor
+    }
+    return (
+      <Menu
+        about={consignor.name}
+        beside={<RowButton label={t`Edit`} about={consignor.name} onPress={edit} />}
+      />
+    )
+  }
+
   return (
     <>
-      <PageHead title={t`Consignors`}>
-        {maySell(app.identity) && (
-          <Link to={{ page: 'office', section: 'marketplace' }} label={t`Marketplace`} />
-        )}
+      <PageHead
+        title={t`Consignors`}
+        beside={
+          maySell(app.identity) && (
+            <Link to={{ page: 'office', section: 'marketplace' }} label={t`Marketplace`} />
+          )
+        }
+      >
         <Permitted to="consignors.edit">
           <Button
             class="button button-primary"
@@ -69,56 +88,36 @@ export function ConsignorsPage(): JSX.Element {
           >{t`Add a consignor`}</Button>
         </Permitted>
       </PageHead>
-      <Panel title={t`Consignors`}>
-        <p class="hint">{t`A lot belongs to the consignor whose name or code is in its Consignor field.`}</p>
+      <ListPanel title={t`Consignors`}>
         <Kept from={list}>
           {(consignors) => (
             <>
-              {consignors.length > 0 && (
-                <TextField
-                  label={t`Search consignors`}
-                  name="consignor-search"
-                  type="search"
-                  value={search}
-                />
-              )}
+              {consignors.length > 0 && <ListBar label={t`Search consignors`} search={search} />}
               <Table
                 rows={consignors.filter((one) => matches({ ...one, name: `${one.name} ${one.code ?? ''}` }))}
                 keyOf={({ id }) => id}
                 empty={consignors.length === 0 ? t`There are no consignors yet.` : t`No consignor matches.`}
                 columns={[
-                  [
-                    t`Name`,
-                    ({ id, name }) => (
-                      <AccountLink personId={id}>
-                        <Name name={name} />
-                      </AccountLink>
-                    ),
-                  ],
+                  [t`Name`, ({ id, name }) => <PersonLink id={id}>{name}</PersonLink>, 'title'],
                   [t`Code`, ({ code }) => code],
-                  [t`Contact`, (one) => <Contact {...one} />],
-                  [t`Commission`, ({ commission }) => describeCommission(commission, chosenCurrency.value)],
                   [
-                    t`Actions`,
-                    (one) => (
-                      <Permitted to="consignors.edit">
-                        <RowButton
-                          label={t`Edit`}
-                          about={one.name}
-                          onPress={() => {
-                            edited.value = one
-                          }}
-                        />
-                      </Permitted>
-                    ),
-                    'end',
+                    t`Contact`,
+                    (one) => (one.email ?? one.phone ?? one.postalAddress) && <Contact {...one} />,
+                    'wide',
                   ],
+                  [
+                    t`Commission`,
+                    ({ commission }) => describeCommission(commission, chosenCurrency.value),
+                    'labelled',
+                  ],
+                  mayEdit && [t`Actions`, offerEdit, 'acts'],
                 ]}
               />
             </>
           )}
         </Kept>
-      </Panel>
+        <p class="hint">{t`A lot belongs to the consignor whose name or code is in its Consignor field.`}</p>
+      </ListPanel>
       {edited.value && <ConsignorDialog consignor={edited.value} currency={chosenCurrency} onClose={close} />}
     </>
   )

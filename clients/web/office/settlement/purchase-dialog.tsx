@@ -17,7 +17,8 @@ import { ActPreview } from '../../staff/act-preview.tsx'
 import type { Catalogue } from '../../staff/catalogue.ts'
 import { isEmpty, useCreateOnce } from '../../staff/edits.ts'
 import { RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
-import { Name, SelectField } from '../../staff/parts.tsx'
+import { SelectField } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import type { RecordedPurchase } from '../../staff/results.ts'
 import {
   AmountField,
@@ -47,7 +48,12 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
     <Dialog title={t`Lot ${purchase.lot}`} onClose={onClose}>
       <Figures
         figures={[
-          [t`Paddle ${purchase.paddle}`, <Name key="name" name={purchase.name ?? purchase.bidderId} />],
+          [
+            t`Paddle ${purchase.paddle}`,
+            <PersonLink key="name" id={purchase.bidderId} saleId={catalogue.sale.id}>
+              {purchase.name ?? purchase.bidderId}
+            </PersonLink>,
+          ],
           [t`Total`, money(purchase.total, currency)],
         ]}
       />

@@ -15,13 +15,13 @@ export function ResultsPage({ saleId }: { readonly saleId: SaleId }): JSX.Elemen
     <WithCatalogue saleId={saleId}>
       {(props) => {
         const { sale } = props.catalogue
-        const actions = !sale.draft && sale.mode !== 'silent' && (
+        const beside = !sale.draft && sale.mode !== 'silent' && (
           <Permitted to="results.import">
             <PlatformImport sale={sale} onImported={() => props.reload().then(() => imports.value++)} />
           </Permitted>
         )
         return (
-          <SaleFrame saleId={saleId} sale={sale} current="results" actions={actions}>
+          <SaleFrame saleId={saleId} sale={sale} current="results" beside={beside}>
             {!sale.draft && <SaleResults key={turn} {...props} />}
           </SaleFrame>
         )

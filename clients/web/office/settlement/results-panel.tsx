@@ -12,12 +12,15 @@ import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { ActionButton, Checkbox, TextField } from '../../base/ui/form.tsx'
-import { useLoad } from '../../base/ui/load.tsx'
+import { ActionButton, Checkbox } from '../../base/ui/form.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { SecondOneButton } from '../../desk/second-one.tsx'
 import { describeStatus } from '../../invoices/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
-import { Contact, Name, Panel } from '../../staff/parts.tsx'
+import { ListBar } from '../../staff/list-bar.tsx'
+import { Menu } from '../../staff/menu.tsx'
+import { Contact, Panel } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import {
   isLive,
   isRecorded,
@@ -44,8 +47,14 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
   const { sale, lots } = catalogue
   const hasInvoices = useIsFeatureOn('invoices')
   const ended = lots.filter(({ terms }) => hasEnded(terms)).length
-  const results = useLoad(() => loadPurchases(app, sale.id, hasInvoices), [hasInvoices, ended, sale.version])
-  const offers = useLoad<PurchaseOffersBody>(
+  const results = useReloaded('office', sale.id, () => loadPurchases(app, sale.id, hasInvoices), [
+    hasInvoices,
+    ended,
+    sale.version,
+  ])
+  const offers = useReloaded<PurchaseOffersBody>(
+    'office',
+    sale.id,
     async () => (hasInvoices ? listSaleOffers(app.http, sale.id) : { offers: [] }),
     [hasInvoices],
   )
@@ -62,12 +71,20 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
     isJoining.value = false
     void refresh()
   }
+  const buttons = (
+    <>
+      {results.data?.some(isLive) && <SecondOneButton sale={sale} onDone={close} />}
+      {hasInvoices && <ActionButton label={t`Join two paddles`} onPress={openJoin} />}
+    </>
+  )
+
   return (
     <>
-      <Panel title={t`Results`}>
+      <Panel title={t`Results`} actions={<Menu about={t`Results`} beside={buttons} />}>
         <Kept from={results}>
           {(purchases) => (
             <Purchases
+              saleId={sale.id}
               purchases={purchases}
               reserves={
                 new Map(
@@ -83,17 +100,12 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
             />
           )}
         </Kept>
-        <div class="actions">
-          <ActionButton label={t`Refresh`} about={t`Results`} onPress={refresh} />
-          {results.data?.some(isLive) && <SecondOneButton sale={sale} onDone={close} />}
-          {hasInvoices && <ActionButton label={t`Join two paddles`} onPress={openJoin} />}
-        </div>
       </Panel>
       {hasInvoices && results.data && (
         <>
           <UnsoldPanel catalogue={catalogue} purchases={results.data} zone={zone} onChanged={refresh} />
           <Kept from={offers}>
-            {(body) => <OffersPanel offers={body.offers} zone={zone} onChanged={refresh} />}
+            {(body) => <OffersPanel saleId={sale.id} offers={body.offers} zone={zone} onChanged={refresh} />}
           </Kept>
         </>
       )}
@@ -121,6 +133,7 @@ function matchPurchase(search: string): (purchase: Purchase) => boolean {
 }
 
 interface PurchasesProps {
+  readonly saleId: string
   readonly purchases: readonly Purchase[]
   /** By lot number. */
   readonly reserves: ReadonlyMap<string | undefined, number | undefined>
@@ -128,7 +141,7 @@ interface PurchasesProps {
   readonly onChange: (purchase: RecordedPurchase) => void
 }
 
-function Purchases({ purchases, reserves, currency, onChange }: PurchasesProps): JSX.Element {
+function Purchases({ saleId, purchases, reserves, currency, onChange }: PurchasesProps): JSX.Element {
   const search = useSignal('')
   const isUnpaidOnly = useSignal(false)
   const showsVoid = useSignal(false)
@@ -141,6 +154,18 @@ function Purchases({ purchases, reserves, currency, onChange }: PurchasesProps):
       live.reduce((before, one) => addCapped(before, one[name]), 0),
       currency,
     )
+
+  function offerChange(purchase: Purchase): JSX.Element | false {
+    if (!isRecorded(purchase) || !isLive(purchase)) return false
+    const about = t`lot ${purchase.lot}`
+    return (
+      <Menu
+        about={about}
+        beside={<RowButton label={t`Change`} about={about} onPress={() => onChange(purchase)} />}
+      />
+    )
+  }
+
   if (purchases.length === 0) return <p class="hint">{t`Nothing has been sold yet.`}</p>
   return (
     <>
@@ -151,13 +176,7 @@ function Purchases({ purchases, reserves, currency, onChange }: PurchasesProps):
           [t`Total with charges`, sum('total')],
         ]}
       />
-      <TextField
-        label={t`Search results`}
-        name="result-search"
-        type="search"
-        value={search}
-        hint={t`By lot, paddle, name or title.`}
-      />
+      <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search} />
       {hasRecords && (
         <div class="actions result-filters">
           <Checkbox label={t`Only unpaid`} checked={isUnpaidOnly} />
@@ -169,26 +188,25 @@ function Purchases({ purchases, reserves, currency, onChange }: PurchasesProps):
         keyOf={({ id, lot, bidderId }) => id ?? `${lot} ${bidderId}`}
         empty={t`No purchase matches.`}
         columns={[
-          [t`Lot`, (purchase) => <PurchasedLot purchase={purchase} reserve={reserves.get(purchase.lot)} />],
-          [t`Paddle`, ({ paddle }) => paddle],
-          [t`Name`, ({ name, bidderId }) => <Name name={name ?? bidderId} />],
-          [t`Contact`, (purchase) => <Contact {...purchase} />],
-          [t`Hammer price`, ({ hammerPrice }) => money(hammerPrice, currency), 'end'],
-          [t`Total`, ({ total }) => money(total, currency), 'end'],
-          hasRecords && [t`Status`, (purchase) => <PaidStatus purchase={purchase} />],
-          hasRecords && [
-            t`Actions`,
-            (purchase) =>
-              isRecorded(purchase) &&
-              isLive(purchase) && (
-                <RowButton
-                  label={t`Change`}
-                  about={t`lot ${purchase.lot}`}
-                  onPress={() => onChange(purchase)}
-                />
-              ),
-            'end',
+          [
+            t`Lot`,
+            (purchase) => <PurchasedLot purchase={purchase} reserve={reserves.get(purchase.lot)} />,
+            'title',
           ],
+          [t`Paddle`, ({ paddle }) => paddle],
+          [
+            t`Name`,
+            ({ name, bidderId }) => (
+              <PersonLink id={bidderId} saleId={saleId}>
+                {name ?? bidderId}
+              </PersonLink>
+            ),
+          ],
+          [t`Contact`, (purchase) => (purchase.email ?? purchase.phone) && <Contact {...purchase} />, 'wide'],
+          [t`Hammer price`, ({ hammerPrice }) => money(hammerPrice, currency), 'figure'],
+          [t`Total`, ({ total }) => money(total, currency), 'wide', 'end'],
+          hasRecords && [t`Status`, (purchase) => <PaidStatus purchase={purchase} />, 'status'],
+          [t`Actions`, offerChange, 'acts'],
         ]}
       />
     </>
@@ -202,7 +220,7 @@ function PurchasedLot({
   readonly purchase: Purchase
   readonly reserve: number | undefined
 }): JSX.Element {
-  const { quantity = 1, via = '', voidReason } = purchase
+  const { auctionId, quantity = 1, via = '', voidReason } = purchase
   const notes = [
     quantity > 1 && t`Quantity: ${quantity}`,
     viaWords[via],
@@ -211,7 +229,13 @@ function PurchasedLot({
   ].filter(Boolean)
   return (
     <span>
-      <LotName {...purchase} />
+      {auctionId === undefined ? (
+        <LotName {...purchase} />
+      ) : (
+        <a href={hashOf({ page: 'auction', id: auctionId })}>
+          <LotName {...purchase} />
+        </a>
+      )}
       {notes.length > 0 && <bdi class="purchase-note office-reason">{notes.join(' · ')}</bdi>}
     </span>
   )

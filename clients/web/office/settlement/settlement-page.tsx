@@ -4,25 +4,29 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleTotalsBody } from '../../../../protocol/billing/accounts.ts'
 import type { StatementBody, StatementsBody } from '../../../../protocol/billing/consignors.ts'
+import type { ProgressBody } from '../../../../protocol/billing/giving.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
-import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'
 import { isCharity } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
 import { formatSigned } from '../../invoices/words.ts'
-import { CappedWarning, Name, Panel } from '../../staff/parts.tsx'
+import { Menu } from '../../staff/menu.tsx'
+import { CappedWarning, Panel } from '../../staff/parts.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Figures, Kept, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { CloseLotsButton } from '../catalogue/close-lots.tsx'
 import { TillPanel } from '../checkout/till.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
+import { nameTotal } from '../overview/total-words.ts'
 import { SaleAccounts } from './accounts.tsx'
 import { formatPercent } from './consignors-page.tsx'
 import { isSettled, SettledBadge, StatementDialog } from './statement-dialog.tsx'
@@ -31,12 +35,11 @@ import { UnmatchedNames } from './unmatched-names.tsx'
 export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
   const { http } = useApp()
   const may = useMay()
-  const totals = useLoad(() => fetchSaleTotals(http, id))
-  const statements = useLoad(() => apiOf(http).listStatements({ id }))
-  const invoices = useLoad(() => listAllInvoices(http, id))
-  const isSimulated = invoices.data?.some(({ payments }) =>
-    payments.some(({ provider }) => provider === 'simulated'),
-  )
+  const progress = usePushed('progress', id)
+  // A lot that ends unsold changes no record in the books.
+  const unended = progress?.lotCounts && progress.lotCounts.open + progress.lotCounts.scheduled
+  const totals = useReloaded('office', id, () => fetchSaleTotals(http, id), [unended])
+  const statements = useReloaded('office', id, () => apiOf(http).listStatements({ id }), [unended])
   const canMail = useLoad(() => http.signInMethods()).data?.email === true
   const showsStatements =
     !isCharity() ||
@@ -44,20 +47,15 @@ export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
     (statements.data !== undefined &&
       statements.data.statements.length + statements.data.unmatched.length > 0)
   async function reload(): Promise<void> {
-    await Promise.all([totals.reload(), statements.reload(), invoices.reload()])
+    await Promise.all([totals.reload(), statements.reload()])
   }
   return (
-    <SaleFrame
-      saleId={id}
-      current="settlement"
-      title={totals.data?.title}
-      actions={<ActionButton label={t`Refresh`} onPress={reload} />}
-    >
-      {isSimulated && (
+    <SaleFrame saleId={id} current="settlement" title={totals.data?.title}>
+      {totals.data?.simulated !== undefined && (
         <p class="office-warning">{t`Some payments below were simulated. No money has moved for them.`}</p>
       )}
       <Panel title={t`Totals`}>
-        <Kept from={totals}>{(data) => <Totals totals={data} />}</Kept>
+        <Kept from={totals}>{(data) => <Totals totals={data} progress={progress} />}</Kept>
         {(totals.data?.open ?? 0) > 0 && (
           <div class="actions">
             <Permitted to="lots.manage">
@@ -100,7 +98,13 @@ export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
   )
 }
 
-function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
+interface TotalsProps {
+  readonly totals: SaleTotalsBody
+  /** Absent for a sale that has been removed. */
+  readonly progress: ProgressBody | undefined
+}
+
+function Totals({ totals, progress }: TotalsProps): JSX.Element {
   const { sellThroughBasisPoints: rate, currency } = totals
   const always = (label: string, amount: number) => [label, formatSigned(amount, currency)] as const
   const ifAny = (label: string, amount: number) => amount !== 0 && always(label, amount)
@@ -108,6 +112,7 @@ function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
     <>
       <Figures
         figures={[
+          progress !== undefined && always(nameTotal(progress), progress.raised),
           [t`Lots sold`, totals.sold],
           [t`Lots unsold`, totals.unsold],
           totals.open > 0 && [t`Lots not ended`, totals.open],
@@ -190,8 +195,6 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
     }
     mailReport.value = [t`Statements queued for e-mail: ${statements.length - failures.length}.`, ...failures]
   }
-  const amount = (title: string, name: AmountName) =>
-    [title, (one: StatementBody) => formatSigned(one[name] ?? 0, one.currency), 'end'] as const
 
   return (
     <>
@@ -212,33 +215,11 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
           {mailReport.value.join('\n')}
         </p>
       )}
-      <Table
-        rows={statements}
-        keyOf={({ consignorId }) => consignorId}
-        empty=""
-        columns={[
-          [t`Consignor`, ({ name, consignorId }) => <Name name={name || consignorId} />],
-          amount(t`Hammer total`, 'sold'),
-          amount(t`Commission`, 'commission'),
-          amount(t`Expenses`, 'expenseTotal'),
-          ...(statements.some(({ tax }) => tax) ? [amount(t`Tax`, 'tax')] : []),
-          amount(t`Paid out`, 'paidOut'),
-          amount(t`Left to pay`, 'balance'),
-          [t`Status`, (statement) => <SettledBadge statement={statement} />],
-          [
-            t`Actions`,
-            ({ name, consignorId }) => (
-              <RowButton
-                label={t`Statement`}
-                about={name}
-                onPress={() => {
-                  openedId.value = consignorId
-                }}
-              />
-            ),
-            'end',
-          ],
-        ]}
+      <StatementTable
+        statements={statements}
+        onOpen={(consignorId) => {
+          openedId.value = consignorId
+        }}
       />
       {opened && (
         <StatementDialog
@@ -251,5 +232,47 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
         />
       )}
     </>
+  )
+}
+
+interface StatementTableProps {
+  readonly statements: readonly StatementBody[]
+  onOpen(consignorId: string): void
+}
+
+function StatementTable({ statements, onOpen }: StatementTableProps): JSX.Element {
+  const amount = (title: string, name: AmountName, place: 'wide' | 'figure' | 'labelled' = 'wide') =>
+    [title, (one: StatementBody) => formatSigned(one[name] ?? 0, one.currency), place, 'end'] as const
+
+  return (
+    <Table
+      rows={statements}
+      keyOf={({ consignorId }) => consignorId}
+      empty=""
+      columns={[
+        [
+          t`Consignor`,
+          ({ name, consignorId }) => <PersonLink id={consignorId}>{name || consignorId}</PersonLink>,
+          'title',
+        ],
+        amount(t`Hammer total`, 'sold', 'labelled'),
+        amount(t`Commission`, 'commission'),
+        amount(t`Expenses`, 'expenseTotal'),
+        ...(statements.some(({ tax }) => tax) ? [amount(t`Tax`, 'tax')] : []),
+        amount(t`Paid out`, 'paidOut'),
+        amount(t`Left to pay`, 'balance', 'figure'),
+        [t`Status`, (statement) => <SettledBadge statement={statement} />, 'status'],
+        [
+          t`Actions`,
+          ({ name, consignorId }) => (
+            <Menu
+              about={name}
+              beside={<RowButton label={t`Statement`} about={name} onPress={() => onOpen(consignorId)} />}
+            />
+          ),
+          'acts',
+        ],
+      ]}
+    />
   )
 }

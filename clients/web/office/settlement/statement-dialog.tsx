@@ -20,9 +20,10 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { dayInWords, momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
-import { AccountLink, confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
+import { confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, SelectField } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { AmountField, Figures, LotName, requireAmount } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatAmountField, readPercent } from '../../staff/typed-values.ts'
@@ -123,16 +124,17 @@ export function StatementDialog(
             keyOf={({ purchaseId, auctionId }) => purchaseId ?? auctionId}
             empty=""
             columns={[
-              [t`Lot`, (lot) => <LotName {...lot} />],
+              [t`Lot`, (lot) => <LotName {...lot} />, 'title'],
               [t`Status`, describeLot],
               [
                 t`Hammer price`,
                 ({ status, price }) => status === 'sold' && formatSigned(price, currency),
-                'end',
+                'figure',
               ],
               [
                 t`Commission`,
                 ({ status, commission }) => status === 'sold' && formatSigned(commission, currency),
+                'labelled',
                 'end',
               ],
             ]}
@@ -173,9 +175,9 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
           keyOf={({ id }) => id}
           empty=""
           columns={[
-            [t`Description`, (expense) => <Name name={expense.description} />],
-            [t`Amount`, (expense) => formatSigned(expense.amount, currency), 'end'],
-            [t`Tax`, ({ tax }) => formatSigned(tax?.amount ?? 0, currency), 'end'],
+            [t`Description`, (expense) => <Name name={expense.description} />, 'title'],
+            [t`Amount`, (expense) => formatSigned(expense.amount, currency), 'figure'],
+            [t`Tax`, ({ tax }) => tax && formatSigned(tax.amount, currency), 'labelled', 'end'],
             [
               t`Actions`,
               (expense) => (
@@ -192,7 +194,7 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
                   />
                 </Permitted>
               ),
-              'end',
+              'acts',
             ],
           ]}
         />
@@ -247,19 +249,20 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
               t`Date`,
               ({ at, paidOn }) =>
                 paidOn ? dayInWords(paidOn) : momentInWords(at, organisation.value?.timeZone),
+              'title',
             ],
             [t`Method`, ({ method }) => methodWords[method]],
-            [t`Reference`, ({ reference }) => <Name name={reference} />],
+            [t`Reference`, ({ reference }) => reference && <Name name={reference} />],
             [
               t`Amount`,
               ({ kind, amount }) => formatSigned(kind === 'repayment' ? -amount : amount, currency),
-              'end',
+              'figure',
             ],
             [
               t`Actions`,
               (payout) =>
                 payout.method === 'set_off' ? (
-                  <AccountLink personId={consignorId}>{t`Open account`}</AccountLink>
+                  <PersonLink id={consignorId}>{t`Open account`}</PersonLink>
                 ) : (
                   <Permitted to="payouts.record">
                     <ActionButton
@@ -270,7 +273,7 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
                     />
                   </Permitted>
                 ),
-              'end',
+              'acts',
             ],
           ]}
         />

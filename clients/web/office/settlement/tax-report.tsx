@@ -103,9 +103,10 @@ function Report({
           [
             t`Rate and charge`,
             ({ basisPoints, kind }) => (kind ? kindWords[kind] : <strong>{nameRate(basisPoints)}</strong>),
+            'title',
           ],
-          [t`Before tax`, amount('taxable'), 'end'],
-          [t`Tax`, amount('tax'), 'end'],
+          [t`Before tax`, amount('taxable'), 'labelled', 'end'],
+          [t`Tax`, amount('tax'), 'figure'],
         ]}
       />
       <div class="actions">

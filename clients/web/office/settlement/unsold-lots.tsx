@@ -9,16 +9,18 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
-import { ActionButton, TextField } from '../../base/ui/form.tsx'
+import { TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import type { Catalogue, Lot } from '../../staff/catalogue.ts'
+import { Menu } from '../../staff/menu.tsx'
 import { AfterSaleForm, RelistForm, SecondChanceForm } from '../../staff/offer-forms.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { isRecorded, type Purchase } from '../../staff/results.ts'
 import { Kept, LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { DisposeButtons, GoneLotsPanel } from '../copies/unsold-actions.tsx'
+import { DisposeButtons, GoneLotsPanel, WithdrawnLotsPanel } from '../copies/unsold-actions.tsx'
 
 /** A shorter list needs no search field. */
 const searchFrom = 10
@@ -40,10 +42,14 @@ export function UnsoldPanel(props: UnsoldProps): JSX.Element {
     <Kept from={left}>
       {({ lots }) => {
         const gone = lots.filter(({ at }) => at !== undefined)
+        const withdrawn = lots.filter(({ status }) => status === 'withdrawn')
         const numbers = new Set(lots.flatMap(({ lot, status }) => (status === 'unsold' ? [lot] : [])))
         return (
           <>
             <UnsoldLots {...props} unsold={catalogue.lots.filter(({ terms }) => numbers.has(terms.lot))} />
+            {withdrawn.length > 0 && (
+              <WithdrawnLotsPanel sale={catalogue.sale} withdrawn={withdrawn} onChanged={onChanged} />
+            )}
             {gone.length > 0 && (
               <GoneLotsPanel sale={catalogue.sale} gone={gone} zone={zone} onChanged={onChanged} />
             )}
@@ -81,47 +87,49 @@ function UnsoldLots({
       }}
     />
   )
+  const listButtons = (one: Lot): JSX.Element => (
+    <>
+      {cancelled.has(one.terms.lot) && button(t`Underbidder`, one, 'underbidder')}
+      {button(t`Sell or offer`, one, 'offer')}
+      {button(t`Relist`, one, 'relist')}
+      <DisposeButtons sale={catalogue.sale} lots={[one.terms.lot]} onChanged={onChanged} />
+    </>
+  )
   const { lot, action } = chosen.value ?? {}
   const purchase = lot && cancelled.get(lot.terms.lot)
+  const forAll = found.length > 1 && (
+    <Menu
+      about={t`Unsold lots`}
+      beside={
+        <DisposeButtons
+          sale={catalogue.sale}
+          lots={found.map(({ terms }) => terms.lot)}
+          isAll
+          onChanged={onChanged}
+        />
+      }
+    />
+  )
+
   return (
-    <Panel title={t`Unsold lots`}>
+    <Panel title={t`Unsold lots`} actions={forAll}>
       {unsold.length >= searchFrom && (
         <TextField label={t`Search unsold lots`} name="unsold-search" type="search" value={search} />
-      )}
-      {found.length > 1 && (
-        <div class="actions">
-          <DisposeButtons
-            sale={catalogue.sale}
-            lots={found.map(({ terms }) => terms.lot)}
-            isAll
-            onChanged={onChanged}
-          />
-        </div>
       )}
       <Table
         rows={found}
         keyOf={({ terms }) => terms.lot}
         empty={t`No lot matches.`}
         columns={[
-          [t`Lot`, ({ terms }) => <LotName {...terms} />],
-          [t`Last bid`, ({ view: { price } }) => price !== null && money(price, currency), 'end'],
+          [t`Lot`, ({ terms }) => <LotName {...terms} />, 'title'],
+          [t`Last bid`, ({ view: { price } }) => price !== null && money(price, currency), 'labelled', 'end'],
           catalogue.showsReserves && [
             t`Reserve`,
             ({ terms: { reserve } }) => reserve !== undefined && money(reserve, currency),
+            'labelled',
             'end',
           ],
-          [
-            t`Actions`,
-            (one) => (
-              <div class="actions">
-                {cancelled.has(one.terms.lot) && button(t`Underbidder`, one, 'underbidder')}
-                {button(t`Sell or offer`, one, 'offer')}
-                {button(t`Relist`, one, 'relist')}
-                <DisposeButtons sale={catalogue.sale} lots={[one.terms.lot]} onChanged={onChanged} />
-              </div>
-            ),
-            'end',
-          ],
+          [t`Actions`, (one) => <Menu about={t`lot ${one.terms.lot}`} beside={listButtons(one)} />, 'acts'],
         ]}
       />
       {lot && (
@@ -145,12 +153,13 @@ const offerWords: Readonly<Record<PurchaseOffer['status'], string>> = {
 }
 
 interface OffersProps {
+  readonly saleId: string
   readonly offers: readonly PurchaseOffer[]
   readonly zone: string
   onChanged(): Promise<void>
 }
 
-export function OffersPanel({ offers, zone, onChanged }: OffersProps): JSX.Element | null {
+export function OffersPanel({ saleId, offers, zone, onChanged }: OffersProps): JSX.Element | null {
   const { http } = useApp()
   if (offers.length === 0) return null
   return (
@@ -160,24 +169,39 @@ export function OffersPanel({ offers, zone, onChanged }: OffersProps): JSX.Eleme
         keyOf={({ id }) => id}
         empty=""
         columns={[
-          [t`Lot`, (offer) => <LotName {...offer} />],
+          [t`Lot`, (offer) => <LotName {...offer} />, 'title'],
           [t`Paddle`, ({ paddle }) => paddle],
-          [t`Name`, ({ name, bidderId }) => <Name name={name ?? bidderId} />],
-          [t`Hammer price`, ({ price, currency }) => money(price, currency), 'end'],
-          [t`Status`, ({ status }) => offerWords[status]],
-          [t`Valid until`, ({ status, expiresAt }) => status === 'open' && momentInWords(expiresAt, zone)],
+          [
+            t`Name`,
+            ({ name, bidderId }) => (
+              <PersonLink id={bidderId} saleId={saleId}>
+                {name ?? bidderId}
+              </PersonLink>
+            ),
+          ],
+          [t`Hammer price`, ({ price, currency }) => money(price, currency), 'figure'],
+          [t`Status`, ({ status }) => offerWords[status], 'status'],
+          [
+            t`Valid until`,
+            ({ status, expiresAt }) => status === 'open' && momentInWords(expiresAt, zone),
+            'wide',
+          ],
           [
             t`Actions`,
             ({ id, lot = '', status }) =>
               status === 'open' && (
-                <ActionButton
-                  class="button button-small"
-                  label={t`Withdraw offer`}
+                <Menu
                   about={t`lot ${lot}`}
-                  onPress={() => withdrawOffer(http, id).finally(onChanged)}
+                  beside={
+                    <RowButton
+                      label={t`Withdraw offer`}
+                      about={t`lot ${lot}`}
+                      onPress={() => withdrawOffer(http, id).finally(onChanged)}
+                    />
+                  }
                 />
               ),
-            'end',
+            'acts',
           ],
         ]}
       />

@@ -1,10 +1,6 @@
 /** Serves the figures of a sale's overview and of the list of sales. Source: docs/reference/spec.md FIGURES1 to FIGURES3. */
 import { LRUCache } from 'lru-cache'
-import type {
-  SaleFiguresBody,
-  SaleProgress,
-  SaleProgressBody,
-} from '../../../../protocol/billing/figures.ts'
+import type { SaleFiguresBody, SaleProgress, SaleProgressBody } from '../../../../protocol/billing/figures.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { ClusterError, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'

@@ -5,11 +5,7 @@
  */
 
 import type { GivingBody, PledgeMadeBody } from '../../../../protocol/billing/giving.ts'
-import {
-  appealsMax,
-  pledgesPerPersonMax,
-  saleItemsMax,
-} from '../../../../protocol/billing/giving-terms.ts'
+import { appealsMax, pledgesPerPersonMax, saleItemsMax } from '../../../../protocol/billing/giving-terms.ts'
 import { waitingLinesMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'

@@ -185,5 +185,7 @@ it('GIVE6: progress is the same whatever the hidden amounts are', () => {
     return givingReads.lotProgress.run([room.group.source], { bookId: saleId })
   }
   const withoutBids = [{ id: lot('6'), lot: '6', title: 'Hamper', openingBid: 300 }]
-  expect([play(2_000), play(7_000)]).toEqual([1, 2].map(() => expect.objectContaining({ bids: 4_200, lots: 7, withoutBids })))
+  expect([play(2_000), play(7_000)]).toEqual(
+    [1, 2].map(() => expect.objectContaining({ bids: 4_200, lots: 7, withoutBids })),
+  )
 })

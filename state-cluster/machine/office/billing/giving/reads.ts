@@ -272,7 +272,13 @@ const lotProgress = readOfGroup({
       .map(({ id, terms }) => ({ id, lot: numberOf(id), title: terms.title, openingBid: terms.openingBid }))
     const last = ids[itemsPerPage - 1]
     const lots = ids.filter((id) => state.sales.draftOf(id) === undefined).length
-    return { bids, lots, withoutBids, ...(last && { next: numberOf(last) }), counts: countLots(unended, sold) }
+    return {
+      bids,
+      lots,
+      withoutBids,
+      ...(last && { next: numberOf(last) }),
+      counts: countLots(unended, sold),
+    }
   },
 })
 

@@ -1,0 +1,197 @@
+/** A sale's live figures and its chart. Each figure leads to its list, and the server computes every amount. */
+import type { ComponentChildren, JSX } from 'preact'
+import { useLayoutEffect, useMemo } from 'preact/hooks'
+import type { SaleFiguresBody } from '../../../../protocol/billing/figures.ts'
+import type { ProgressBody } from '../../../../protocol/billing/giving.ts'
+import type { DoorBody } from '../../../../protocol/door.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
+import { shortMoney } from '../../base/money-text.ts'
+import { Rereading } from '../../base/rereading.ts'
+import { hashOf, type SaleSection } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Countdown, useTick } from '../../base/ui/countdown.tsx'
+import { Money } from '../../base/ui/money.tsx'
+import { useModule } from '../../base/ui/use-module.ts'
+import { usePushed, useReloaded } from '../../base/ui/use-pushed.ts'
+import { permissionOfSection, useMay } from '../../staff/permissions.tsx'
+import type { Stage } from '../frame/sale-frame.tsx'
+import { nameTotal } from './total-words.ts'
+
+/** A bid below a reserve adds a bidder but not to the total, and no topic reports it. */
+const rereadMs = 15_000
+
+interface SaleFiguresProps {
+  readonly sale: SaleBody
+  readonly stage: Stage
+  readonly zone: string
+  /** Absent while it loads, and until the feature `one_account` is on. */
+  readonly door: DoorBody | undefined
+}
+
+interface FigureListProps extends SaleFiguresProps {
+  readonly progress: ProgressBody
+  readonly figures: SaleFiguresBody | undefined
+}
+
+/** Follows the topic `raised`, which is slower than `progress`, so that a bidding war costs one read in three seconds. */
+function useFigures({ sale: { id }, stage }: SaleFiguresProps): SaleFiguresBody | undefined {
+  const { http } = useApp()
+  const load = useReloaded('office', id, () => apiOf(http).showSaleFigures({ id }))
+  const raised = usePushed('raised', id)?.raised
+  const { turn } = useTick(
+    (nowMs) => ({ turn: Math.floor(nowMs / rereadMs), nextChangeMs: rereadMs - (nowMs % rereadMs) }),
+    (tick) => tick.turn,
+    [],
+  )
+
+  const reading = useMemo(() => new Rereading(load.reload), [])
+  useLayoutEffect(() => reading.stop, [])
+  useLayoutEffect(() => {
+    if (raised !== undefined) reading.request()
+  }, [raised, stage === 'run' && turn])
+  return load.data
+}
+
+export function SaleFigures(props: SaleFiguresProps): JSX.Element | null {
+  const { sale, stage, zone } = props
+  const progress = usePushed('progress', sale.id)
+  const figures = useFigures(props)
+  const trend = figures?.trend ?? []
+  const chart = useModule(trend.length > 0, () => import('./trend-chart.tsx'))
+  if (progress === undefined) return null
+
+  const { currency, raised } = progress
+  return (
+    <section class="panel sale-figures" aria-label={t`Figures`}>
+      <Total sale={sale} progress={progress} />
+      <FigureList {...props} progress={progress} figures={figures} />
+      {raised > 0 && (figures === undefined || figures.trend !== undefined) && (
+        <div class="sale-trend">
+          {chart && (
+            <chart.TrendChart
+              trend={trend}
+              raised={raised}
+              currency={currency}
+              zone={zone}
+              isRunning={stage === 'run'}
+            />
+          )}
+        </div>
+      )}
+    </section>
+  )
+}
+
+interface FigureProps {
+  readonly sale: SaleBody
+  readonly label: string
+  readonly section: SaleSection
+  /** The filter of that page's list. */
+  readonly show?: string
+  readonly note?: string | false | undefined
+  readonly children: ComponentChildren
+}
+
+/** A link, unless the page behind it is not part of the reader's job. */
+function Figure({ sale, label, section, show, note, children }: FigureProps): JSX.Element {
+  const content = (
+    <>
+      <span class="sale-figure-label">{label}</span> <strong class="sale-figure-value">{children}</strong>{' '}
+      {note && <span class="sale-figure-note">{note}</span>}
+    </>
+  )
+  if (!useMay()(permissionOfSection(section))) return <div class="sale-figure">{content}</div>
+  return (
+    <a class="sale-figure" href={hashOf({ page: 'manage', id: sale.id, section, ...(show && { show }) })}>
+      {content}
+    </a>
+  )
+}
+
+function Total({ sale, progress }: Pick<FigureListProps, 'sale' | 'progress'>): JSX.Element {
+  const { bids, currency, donations, goal, items, raised } = progress
+  const parts = [
+    { label: t`Lots`, amount: bids },
+    { label: t`Donations`, amount: donations },
+    { label: t`Fixed-price items`, amount: items },
+  ].filter(({ amount }) => amount > 0)
+  const note = parts.map(({ amount, label }) => `${label} ${shortMoney(amount, currency)}`).join(' · ')
+
+  return (
+    <div class="sale-total">
+      <Figure sale={sale} label={nameTotal(progress)} section="settlement" note={raised > bids && note}>
+        <Money amount={raised} currency={currency} short flash />
+      </Figure>
+      {goal !== undefined && (
+        <label class="sale-goal">
+          <progress max={goal} value={Math.min(raised, goal)} />
+          {`${t`Goal`} ${shortMoney(goal, currency)}`}
+        </label>
+      )}
+    </div>
+  )
+}
+
+function FigureList(props: FigureListProps): JSX.Element {
+  const { sale, stage, door, progress, figures } = props
+  const { currency, lotCounts, lots, withoutBids } = progress
+  const { bidders, unsettled } = figures ?? {}
+  const hasOpenLots = lotCounts === undefined ? stage === 'run' : lotCounts.open > 0
+
+  return (
+    <div class="sale-figure-list">
+      <TimeFigure {...props} />
+      {hasOpenLots && (
+        <Figure sale={sale} label={t`Lots without a bid`} section="catalogue" show="unbid">
+          {withoutBids}
+        </Figure>
+      )}
+      {lotCounts !== undefined && (lotCounts.sold > 0 || !hasOpenLots) && (
+        <Figure sale={sale} label={t`Lots sold`} section="results">
+          {t`${lotCounts.sold} of ${lots}`}
+        </Figure>
+      )}
+      {door !== undefined && (
+        <Figure sale={sale} label={t`Guests arrived`} section="guests" show="arrived">
+          {t`${door.arrived} of ${door.expected}`}
+        </Figure>
+      )}
+      {bidders !== undefined && (
+        <Figure sale={sale} label={t`Guests who have bid`} section="guests" show="bidding">
+          {bidders}
+        </Figure>
+      )}
+      {unsettled !== undefined && (
+        <Figure
+          sale={sale}
+          label={t`Still to collect`}
+          section="checkout"
+          note={unsettled.toRefund > 0 && `${t`Refund due`}: ${shortMoney(unsettled.toRefund, currency)}`}
+        >
+          <Money amount={unsettled.toAsk} currency={currency} short />
+        </Figure>
+      )}
+    </div>
+  )
+}
+
+/** Live lots have no closing time, so a live sale counts its lots instead. */
+function TimeFigure({ sale, stage, progress: { closing, lotCounts } }: FigureListProps): JSX.Element | null {
+  if (stage === 'settle') return null
+  const show = (label: string, value: ComponentChildren): JSX.Element => (
+    <Figure sale={sale} label={label} section="evening">
+      {value}
+    </Figure>
+  )
+
+  if (sale.pausedAt !== undefined) return show(t`Time left`, t`Paused`)
+  if (stage === 'prepare' && sale.opensAt !== undefined)
+    return show(t`Time until it opens`, <Countdown to={sale.opensAt} over={t`Now`} calm />)
+  if (closing !== undefined) {
+    const label = closing.firstAt === closing.lastAt ? t`Time left` : t`Last lot closes in`
+    return show(label, <Countdown to={closing.lastAt} />)
+  }
+  return lotCounts ? show(t`Lots to go`, lotCounts.open + lotCounts.scheduled) : null
+}

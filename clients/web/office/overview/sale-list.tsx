@@ -1,0 +1,147 @@
+/** The office's list of sales, each with its date, stage and total. */
+import { useSignal } from '@preact/signals'
+import { chunk } from 'es-toolkit'
+import type { JSX } from 'preact'
+import type { SaleProgress } from '../../../../protocol/billing/figures.ts'
+import { progressSalesMax } from '../../../../protocol/billing/giving-terms.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
+import type { App } from '../../base/app.ts'
+import { organisation } from '../../base/organisation.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { useLoad } from '../../base/ui/load.tsx'
+import { Money } from '../../base/ui/money.tsx'
+import { usePushed } from '../../base/ui/use-pushed.ts'
+import { momentInWords } from '../../base/words.ts'
+import { Menu } from '../../staff/menu.tsx'
+import { ListPanel } from '../../staff/parts.tsx'
+import { permissionOfSection } from '../../staff/permissions.tsx'
+import { Table } from '../../staff/table.tsx'
+import type { Stage } from '../frame/sale-frame.tsx'
+import { findStage } from './stage.ts'
+
+/** Running sales whose totals are pushed. A socket has room for only a few topics. */
+const followedMax = 12
+
+const stageWords: Readonly<Record<Stage, string>> = {
+  prepare: t`Upcoming`,
+  run: t`Running`,
+  settle: t`Ended`,
+}
+const stageClasses: Readonly<Record<Stage, string>> = {
+  prepare: 'pill pill-draft',
+  run: 'pill',
+  settle: 'pill pill-quiet',
+}
+
+export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  if (sale.practice)
+    return <span class="pill pill-draft">{sale.draft ? t`Practice draft` : t`Practice`}</span>
+  if (sale.hidden) return <span class="pill pill-quiet">{t`Hidden from lists`}</span>
+  return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
+}
+
+async function loadProgress({ http }: App, sales: readonly SaleBody[]): Promise<Map<string, SaleProgress>> {
+  const ids = sales.filter(({ draft }) => !draft).map(({ id }) => id)
+  const progress = new Map<string, SaleProgress>()
+  for (const some of chunk(ids, progressSalesMax)) {
+    const page = await apiOf(http).listSaleProgress({ query: { sales: some.join(',') } })
+    for (const sale of page.sales) progress.set(sale.id, sale)
+  }
+  return progress
+}
+
+/** A live sale is dated by its start, and a timed one by its close. */
+function describeDate({ closesAt, createdAt, mode, opensAt, timeZone }: SaleBody): string | undefined {
+  const formatDay = (atMs: number): string =>
+    momentInWords(atMs, timeZone ?? organisation.value?.timeZone, 'day')
+  const atMs = mode === 'live' ? (opensAt ?? closesAt) : (closesAt ?? opensAt)
+  if (atMs !== undefined) return formatDay(atMs)
+  return createdAt === undefined ? undefined : t`Created ${formatDay(createdAt)}`
+}
+
+function LiveTotal({ sale, raised }: { readonly sale: SaleBody; readonly raised: number }): JSX.Element {
+  const amount = usePushed('raised', sale.id)?.raised ?? raised
+  return <Money amount={amount} currency={sale.currency} short flash />
+}
+
+function linkCount(sale: SaleBody, section: 'catalogue' | 'guests', count: number): JSX.Element | number {
+  if (!sale.permissions?.includes(permissionOfSection(section))) return count
+  return (
+    <a class="office-count" href={hashOf({ page: 'manage', id: sale.id, section })}>
+      {count}
+    </a>
+  )
+}
+
+function offerToRun({ id, draft, mode, permissions, title }: SaleBody): JSX.Element | false {
+  if (draft || !permissions?.includes('lots.call')) return false
+  const href = hashOf(mode === 'silent' ? { page: 'manage', id, section: 'evening' } : { page: 'desk', id })
+  const link = (
+    <a class="button button-small" href={href}>
+      {mode === 'silent' ? t`Run the sale` : t`Desk`}
+    </a>
+  )
+  return <Menu about={title} beside={link} />
+}
+
+/** The totals are read again whenever `sales` is. */
+export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JSX.Element {
+  const app = useApp()
+  const count = useSignal(progressSalesMax)
+  const shown = sales.slice(0, count.value)
+  const load = useLoad(() => loadProgress(app, shown), [sales, count.value])
+
+  function readStage(sale: SaleBody): Stage | undefined {
+    const counts = load.data?.get(sale.id)?.lotCounts
+    return counts && findStage(sale, counts, app.session.serverNowMs())
+  }
+  const followed = shown.filter((sale) => readStage(sale) === 'run').slice(0, followedMax)
+
+  function showStage(sale: SaleBody): JSX.Element {
+    const stage = readStage(sale)
+    if (stage === undefined || sale.practice || sale.hidden) return <SaleBadge sale={sale} />
+    return <span class={stageClasses[stage]}>{stageWords[stage]}</span>
+  }
+
+  function showTotal(sale: SaleBody): JSX.Element | undefined {
+    const raised = load.data?.get(sale.id)?.raised
+    if (raised === undefined) return undefined
+    if (followed.includes(sale)) return <LiveTotal sale={sale} raised={raised} />
+    return <Money amount={raised} currency={sale.currency} short />
+  }
+
+  function showMore(): void {
+    count.value += progressSalesMax
+  }
+
+  return (
+    <ListPanel title={t`Sales`}>
+      <Table
+        rows={shown}
+        keyOf={({ id }) => id}
+        empty=""
+        loadMore={shown.length < sales.length ? showMore : undefined}
+        columns={[
+          [
+            t`Sale`,
+            ({ id, title }) => (
+              <a class="office-name" href={hashOf({ page: 'manage', id })}>
+                {title}
+              </a>
+            ),
+            'title',
+          ],
+          [t`Date`, describeDate],
+          [t`Stage`, showStage, 'status'],
+          [t`Lots`, (sale) => linkCount(sale, 'catalogue', sale.lots), 'wide', 'end'],
+          [t`Guests`, (sale) => linkCount(sale, 'guests', sale.paddles), 'wide', 'end'],
+          [t`Total`, showTotal, 'figure'],
+          [t`Actions`, offerToRun, 'acts'],
+        ]}
+      />
+    </ListPanel>
+  )
+}

@@ -1,0 +1,22 @@
+/** Spanish for a sale's figures, the list of sales, single items and withdrawn lots. */
+export const spanish: Readonly<Record<string, string>> = {
+  Figures: 'Cifras',
+  'Total sold': 'Total vendido',
+  'Sold and bid so far': 'Vendido y pujado hasta ahora',
+  'Chart: the total has risen to {0} since {1}.': 'Gráfico: el total ha subido a {0} desde el {1}.',
+  'Guests arrived': 'Han llegado',
+  'Guests who have bid': 'Han pujado',
+  'Still to collect': 'Queda por cobrar',
+  'Time left': 'Tiempo restante',
+  'Time until it opens': 'Abre en',
+  'Last lot closes in': 'El último lote cierra en',
+  'Lots to go': 'Lotes pendientes',
+  Now: 'Ahora',
+  Upcoming: 'Próximo',
+  Running: 'En curso',
+  'Created {0}': 'Creado el {0}',
+  'Single item': 'Artículo suelto',
+  'Single items': 'Artículos sueltos',
+  'Withdrawn lots': 'Lotes retirados',
+  'Lot, paddle, name or title': 'Lote, paleta, nombre o título',
+}
