@@ -38,9 +38,9 @@ try {
   )
   const page = await browser.newPage({ viewport: { width: 1180, height: 760 }, deviceScaleFactor: 1 })
   mkdirSync(folder, { recursive: true })
-  const take = async (name: string): Promise<void> => {
+  const take = async (name: string, prices = 4): Promise<void> => {
     // Wait until the prices have loaded, the toast has gone and the highlights have faded.
-    await page.getByText('€').nth(3).waitFor()
+    await page.getByText('€').nth(prices - 1).waitFor()
     await page.locator('.toast').waitFor({ state: 'detached' })
     await page.waitForTimeout(1_500)
     await page.screenshot({ path: join(folder, `${name}.png`) })
@@ -52,23 +52,47 @@ try {
   await page.getByText('You are signed in.').waitFor()
   await page.goto(`${house.url}/#/desk/${liveId}`)
   await take('desk')
+  await page.goto(`${house.url}/#/manage/${silentId}`)
+  await page.getByRole('region', { name: 'What to do next' }).waitFor()
+  await take('overview', 1)
   await page.setViewportSize({ width: 960, height: 540 })
   await page.goto(`${house.url}/#/projector/${silentId}`)
   await take('projector')
 
+  const plain = await browser.newPage()
   const phone = await browser.newPage({ viewport: { width: 390, height: 800 }, reducedMotion: 'reduce' })
   const screens: string[] = []
-  for (const address of [`sale/${silentId}`, `auction/${silentId}:1`, `sale/${silentId}`]) {
-    await phone.goto(`${house.url}/#/${address}`)
-    await phone.getByRole('button', { name: 'Register to bid' }).waitFor()
-    if (screens.length === 2) await phone.getByRole('button', { name: 'Give', exact: true }).click()
+  const takeScreen = async (): Promise<void> => {
     await phone.waitForTimeout(1_500)
     const source = `data:image/png;base64,${(await phone.screenshot()).toString('base64')}`
     screens.push(`<img width="270" style="border:1px solid #bbb;border-radius:16px" src="${source}">`)
   }
-  const plain = await browser.newPage()
-  await plain.setContent(`<div style="display:inline-flex;gap:20px">${screens.join('')}</div>`)
-  await plain.locator('div').screenshot({ path: join(folder, 'gala.png'), omitBackground: true })
+  const joinScreens = async (name: string): Promise<void> => {
+    await plain.setContent(`<div style="display:inline-flex;gap:20px">${screens.splice(0).join('')}</div>`)
+    await plain.locator('div').screenshot({ path: join(folder, `${name}.png`), omitBackground: true })
+    console.log(join(folder, `${name}.png`))
+  }
+
+  for (const address of [`sale/${silentId}`, `auction/${silentId}:1`, `sale/${silentId}`]) {
+    await phone.goto(`${house.url}/#/${address}`)
+    await phone.getByRole('button', { name: 'Register to bid' }).waitFor()
+    if (screens.length === 2) await phone.getByRole('button', { name: 'Give', exact: true }).click()
+    await takeScreen()
+  }
+  await joinScreens('gala')
+
+  await phone.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
+  await phone.getByText('You are signed in.').waitFor()
+  await phone.locator('.toast').waitFor({ state: 'detached' })
+  await phone.goto(`${house.url}/#/manage/${silentId}`)
+  await phone.getByRole('region', { name: 'What to do next' }).waitFor()
+  await takeScreen()
+  await phone.goto(`${house.url}/#/manage/${silentId}/catalogue`)
+  await phone.getByRole('row').nth(4).waitFor()
+  await takeScreen()
+  await phone.getByRole('button', { name: 'Menu: Catalogue' }).click()
+  await takeScreen()
+  await joinScreens('office')
 
   const watch = inTerminal(
     martilloCommand('watch', ...[1, 2, 3, 4, 5, 6, 7, 8].map((lot) => `${saleId}:${lot}`), ...place),

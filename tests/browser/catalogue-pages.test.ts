@@ -6,7 +6,7 @@ import { detailsOf } from '../../protocol/lot-details.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { openMore, findButton, findLink, waitForText } from '../support/journey.ts'
+import { findButton, findLink, openMore, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { sampleLot, screens, tokenFor } from './views.ts'
 

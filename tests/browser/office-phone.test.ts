@@ -1,11 +1,19 @@
 /** The office's frame and catalogue on a phone: what the first screen shows, and what one hand can do there. */
 import type { Locator } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import type { SaleId } from '../../protocol/ids.ts'
+import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, findRow, openMore, openOfficeTab, openSaleTab, waitForText } from '../support/journey.ts'
+import {
+  findButton,
+  findLink,
+  findRow,
+  openMore,
+  openOfficeTab,
+  openSaleTab,
+  waitForText,
+} from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { addLots, findingsOn, sampleLot, screens, tokenFor } from './views.ts'
 
@@ -47,13 +55,16 @@ async function openSale(section: string, locale = 'en-US'): Promise<{ id: SaleId
 
 async function placeBid(id: SaleId, lot: string): Promise<void> {
   const bidder = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
+  await http.admitBidder(id, { bidderId: 'ann' as SubjectId, status: 'approved' })
   await bidder.placeBid({ auctionId: lotIdOf(id, lot), amount: 10_000 })
 }
 
 async function isOnScreen(element: Locator): Promise<boolean> {
   const box = await element.boundingBox()
   const { height, width } = screens.phone
-  return box !== null && box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height
+  return (
+    box !== null && box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height
+  )
 }
 
 const listLotRows = (page: Page): Locator => page.locator('.list-panel tbody tr')
@@ -120,7 +131,11 @@ test.runIf(here)('the bar leads to every page, to the search and back', async ()
 
   await findButton(page, 'Open the search').tap()
   await page.keyboard.type('library globe')
-  await page.getByRole('search').getByRole('link', { name: /A library globe/ }).first().waitFor()
+  await page
+    .getByRole('search')
+    .getByRole('link', { name: /A library globe/ })
+    .first()
+    .waitFor()
   await findButton(page, 'Close the search').tap()
   await expect.poll(() => page.getByRole('searchbox').count()).toBe(0)
 })
@@ -152,16 +167,19 @@ test.runIf(here)('a menu holds the rare actions, and gives the focus back', asyn
   expect(await page.getByRole('dialog').count()).toBe(0)
 })
 
-test.runIf(here)('the lots without a bid and the history stay current, and have no empty column', async () => {
-  const { id, page } = await openSale('catalogue?show=unbid')
-  await expect.poll(() => listLotRows(page).count()).toBe(12)
-  await placeBid(id, '1')
-  await expect.poll(() => listLotRows(page).count()).toBe(11)
-  expect(await page.locator('.list-panel th').allTextContents()).not.toContain('Section')
+test.runIf(here)(
+  'the lots without a bid and the history stay current, and have no empty column',
+  async () => {
+    const { id, page } = await openSale('catalogue?show=unbid')
+    await expect.poll(() => listLotRows(page).count()).toBe(12)
+    await placeBid(id, '1')
+    await expect.poll(() => listLotRows(page).count()).toBe(11)
+    expect(await page.locator('.list-panel th').allTextContents()).not.toContain('Section')
 
-  await openSaleTab(page, 'History')
-  await page.getByRole('row').first().waitFor()
-  await http.manage(lotIdOf(id, '5'), 'cancel', { reason: 'It was broken in the van' })
-  await findRow(page, 'Lot 5').first().tap()
-  await waitForText(page.getByRole('dialog'), 'It was broken in the van')
-})
+    await openSaleTab(page, 'History')
+    await page.getByRole('row').first().waitFor()
+    await http.manage(lotIdOf(id, '5'), 'cancel', { reason: 'It was broken in the van' })
+    await findRow(page, 'Lot 5').first().tap()
+    await waitForText(page.getByRole('dialog'), 'It was broken in the van')
+  },
+)

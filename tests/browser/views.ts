@@ -97,13 +97,26 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
   const more = '.page-head .menu-toggle'
   return [
     ['draft', `manage/${id}`, 'Publish the sale', 'Publica el remate'],
-    ['publish', `manage/${id}`, 'Publish now', 'Publicar ahora', 'button:text-matches("^(Publish|Publicar)$"):visible'],
+    [
+      'publish',
+      `manage/${id}`,
+      'Publish now',
+      'Publicar ahora',
+      'button:text-matches("^(Publish|Publicar)$"):visible',
+    ],
     ['catalogue', live, 'A library globe', 'A library globe'],
     ['more', live, 'Download as CSV', 'como CSV', more],
     ['edit-lot', `edit/${lotIdOf(published, '1')}`, 'This lot has bids', 'Este lote tiene pujas'],
     ['lot-table', live, 'shaded columns', 'columnas sombreadas', more, '.page-head .menu-list > button'],
     ['preview', `sale/${id}`, 'preview of a draft', 'borrador'],
-    ['edit-sale', draft, 'Cover picture', 'Foto de portada', more, '.menu-list > :text-matches("Edit details|Editar (los )?d")'],
+    [
+      'edit-sale',
+      draft,
+      'Cover picture',
+      'Foto de portada',
+      more,
+      '.menu-list > :text-matches("Edit details|Editar (los )?d")',
+    ],
   ]
 }
 

@@ -4,16 +4,18 @@
  */
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { hasChromium, type Page } from '../support/browser.ts'
-import { isPhone, openMore,
+import {
   defineSteps,
   findButton,
   findLink,
   findPanel,
   findRow,
   installMartillo,
+  isPhone,
   Journey,
   nextWeek,
   openFold,
+  openMore,
   openSaleTab,
   readSaleAddress,
   submitDialog,

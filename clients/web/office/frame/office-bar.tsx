@@ -119,19 +119,14 @@ function Finder(): JSX.Element {
         if (key === 'Escape' && (target as HTMLInputElement).value === '') close()
       }}
     >
-      <button
-        type="button"
-        class="office-finder-open"
-        ref={opener}
-        onClick={open}
-      >
+      <button type="button" class="office-finder-open" ref={opener} onClick={open}>
         <Icon name="search" />
-<span class="visually-hidden">{t`Open the search`}</span>
+        <span class="visually-hidden">{t`Open the search`}</span>
       </button>
       <OfficeSearch />
       <button type="button" class="office-finder-close" onClick={close}>
         <Icon name="close" />
-<span class="visually-hidden">{t`Close the search`}</span>
+        <span class="visually-hidden">{t`Close the search`}</span>
       </button>
     </div>
   )

@@ -178,7 +178,8 @@ function SiteWebhooks(): JSX.Element {
               [
                 t`Status`,
                 ({ lastError }) =>
-                  lastError ? t`Failing, and will be retried: ${lastError}` : t`No failures`, 'note',
+                  lastError ? t`Failing, and will be retried: ${lastError}` : t`No failures`,
+                'note',
               ],
               [
                 t`Actions`,
