@@ -11,9 +11,11 @@ import {
   findPanel,
   findRow,
   installMartillo,
+  isPhone,
   Journey,
   nextWeek,
   openFold,
+  openMore,
   openSaleTab,
   readSaleAddress,
   submitDialog,
@@ -99,6 +101,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
   }
 
   async function closeSection(title: string): Promise<void> {
+    if (isPhone(organiser)) await openMore(organiser, title)
     await findButton(findPanel(organiser, title), 'Close now').click()
     await waitForText(organiser.getByRole('dialog'), 'Lots to close: 2.')
     await findButton(organiser, 'Close the lots').click()

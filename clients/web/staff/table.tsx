@@ -14,8 +14,11 @@ import { t } from '../base/text.ts'
 
 const rowsStep = 50
 
-/** A column's place in a row on a phone. `wide` has none. A column that names no place is a detail. */
-const places = ['lead', 'title', 'figure', 'status', 'acts', 'wide'] as const
+/**
+ * A column's place in a row on a phone. A column that names no place is a detail, which may be cut short. A `note` is
+ * shown whole below the details, for a text that no record holds. `wide` is left out.
+ */
+const places = ['lead', 'title', 'figure', 'status', 'acts', 'note', 'wide'] as const
 
 /** `end` aligns a column to the right. `labelled` puts the column's title before a detail on a phone. */
 type Trait = (typeof places)[number] | 'end' | 'labelled'
@@ -29,7 +32,7 @@ interface TableProps<Row> {
   readonly empty: string
   /** `false` leaves a column out. So does a `cell` that returns nothing for every row on screen. */
   readonly columns: readonly (Column<Row> | false)[]
-  /** Makes the title a button. Without it, a row follows the link in its title. */
+  /** Makes the title a button. Without it, a row follows the link in its title, or else opens its menu. */
   readonly onOpen?: ((row: Row) => void) | undefined
   /** Loads further rows. Absent: there are none. */
   readonly loadMore?: (() => void) | undefined
@@ -64,7 +67,12 @@ function openRow({ currentTarget, target }: JSX.TargetedMouseEvent<HTMLElement>)
   // A control that the click has removed from the page has no row around it any more.
   const isOnControl = !currentTarget.contains(target as Node) || currentTarget.contains(control)
   if (isOnControl || getSelection()?.isCollapsed === false) return
-  currentTarget.querySelector<HTMLElement>('.cell-title a, .cell-title button')?.click()
+
+  const opener =
+    currentTarget.querySelector<HTMLElement>('.cell-title a, .cell-title button') ??
+    currentTarget.querySelector<HTMLElement>('.menu-toggle')
+  // On a wide screen, a menu whose buttons all stand beside it is hidden.
+  if (opener?.offsetParent) opener.click()
 }
 
 export function Table<Row>({ rows, keyOf, empty, columns, onOpen, loadMore }: TableProps<Row>): JSX.Element {
