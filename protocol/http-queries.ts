@@ -25,6 +25,7 @@ import {
 import { cardsMax, readLotRanges } from './lot-ranges.ts'
 import { lotNumberShape } from './lots.ts'
 import { officeSearchQuery } from './office-search.ts'
+import { personOverviewQuery } from './person-overview.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
@@ -212,6 +213,7 @@ export const httpQueries = {
   door: doorQuery,
   preview: previewQuery,
   officeSearch: officeSearchQuery,
+  personOverview: personOverviewQuery,
   singleItems: z.object({
     ended: z
       .literal('true', { error: 'must be true' })
