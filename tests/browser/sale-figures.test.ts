@@ -1,10 +1,11 @@
 /** A volunteer on a phone reads a sale's figures, ends a single item and moves a withdrawn lot. A visitor sees prices. */
+import type { Locator } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
-import { type Browser, hasChromium, type Locator, openChromium, type Page } from '../support/browser.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, findRow, waitForText } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'

@@ -12,7 +12,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Last lot closes in': 'El último lote cierra en',
   'Lots to go': 'Lotes pendientes',
   Now: 'Ahora',
-  Upcoming: 'Próximo',
+  'Not started': 'Sin empezar',
   Running: 'En curso',
   'Created {0}': 'Creado el {0}',
   'Single item': 'Artículo suelto',

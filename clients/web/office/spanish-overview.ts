@@ -52,7 +52,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Publish the sale': 'Publica el remate',
   'Until then, only staff can see it.': 'Hasta entonces, solo el personal puede verlo.',
   'Lots closed: {0} of {1}.': 'Lotes cerrados: {0} de {1}.',
-  'Total so far: {0}.': 'Total hasta ahora: {0}.',
   'Follow the bidding': 'Sigue las pujas',
   'Paddles and pledges that wait for approval: {0}.': 'Paletas y aportaciones que esperan aprobación: {0}.',
   'Give the refunds': 'Haz los reembolsos',

@@ -38,7 +38,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Buyer’s premium': 'Comisión del comprador',
   Buyers: 'Compradores',
   'Buyers’ total': 'Total de compradores',
-  'By lot, paddle, name or title.': 'Por lote, paleta, nombre o título.',
   'Cancel the purchase': 'Anular la compra',
   Change: 'Cambiar',
   'Change the paddle number or the price.': 'Cambia el número de paleta o el precio.',

@@ -26,7 +26,7 @@ import { findStage } from './stage.ts'
 const followedMax = 12
 
 const stageWords: Readonly<Record<Stage, string>> = {
-  prepare: t`Upcoming`,
+  prepare: t`Not started`,
   run: t`Running`,
   settle: t`Ended`,
 }

@@ -83,7 +83,12 @@ test('FIGURES1: the trend ends at the total of the projector, and the debt is th
 test('FIGURES1: no figure depends on a maximum, a hidden reserve, or a sealed or absentee bid', async () => {
   async function play(secret: number) {
     const later = { opensAt: Date.now() + 600_000 }
-    const sale = await openSale([{}, { reserve: secret, hidesReserve: true }, { format: 'sealed' }, later])
+    const sale = await openSale([
+      {},
+      { reserve: secret, reserveVisibility: 'hidden' },
+      { format: 'sealed' },
+      later,
+    ])
     await sale.bid('ann', 1, secret * 2, 'max')
     await sale.bid('ann', 2, 1_000, 'max')
     if (secret > 1_000) {
