@@ -4,7 +4,25 @@
  */
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { hasChromium, type Page } from '../support/browser.ts'
-import { isPhone, openMore, defineSteps, findButton, findLink, findPanel, findRow, installMartillo, Journey, nextWeek, openFold, openSaleTab, readSaleAddress, submitDialog, toCsvFile, waitForText, pressInMore } from '../support/journey.ts'
+import {
+  defineSteps,
+  findButton,
+  findLink,
+  findPanel,
+  findRow,
+  installMartillo,
+  isPhone,
+  Journey,
+  nextWeek,
+  openFold,
+  openMore,
+  openSaleTab,
+  pressInMore,
+  readSaleAddress,
+  submitDialog,
+  toCsvFile,
+  waitForText,
+} from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 
 const saleTitle = 'Autumn gala'

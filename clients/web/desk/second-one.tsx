@@ -85,7 +85,7 @@ export function SecondOne(props: SecondProps): JSX.Element {
                 [
                   t`Underbidder`,
                   ({ name, bidderId }) => (
-                    <PersonLink id={bidderId} saleId={sale.id}>
+                    <PersonLink id={bidderId} saleId={props.sale.id}>
                       {name ?? bidderId}
                     </PersonLink>
                   ),

@@ -9,7 +9,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Have not bid': 'Sin pujas',
   'Open this guest’s page': 'Abrir la página de este invitado',
   'Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.':
-    'Sin su teléfono, un operador puede iniciar su sesión en otro, o el personal de mesa puede pujar en su nombre. Ambas cosas se hacen en la página del invitado.',
+    'Si no tiene su teléfono, un operador puede darle acceso en otro, o el personal de mesa puede pujar por él. Ambas cosas se hacen en la página del invitado.',
   'These are jumps above that amount and above ten times the opening bid. To allow one, set a limit on that guest’s page.':
     'Son los saltos que superan ese importe y diez veces la puja inicial. Para permitir uno, fija un límite en la página de ese invitado.',
   'This list is available once the upgrade is finished.':

@@ -202,7 +202,7 @@ const isNumberOnly = ({ kind, number }: Wanted): boolean =>
 
 async function readItems(cluster: Cluster, ids: readonly AuctionId[]): Promise<SingleItemsBody['items']> {
   const views = await Promise.all(ids.map((auctionId) => cluster.read(reads.auction, { auctionId })))
-  return views.flatMap((view) => (view === undefined ? [] : omit(wireView(view), ['item', 'allocations'])))
+  return views.flatMap((view) => (view === undefined ? [] : wireView(omit(view, ['item', 'allocations']))))
 }
 
 /** Items that have not ended come first. */

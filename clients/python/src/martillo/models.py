@@ -1231,6 +1231,17 @@ _ProgressBody_lotsWithoutBids = TypedDict("_ProgressBody_lotsWithoutBids", {
     "openingBid": "int",
 })
 
+_ProgressBody_lotCounts = TypedDict("_ProgressBody_lotCounts", {
+    "scheduled": "int",
+    "open": "int",
+    "sold": "int",
+})
+
+_ProgressBody_closing = TypedDict("_ProgressBody_closing", {
+    "firstAt": "int",
+    "lastAt": "int",
+})
+
 ProgressBody = TypedDict("ProgressBody", {
     "currency": "str",
     "raised": "int",
@@ -1243,6 +1254,36 @@ ProgressBody = TypedDict("ProgressBody", {
     "withoutBids": "int",
     "lotsWithoutBids": "list[_ProgressBody_lotsWithoutBids]",
     "appeals": "list[AppealBody]",
+    "lotCounts": "NotRequired[_ProgressBody_lotCounts]",
+    "closing": "NotRequired[_ProgressBody_closing]",
+})
+
+_ShowSaleFiguresResponse_trend = TypedDict("_ShowSaleFiguresResponse_trend", {
+    "at": "int",
+    "raised": "int",
+})
+
+_ShowSaleFiguresResponse_unsettled = TypedDict("_ShowSaleFiguresResponse_unsettled", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "waiting": "int",
+})
+
+ShowSaleFiguresResponse = TypedDict("ShowSaleFiguresResponse", {
+    "trend": "NotRequired[list[_ShowSaleFiguresResponse_trend]]",
+    "bidders": "NotRequired[int]",
+    "bidderIds": "NotRequired[list[str]]",
+    "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
+})
+
+_ListSaleProgressResponse_sales = TypedDict("_ListSaleProgressResponse_sales", {
+    "raised": "int",
+    "lotCounts": "NotRequired[_ProgressBody_lotCounts]",
+    "id": "str",
+})
+
+ListSaleProgressResponse = TypedDict("ListSaleProgressResponse", {
+    "sales": "list[_ListSaleProgressResponse_sales]",
 })
 
 SetAppealRequest = TypedDict("SetAppealRequest", {
@@ -2513,7 +2554,13 @@ SearchOfficeResponse = TypedDict("SearchOfficeResponse", {
     "invoices": "list[InvoiceBody]",
     "people": "list[_SearchOfficeResponse_people]",
     "lots": "list[_SearchOfficeResponse_lots]",
+    "singleItems": "NotRequired[list[AuctionView]]",
     "hasMore": "bool",
+})
+
+ListSingleItemsResponse = TypedDict("ListSingleItemsResponse", {
+    "items": "list[AuctionView]",
+    "next": "NotRequired[str]",
 })
 
 OpenCardCheckoutRequest = TypedDict("OpenCardCheckoutRequest", {
@@ -3939,12 +3986,6 @@ ShowTaxReportResponse = TypedDict("ShowTaxReportResponse", {
     "rows": "list[_ShowTaxReportResponse_rows]",
 })
 
-_SaleTotalsBody_unsettled = TypedDict("_SaleTotalsBody_unsettled", {
-    "toAsk": "int",
-    "toRefund": "int",
-    "waiting": "int",
-})
-
 SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "capped": "NotRequired[Literal[True]]",
     "saleId": "str",
@@ -3974,7 +4015,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "testPayments": "NotRequired[int]",
     "writtenOff": "NotRequired[int]",
     "outstanding": "int",
-    "unsettled": "NotRequired[_SaleTotalsBody_unsettled]",
+    "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
     "commission": "int",
     "incomplete": "int",
 })
