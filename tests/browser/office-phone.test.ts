@@ -179,7 +179,7 @@ test.runIf(here)(
     await openSaleTab(page, 'History')
     await page.getByRole('row').first().waitFor()
     await http.manage(lotIdOf(id, '5'), 'cancel', { reason: 'It was broken in the van' })
-    await findRow(page, 'Lot 5').first().tap()
+    await findRow(page, 'Withdrew a lot').tap()
     await waitForText(page.getByRole('dialog'), 'It was broken in the van')
   },
 )
