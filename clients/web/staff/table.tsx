@@ -9,7 +9,7 @@
  * Without that column, each row on a phone is a list of labelled values, which suits a comparison or a form.
  */
 import { useSignal } from '@preact/signals'
-import type { ComponentChildren, JSX } from 'preact'
+import type { ComponentChildren, JSX, TargetedMouseEvent } from 'preact'
 import { t } from '../base/text.ts'
 
 const rowsStep = 50
@@ -60,7 +60,7 @@ function listClasses(column: FilledColumn, details: readonly FilledColumn[]): st
 }
 
 /** The title's link or button is the way in for a keyboard. This extends it to the whole row for a pointer. */
-function openRow({ currentTarget, target }: JSX.TargetedMouseEvent<HTMLElement>): void {
+function openRow({ currentTarget, target }: TargetedMouseEvent<HTMLElement>): void {
   const control = (target as Element).closest(
     'a, button, input, select, textarea, label, summary, dialog, .menu',
   )

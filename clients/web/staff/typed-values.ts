@@ -4,6 +4,7 @@ import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { FieldError } from '../base/ui/form.tsx'
+import { momentInWords } from '../base/words.ts'
 
 export const formatAmountField = (amount: number | undefined, currency: string): string =>
   amount === undefined ? '' : plainAmount(amount, currency)
@@ -47,4 +48,10 @@ export function readPercent(name: string, text: string, decimalsMax = 2): number
   if (basisPoints === undefined || basisPoints > basisPointsMax)
     throw new FieldError(name, t`Enter a percentage from 0 to 100, with up to ${decimalsMax} decimal places.`)
   return basisPoints
+}
+
+/** Leaves out today's date, so that the time fits in a list's row on a phone. */
+export function formatRowTime(atMs: number, zone: string | undefined, nowMs: number): string {
+  const isToday = momentInWords(atMs, zone, 'day') === momentInWords(nowMs, zone, 'day')
+  return momentInWords(atMs, zone, isToday ? 'zonedMinute' : 'whole')
 }

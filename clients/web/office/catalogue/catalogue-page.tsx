@@ -27,7 +27,11 @@ interface CataloguePageProps {
 }
 
 export function CataloguePage({ saleId, show }: CataloguePageProps): JSX.Element {
-  return <WithCatalogue saleId={saleId}>{(props) => <Lots {...props} show={show} />}</WithCatalogue>
+  return (
+    <WithCatalogue saleId={saleId} followsBids>
+      {(props) => <Lots {...props} show={show} />}
+    </WithCatalogue>
+  )
 }
 
 /** Leads past a long list of lots to a panel below it. */

@@ -1,7 +1,7 @@
 /** The lots of a sale: a search and a filter, above either a list or a table for editing. */
 import { useSignal, useSignalEffect } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useEffect, useMemo } from 'preact/hooks'
+import { useMemo } from 'preact/hooks'
 import { detailsOf, thumbnailOf } from '../../../../protocol/lot-details.ts'
 import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/search.ts'
 import { isEnded } from '../../../core/index.ts'
@@ -12,13 +12,12 @@ import { listScaledCopies, pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound } from '../../base/ui/form.tsx'
-import { usePushed } from '../../base/ui/use-pushed.ts'
-import { momentInWords } from '../../base/words.ts'
 import type { Lot } from '../../staff/catalogue.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Link, ListPanel, Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { formatRowTime } from '../../staff/typed-values.ts'
 import { hasEnded } from './lot-fields.tsx'
 import { listLotFilters } from './lot-filters.ts'
 import { LotGrid } from './lot-grid.tsx'
@@ -76,21 +75,10 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
         <>
           <LotList {...props} rows={takePage(found, page.value)} />
           <Pager page={page} count={found.length} />
-          {filterName.value === 'unbid' && <FirstBids {...props} />}
         </>
       )}
     </ListPanel>
   )
-}
-
-/** Reloads the lots when one gets its first bid, which is not among the sale's own events. */
-function FirstBids({ catalogue, reload }: CatalogueProps): null {
-  const count = usePushed('progress', catalogue.sale.id)?.withoutBids
-  useEffect(() => {
-    // Open forms detect a colleague's edit by the versions that they were given.
-    if (count !== undefined && document.querySelector('dialog[open]') === null) void reload()
-  }, [count])
-  return null
 }
 
 function LotList({
@@ -165,7 +153,7 @@ function LotList({
             !view.live &&
             (isEnded(view) && view.closesAt > app.session.serverNowMs()
               ? t`Ended early`
-              : describeClose(view.closesAt, zone, app.session.serverNowMs())),
+              : formatRowTime(view.closesAt, zone, app.session.serverNowMs())),
         ],
         [
           sale.draft ? t`Opening bid` : t`Price`,
@@ -179,12 +167,6 @@ function LotList({
       ]}
     />
   )
-}
-
-/** Leaves out today's date, so that the time fits in a row on a phone. */
-function describeClose(atMs: number, zone: string, nowMs: number): string {
-  const isToday = momentInWords(atMs, zone, 'day') === momentInWords(nowMs, zone, 'day')
-  return momentInWords(atMs, zone, isToday ? 'zonedMinute' : 'whole')
 }
 
 function LotTitle({ view: { item, title } }: Lot): JSX.Element {

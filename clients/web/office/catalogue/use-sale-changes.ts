@@ -3,14 +3,20 @@ import { useEffect } from 'preact/hooks'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 
-/** Calls `reload` after the sale is edited or lots open or end. A large catalogue is reloaded less often. */
-export function useSaleChanges({ draft, id, lots }: SaleBody, reload: () => Promise<void>): void {
+/**
+ * Calls `reload` after the sale is edited or lots open or end, and with `followsBids` after a price changes. A large
+ * catalogue is reloaded less often.
+ */
+export function useSaleChanges(
+  { draft, id, lots }: SaleBody,
+  reload: () => Promise<void>,
+  followsBids: boolean,
+): void {
   const { session } = useApp()
   useEffect(() => {
     if (draft) return
     let timer: number | undefined
-    const stop = session.follow(`sale/${id}`, (heard) => {
-      if (heard.type !== 'event' || !['sale_edited', 'lot_changed'].includes(heard.event.type)) return
+    function reloadSoon(): void {
       timer ??= window.setTimeout(
         () => {
           timer = undefined
@@ -19,10 +25,17 @@ export function useSaleChanges({ draft, id, lots }: SaleBody, reload: () => Prom
         },
         1_000 + 3 * lots,
       )
+    }
+
+    const stopEvents = session.follow(`sale/${id}`, (heard) => {
+      if (heard.type === 'event' && ['sale_edited', 'lot_changed'].includes(heard.event.type)) reloadSoon()
     })
+    // The first value counts too, because a bid may have arrived since the lots were read.
+    const stopBids = followsBids ? session.listen('progress', id, reloadSoon) : undefined
     return () => {
       window.clearTimeout(timer)
-      stop()
+      stopEvents()
+      stopBids?.()
     }
   }, [draft, id])
 }

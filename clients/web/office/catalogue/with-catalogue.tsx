@@ -27,9 +27,12 @@ type Content = (props: CatalogueProps) => ComponentChildren
 
 export function WithCatalogue({
   saleId,
+  followsBids = false,
   children,
 }: {
   readonly saleId: SaleId
+  /** For a page that shows the lots' prices. */
+  readonly followsBids?: boolean
   readonly children: Content
 }): JSX.Element {
   const app = useApp()
@@ -46,6 +49,7 @@ export function WithCatalogue({
           catalogue={catalogue}
           zone={catalogue.sale.timeZone ?? zone}
           reload={load.reload}
+          followsBids={followsBids}
           content={children}
         />
       )}
@@ -53,7 +57,12 @@ export function WithCatalogue({
   )
 }
 
-function Followed({ content, ...props }: CatalogueProps & { readonly content: Content }): ComponentChildren {
-  useSaleChanges(props.catalogue.sale, props.reload)
+interface FollowedProps extends CatalogueProps {
+  readonly followsBids: boolean
+  readonly content: Content
+}
+
+function Followed({ content, followsBids, ...props }: FollowedProps): ComponentChildren {
+  useSaleChanges(props.catalogue.sale, props.reload, followsBids)
   return content(props)
 }

@@ -18,6 +18,7 @@ import { ListBar } from '../../staff/list-bar.tsx'
 import { ListPanel, Name } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
+import { formatRowTime } from '../../staff/typed-values.ts'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { describeAct, describeAmount, describeJobs } from './words.ts'
 
@@ -130,7 +131,7 @@ export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Elemen
               empty={t`No actions match.`}
               onOpen={open}
               columns={[
-                [t`When`, ({ at }) => momentInWords(at, zone), 'status'],
+                [t`When`, ({ at }) => formatRowTime(at, zone, app.session.serverNowMs()), 'status'],
                 [t`Who`, ({ who }) => <Name name={who} />],
                 [t`Action`, ({ what }) => what, 'title'],
                 [t`Concerning`, (row) => describeSubject(row, saleId)],
