@@ -13,7 +13,16 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { enterCard, findButton, findLink, findRow, submitDialog, toStripeSettings, waitForText, pressInMore } from '../support/journey.ts'
+import {
+  enterCard,
+  findButton,
+  findLink,
+  findRow,
+  pressInMore,
+  submitDialog,
+  toStripeSettings,
+  waitForText,
+} from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, martillo, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'

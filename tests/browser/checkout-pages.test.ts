@@ -12,7 +12,14 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, findPanel, submitDialog, waitForText, pressInMore } from '../support/journey.ts'
+import {
+  findButton,
+  findLink,
+  findPanel,
+  pressInMore,
+  submitDialog,
+  waitForText,
+} from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { findingsOn, screens, tokenFor } from './views.ts'

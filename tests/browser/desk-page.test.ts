@@ -4,7 +4,15 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, findRow, waitForText, openPerson, pressInMore, submitDialog } from '../support/journey.ts'
+import {
+  findButton,
+  findLink,
+  findRow,
+  openPerson,
+  pressInMore,
+  submitDialog,
+  waitForText,
+} from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 
 const here = hasChromium()

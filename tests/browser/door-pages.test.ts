@@ -6,7 +6,14 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { enterCard, findButton, toStripeSettings, waitForText, findLink, pressInMore } from '../support/journey.ts'
+import {
+  enterCard,
+  findButton,
+  findLink,
+  pressInMore,
+  toStripeSettings,
+  waitForText,
+} from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { testCards } from '../support/stripe/account.ts'

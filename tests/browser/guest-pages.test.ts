@@ -3,7 +3,16 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { enterCard, findButton, findLink, submitDialog, toStripeSettings, waitForText, openPerson, pressInMore } from '../support/journey.ts'
+import {
+  enterCard,
+  findButton,
+  findLink,
+  openPerson,
+  pressInMore,
+  submitDialog,
+  toStripeSettings,
+  waitForText,
+} from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'

@@ -1,9 +1,10 @@
 /** An organiser uses the People, Staff and Organisation pages in Chromium, by their visible labels. */
-import { openPerson, openSaleTab, pressInMore } from '../support/journey.ts'
+
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { openPerson, openSaleTab, pressInMore } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { addLots, findingsOn, screens } from './views.ts'

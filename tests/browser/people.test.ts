@@ -2,12 +2,13 @@
  * A guest's pages on a phone: registration, codes, notices, the watch list and the account. The site has a plain HTTP name
  * other than localhost, as on a local network, so the browser withholds the APIs that need a secure context.
  */
-import { findLink, openSaleTab, pressInMore } from '../support/journey.ts'
+
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { findLink, openSaleTab, pressInMore } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'

@@ -46,7 +46,8 @@ describe.runIf(hasChromium())('the page of a person', () => {
     house = await startHouse({ dataDir, env: mail.env })
     browser = await openChromium()
     http = houseHttp(house.url, house.operatorToken())
-    saleId = (await http.createSale({ title: 'Spring Gala for the Friends of the Museum', mode: 'silent' })).id
+    saleId = (await http.createSale({ title: 'Spring Gala for the Friends of the Museum', mode: 'silent' }))
+      .id
     for (const [lot, title] of ['A hamper', 'A weekend by the sea', 'A vase'].entries())
       await http.createLot(saleId, { lot: String(lot + 1), title, openingBid: 10_000, durationMs: 3_600_000 })
 

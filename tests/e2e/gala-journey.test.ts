@@ -13,7 +13,28 @@ import { listInvoices } from '../../clients/core/billing/invoices.ts'
 import { buildWorkbook, textRow } from '../../clients/core/testing/workbook.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, type Page } from '../support/browser.ts'
-import { defineSteps, enterCard, findButton, findLink, findPanel, findRow, installMartillo, Journey, localNetworkHost, nextWeek, openFold, openOfficeTab, openSaleTab, readSaleAddress, submitDialog, toCsvFile, toPhotoFile, toStripeSettings, waitForText, openPerson } from '../support/journey.ts'
+import {
+  defineSteps,
+  enterCard,
+  findButton,
+  findLink,
+  findPanel,
+  findRow,
+  installMartillo,
+  Journey,
+  localNetworkHost,
+  nextWeek,
+  openFold,
+  openOfficeTab,
+  openPerson,
+  openSaleTab,
+  readSaleAddress,
+  submitDialog,
+  toCsvFile,
+  toPhotoFile,
+  toStripeSettings,
+  waitForText,
+} from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { runProgram } from '../support/package.ts'
 import { hasTool, startHouse, until } from '../support/processes.ts'

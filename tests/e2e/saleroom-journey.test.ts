@@ -7,7 +7,27 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
 import { hasChromium, type Page } from '../support/browser.ts'
-import { defineSteps, enterCard, findButton, findLink, findPanel, findRow, installMartillo, Journey, nextWeek, openFold, openOfficeTab, openSaleTab, submitDialog, toCsvFile, toStripeSettings, waitForText, openPerson, pressInMore, openMore } from '../support/journey.ts'
+import {
+  defineSteps,
+  enterCard,
+  findButton,
+  findLink,
+  findPanel,
+  findRow,
+  installMartillo,
+  Journey,
+  nextWeek,
+  openFold,
+  openMore,
+  openOfficeTab,
+  openPerson,
+  openSaleTab,
+  pressInMore,
+  submitDialog,
+  toCsvFile,
+  toStripeSettings,
+  waitForText,
+} from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { removeFolder, root, temporaryFolder } from '../support/processes.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'

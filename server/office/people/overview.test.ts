@@ -108,9 +108,18 @@ test('a merged id leads to the kept record, with the wins and receipts of both',
 
   for (const id of [kept, duplicateId]) {
     const person = await readPerson(venue.house.operatorToken, id, gala)
-    expect(person).toMatchObject({ id: kept, name: 'Ann Lee-Ray', sales: [{ id: other.id }, { id: gala.id }] })
+    expect(person).toMatchObject({
+      id: kept,
+      name: 'Ann Lee-Ray',
+      sales: [{ id: other.id }, { id: gala.id }],
+    })
     expect(listHoldings(person)).toEqual(expect.arrayContaining(['purchase 30000', 'donation 10000']))
-    expect(await listMessages(venue.house.operatorToken, id)).toEqual(['RECEIPT 40000 queued'])
+    // The merge has mailed the duplicate's credited invoice, and the one that replaces it.
+    expect(await listMessages(venue.house.operatorToken, id)).toEqual([
+      'INVOICE queued',
+      'INVOICE queued',
+      'RECEIPT 40000 queued',
+    ])
   }
 })
 
@@ -146,7 +155,10 @@ test('the list of people says who has arrived, and whose seat a substitute has t
   await venue.operate(`${path}/arrivals`, { bidderId: absent, substitute: true, name: 'Tina Instead' })
 
   const { people } = await venue.operate<PeopleBody>(`/people?saleId=${gala.id}`)
-  const states = people.map(({ arrivedAt, isReplaced, name }) => [name, isReplaced ? 'replaced' : arrivedAt !== undefined])
+  const states = people.map(({ arrivedAt, isReplaced, name }) => [
+    name,
+    isReplaced ? 'replaced' : arrivedAt !== undefined,
+  ])
   expect(Object.fromEntries(states)).toEqual({
     'Ann Lee': true,
     'Sam Absent': 'replaced',
