@@ -17,6 +17,7 @@ import {
   openFold,
   openMore,
   openSaleTab,
+  pressInMore,
   readSaleAddress,
   submitDialog,
   toCsvFile,
@@ -158,7 +159,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
     ana = await registerAndBid('Ana', 'Wine table', 'Case of Rioja')
     ben = await registerAndBid('Ben', 'Main hall', 'Spa day')
     await openTab('Guests')
-    await findButton(organiser, 'Link two people').click()
+    await pressInMore(organiser, 'Link two people')
     await organiser.getByLabel('Person who joins').selectOption('Ben Rivera (1001)')
     await organiser.getByLabel('Shares the paddle and bill of').selectOption('Ana Rivera (1000)')
     await submitDialog(organiser, {}, 'Link them')
