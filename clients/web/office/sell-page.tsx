@@ -86,7 +86,7 @@ function SellForm(): JSX.Element {
   return (
     <div class="sell">
       <div class="panel">
-        <Form submit={t`Open the auction`} onSubmit={create}>
+        <Form submit={t`Open the auction`} onSubmit={create} isLong>
           <TextField label={t`Title`} {...field('title')} maxLength={titleLengthMax} />
           <PictureList images={images} uploads={uploads} />
           <TextField label={t`Description`} {...field('description')} rows={4} optional />

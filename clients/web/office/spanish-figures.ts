@@ -15,6 +15,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Not started': 'Sin empezar',
   Running: 'En curso',
   'Created {0}': 'Creado el {0}',
+  'Start: {0}': 'Inicio: {0}',
   'Single item': 'Artículo suelto',
   'Single items': 'Artículos sueltos',
   'Withdrawn lots': 'Lotes retirados',

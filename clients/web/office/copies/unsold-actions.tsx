@@ -15,10 +15,11 @@ import { useCreateOnce } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Panel, SelectField } from '../../staff/parts.tsx'
-import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
+import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { useIsFeatureOn } from '../../staff/upgrade-notice.tsx'
 import { reportSkipped, useLotChanges } from './lot-changes.tsx'
+import { LotLink } from './lot-link.tsx'
 
 interface LotsProps {
   readonly sale: SaleBody
@@ -144,7 +145,7 @@ export function WithdrawnLotsPanel({
         keyOf={({ lot }) => lot}
         empty=""
         columns={[
-          [t`Lot`, (one) => <LotName {...one} />, 'title'],
+          [t`Lot`, (one) => <LotLink saleId={props.sale.id} {...one} />, 'title'],
           [
             t`Actions`,
             ({ lot }) => <Menu about={t`lot ${lot}`} beside={<DisposeButtons {...props} lots={[lot]} />} />,
@@ -185,7 +186,7 @@ export function GoneLotsPanel({
         keyOf={({ lot }) => lot}
         empty=""
         columns={[
-          [t`Lot`, (one) => <LotName {...one} />, 'title'],
+          [t`Lot`, (one) => <LotLink saleId={props.sale.id} {...one} />, 'title'],
           [
             t`Went to`,
             ({ movedTo: id }) =>

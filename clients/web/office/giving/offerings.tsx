@@ -104,6 +104,7 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
       <Panel title={t`Fund-a-need appeals`}>
         <Table
           rows={appeals}
+          onOpen={(appeal) => void editAppeal(appeal)()}
           keyOf={({ id }) => id}
           empty={t`An appeal asks for gifts to one purpose, at levels that you choose.`}
           columns={[
@@ -124,6 +125,7 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
       <Panel title={t`Fixed-price items`}>
         <Table
           rows={items}
+          onOpen={(item) => void editItem(item)()}
           keyOf={({ id }) => id}
           empty={t`Guests buy these without bidding: seats at a dinner, T-shirts.`}
           columns={[

@@ -35,6 +35,7 @@ function Overview(props: CatalogueProps): JSX.Element {
   const { sale, lots } = props.catalogue
   const { id } = sale
   const stage = findStage(sale, countLots(lots), session.serverNowMs())
+  const offered = lots.filter(({ view }) => view.status !== 'cancelled')
   const hasDoor = useIsFeatureOn('one_account')
   const door = useReloaded('office', id, async () =>
     hasDoor ? apiOf(http).showDoor({ id }) : undefined,
@@ -48,7 +49,9 @@ function Overview(props: CatalogueProps): JSX.Element {
   )
   return (
     <SaleFrame saleId={id} sale={sale} current="overview" beside={beside}>
-      {!sale.draft && <SaleFigures sale={sale} stage={stage} zone={props.zone} door={door} />}
+      {!sale.draft && (
+        <SaleFigures sale={sale} stage={stage} zone={props.zone} lots={offered.length} door={door} />
+      )}
       <div class="overview">
         <div class="stack">
           <Panel title={t`What to do next`}>

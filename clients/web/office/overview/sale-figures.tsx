@@ -26,6 +26,8 @@ interface SaleFiguresProps {
   readonly sale: SaleBody
   readonly stage: Stage
   readonly zone: string
+  /** The number of lots, without the withdrawn ones. */
+  readonly lots: number
   /** Absent while it loads, and until the feature `one_account` is on. */
   readonly door: DoorBody | undefined
 }
@@ -135,8 +137,8 @@ function Total({ sale, progress }: Pick<FigureListProps, 'sale' | 'progress'>): 
 }
 
 function FigureList(props: FigureListProps): JSX.Element {
-  const { sale, stage, door, progress, figures } = props
-  const { currency, lotCounts, lots, withoutBids } = progress
+  const { sale, stage, lots, door, progress, figures } = props
+  const { currency, lotCounts, withoutBids } = progress
   const { bidders, unsettled } = figures ?? {}
   const hasOpenLots = lotCounts === undefined ? stage === 'run' : lotCounts.open > 0
 

@@ -21,6 +21,7 @@ import { permissionOfSection } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
 import type { Stage } from '../frame/sale-frame.tsx'
 import { findStage } from './stage.ts'
+import './overview.css'
 
 /** Running sales whose totals are pushed. A socket has room for only a few topics. */
 const followedMax = 12
@@ -32,7 +33,7 @@ const stageWords: Readonly<Record<Stage, string>> = {
 }
 const stageClasses: Readonly<Record<Stage, string>> = {
   prepare: 'pill pill-draft',
-  run: 'pill',
+  run: 'pill pill-done',
   settle: 'pill pill-quiet',
 }
 
@@ -134,7 +135,7 @@ export function SaleList({ sales }: { readonly sales: readonly SaleBody[] }): JS
             ),
             'title',
           ],
-          [t`Date`, describeDate],
+          [t`Date`, (sale) => <span class="sale-date">{describeDate(sale)}</span>],
           [t`Stage`, showStage, 'status'],
           [t`Lots`, (sale) => linkCount(sale, 'catalogue', sale.lots), 'wide', 'end'],
           [t`Guests`, (sale) => linkCount(sale, 'guests', sale.paddles), 'wide', 'end'],

@@ -65,10 +65,10 @@ export function useSingleItems(): SingleItems {
 
 interface CellProps {
   readonly item: AuctionView
-  readonly show: (item: AuctionView) => JSX.Element
+  readonly show: (item: AuctionView) => JSX.Element | false
 }
 
-function LiveCell({ item, show }: CellProps): JSX.Element {
+function LiveCell({ item, show }: CellProps): JSX.Element | false {
   return show(useWatchedLot(item.id, item).auction ?? item)
 }
 
@@ -76,18 +76,20 @@ const follow = (show: CellProps['show']) => (item: AuctionView) => <LiveCell ite
 
 const showBids = (item: AuctionView): JSX.Element => <span>{bidsInWords(item)}</span>
 
-const showPrice = (item: AuctionView): JSX.Element => (
-  <Money amount={headline(item, false).amount} currency={item.currency} short flash />
-)
+function showPrice(item: AuctionView): JSX.Element | false {
+  const hasPrice = !isEnded(item) || item.status === 'sold'
+  return hasPrice && <Money amount={headline(item, false).amount} currency={item.currency} short flash />
+}
 
 function showStatus(item: AuctionView): JSX.Element {
-  const kind = item.status === 'open' ? 'pill' : isEnded(item) ? 'pill pill-quiet' : 'pill pill-draft'
+  const kind =
+    item.status === 'open' ? 'pill pill-done' : isEnded(item) ? 'pill pill-quiet' : 'pill pill-draft'
   return <span class={kind}>{statusInWords(item.status, false)}</span>
 }
 
 function showTime({ closesAt, opensAt, status }: AuctionView): JSX.Element {
   if (status === 'open') return <Countdown to={closesAt} words={(left) => t`${left} left`} />
-  return <span>{momentInWords(opensAt, organisation.value?.timeZone, 'day')}</span>
+  return <span>{t`Start: ${momentInWords(opensAt, organisation.value?.timeZone, 'day')}`}</span>
 }
 
 export function SingleItemList({ list, onMore }: { readonly list: ItemList; onMore(): void }): JSX.Element {

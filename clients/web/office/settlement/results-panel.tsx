@@ -59,6 +59,7 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
     [hasInvoices],
   )
   const changed = useSignal<RecordedPurchase | undefined>(undefined)
+  const search = useSignal('')
   const isJoining = useSignal(false)
   async function refresh(): Promise<void> {
     await Promise.all([reload(), results.reload(), offers.reload()])
@@ -81,11 +82,15 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
   return (
     <>
       <Panel title={t`Results`} actions={<Menu about={t`Results`} beside={buttons} />}>
+        {ended + (results.data?.length ?? 0) > 0 && (
+          <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search} />
+        )}
         <Kept from={results}>
           {(purchases) => (
             <Purchases
               saleId={sale.id}
               purchases={purchases}
+              search={search.value}
               reserves={
                 new Map(
                   lots
@@ -103,7 +108,13 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
       </Panel>
       {hasInvoices && results.data && (
         <>
-          <UnsoldPanel catalogue={catalogue} purchases={results.data} zone={zone} onChanged={refresh} />
+          <UnsoldPanel
+            catalogue={catalogue}
+            purchases={results.data}
+            search={search.value}
+            zone={zone}
+            onChanged={refresh}
+          />
           <Kept from={offers}>
             {(body) => <OffersPanel saleId={sale.id} offers={body.offers} zone={zone} onChanged={refresh} />}
           </Kept>
@@ -135,20 +146,20 @@ function matchPurchase(search: string): (purchase: Purchase) => boolean {
 interface PurchasesProps {
   readonly saleId: string
   readonly purchases: readonly Purchase[]
+  readonly search: string
   /** By lot number. */
   readonly reserves: ReadonlyMap<string | undefined, number | undefined>
   readonly currency: string
   readonly onChange: (purchase: RecordedPurchase) => void
 }
 
-function Purchases({ saleId, purchases, reserves, currency, onChange }: PurchasesProps): JSX.Element {
-  const search = useSignal('')
+function Purchases({ saleId, purchases, search, reserves, currency, onChange }: PurchasesProps): JSX.Element {
   const isUnpaidOnly = useSignal(false)
   const showsVoid = useSignal(false)
   const live = purchases.filter(isLive)
   const hasRecords = purchases.some(isRecorded)
   const listed = (showsVoid.value ? purchases : live).filter((one) => !isUnpaidOnly.value || isUnpaid(one))
-  const found = search.value.trim() === '' ? listed : listed.filter(matchPurchase(search.value))
+  const found = search.trim() === '' ? listed : listed.filter(matchPurchase(search))
   const sum = (name: 'hammerPrice' | 'total'): string =>
     money(
       live.reduce((before, one) => addCapped(before, one[name]), 0),
@@ -176,7 +187,6 @@ function Purchases({ saleId, purchases, reserves, currency, onChange }: Purchase
           [t`Total with charges`, sum('total')],
         ]}
       />
-      <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search} />
       {hasRecords && (
         <div class="actions result-filters">
           <Checkbox label={t`Only unpaid`} checked={isUnpaidOnly} />

@@ -110,9 +110,9 @@ function Totals({ totals, progress }: TotalsProps): JSX.Element {
   const ifAny = (label: string, amount: number) => amount !== 0 && always(label, amount)
   return (
     <>
+      {progress && <Figures figures={[always(nameTotal(progress), progress.raised)]} />}
       <Figures
         figures={[
-          progress !== undefined && always(nameTotal(progress), progress.raised),
           [t`Lots sold`, totals.sold],
           [t`Lots unsold`, totals.unsold],
           totals.open > 0 && [t`Lots not ended`, totals.open],

@@ -9,7 +9,6 @@ import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
-import { TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
 import { momentInWords } from '../../base/words.ts'
 import type { Catalogue, Lot } from '../../staff/catalogue.ts'
@@ -20,14 +19,14 @@ import { PersonLink } from '../../staff/person-link.tsx'
 import { isRecorded, type Purchase } from '../../staff/results.ts'
 import { Kept, LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { LotLink } from '../copies/lot-link.tsx'
 import { DisposeButtons, GoneLotsPanel, WithdrawnLotsPanel } from '../copies/unsold-actions.tsx'
-
-/** A shorter list needs no search field. */
-const searchFrom = 10
 
 interface UnsoldProps {
   readonly catalogue: Catalogue
   readonly purchases: readonly Purchase[]
+  /** The text in the page's search box. */
+  readonly search: string
   readonly zone: string
   onChanged(): Promise<void>
 }
@@ -63,16 +62,16 @@ export function UnsoldPanel(props: UnsoldProps): JSX.Element {
 function UnsoldLots({
   catalogue,
   purchases,
+  search,
   unsold,
   onChanged,
 }: UnsoldProps & { readonly unsold: readonly Lot[] }): JSX.Element | null {
   const { currency } = catalogue.sale
-  const search = useSignal('')
   const chosen = useSignal<{ readonly lot: Lot; readonly action: Action } | undefined>(undefined)
   const firsts = purchases.filter(({ via }) => via !== 'second_one')
   const cancelled = new Map(firsts.filter(isRecorded).map((one) => [one.lot, one]))
   if (unsold.length === 0 && chosen.value === undefined) return null
-  const text = unsold.length < searchFrom ? '' : search.value.trim().toUpperCase()
+  const text = search.trim().toUpperCase()
   const found = unsold.filter(({ terms }) => terms.lot === text || terms.title.toUpperCase().includes(text))
   function close(): void {
     chosen.value = undefined
@@ -113,15 +112,12 @@ function UnsoldLots({
 
   return (
     <Panel title={t`Unsold lots`} actions={forAll}>
-      {unsold.length >= searchFrom && (
-        <TextField label={t`Search unsold lots`} name="unsold-search" type="search" value={search} />
-      )}
       <Table
         rows={found}
         keyOf={({ terms }) => terms.lot}
         empty={t`No lot matches.`}
         columns={[
-          [t`Lot`, ({ terms }) => <LotName {...terms} />, 'title'],
+          [t`Lot`, ({ terms }) => <LotLink saleId={catalogue.sale.id} {...terms} />, 'title'],
           [t`Last bid`, ({ view: { price } }) => price !== null && money(price, currency), 'labelled', 'end'],
           catalogue.showsReserves && [
             t`Reserve`,
