@@ -8,7 +8,7 @@ import { removeFolder, startHouse, temporaryFolder } from '../support/processes.
 import { addLots, findingsOn, sampleLot, screens, tokenFor } from './views.ts'
 
 test.runIf(hasChromium())(
-  'SEARCH1: one box leads to an invoice, a guest, a lot and the checkout',
+  'SEARCH1: one box leads to an invoice, a guest and a lot',
   async () => {
     const dataDir = temporaryFolder()
     const house = await startHouse({ dataDir })
@@ -41,7 +41,11 @@ test.runIf(hasChromium())(
     }
 
     const { page, box } = await signIn(house.operatorToken(), screens.desktop)
+    const opener = page.getByRole('button', { name: 'Open the search' })
     const find = async (text: string): Promise<void> => {
+      await box.or(opener).filter({ visible: true }).waitFor()
+      // A page with a search box of its own shows only an icon.
+      if (await opener.isVisible()) await opener.click()
       await box.fill(text)
       await box.press('Enter')
     }
@@ -50,13 +54,12 @@ test.runIf(hasChromium())(
       .getByRole('heading', { name: /INV-000001/ })
       .first()
       .waitFor()
-    for (const [text, shown, other] of [
-      ['nunez', 'Ann <b>Núñez</b>', 'Bob Stone'],
-      ['paddle 2', 'Bob Stone', 'Núñez'],
+    for (const [text, shown] of [
+      ['nunez', 'Ann <b>Núñez</b>'],
+      ['paddle 2', 'Bob Stone'],
     ] as const) {
       await find(text)
-      await page.getByRole('row').filter({ hasText: shown }).waitFor()
-      await expect.poll(() => page.getByRole('row').filter({ hasText: other }).count()).toBe(0)
+      await page.getByRole('heading', { name: shown, level: 1 }).waitFor()
     }
     await find('1')
     await page.getByText('3 matches').waitFor()
@@ -65,8 +68,9 @@ test.runIf(hasChromium())(
     await page.getByRole('heading', { name: sampleLot(1).title }).waitFor()
 
     const phone = await signIn(await tokenFor(house, 'cass', 'seller'), screens.phone)
+    await phone.page.getByRole('button', { name: 'Open the search' }).click()
     await phone.box.fill('ann')
     await phone.page.getByRole('link', { name: /Paddle 1 · Gala/ }).click()
-    await phone.page.locator('.checkout-payment').waitFor()
+    await phone.page.getByRole('heading', { name: 'Ann <b>Núñez</b>', level: 1 }).waitFor()
   },
 )

@@ -102,7 +102,7 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
       `manage/${id}`,
       'Publish now',
       'Publicar ahora',
-      'button:text-matches("^(Publish|Publicar)$"):visible',
+      'button:text-matches("^(Publish|Publicar)$")',
     ],
     ['catalogue', live, 'A library globe', 'A library globe'],
     ['more', live, 'Download as CSV', 'como CSV', more],
@@ -115,7 +115,7 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
       'Cover picture',
       'Foto de portada',
       more,
-      '.menu-list > :text-matches("Edit details|Editar (los )?d")',
+      '.menu-list > :text-matches("Edit details|Editar los datos")',
     ],
   ]
 }
@@ -212,7 +212,7 @@ export async function* visit(browser: Browser, url: string, views: Views, look: 
     }
     for (const [name, address, english, spanish, ...clicks] of own) {
       await page.evaluate("document.querySelector('main')?.replaceChildren()")
-      if (address === '') await page.reload()
+      if (address === '' || page.url().endsWith(`#/${address}`)) await page.reload()
       else await page.goto(`${url}/#/${address}`)
       for (const click of clicks) await page.locator(click).first().click()
       const text = page.getByText(look.locale === 'en-US' ? english : spanish)
