@@ -10,6 +10,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
 import { useLoad } from '../base/ui/load.tsx'
 import { momentInWords } from '../base/words.ts'
+import { Menu } from '../staff/menu.tsx'
 import { Link, Panel } from '../staff/parts.tsx'
 import { PersonLink } from '../staff/person-link.tsx'
 import { Kept } from '../staff/settlement-parts.tsx'
@@ -17,6 +18,7 @@ import { Table } from '../staff/table.tsx'
 import { settleDeadLetter } from './house/notifications.tsx'
 import { blameField } from './people/fields.tsx'
 import { useRefresh } from './use-refresh.ts'
+import './mail-panel.css'
 
 /** The failures of e-mail have no topic. */
 const refreshMs = 10_000
@@ -132,6 +134,19 @@ function showRecipient({ buyerId, kind, name = buyerId }: Failure): JSX.Element 
   return <PersonLink id={hasPage ? buyerId : undefined}>{name}</PersonLink>
 }
 
+function showFailure({ at, kind, reason, retrying }: Failure): JSX.Element {
+  return (
+    <div>
+      <p>{`${kindWords[kind] ?? kind} · ${momentInWords(at)}`}</p>
+      <p class="hint office-reason mail-reason">{reason}</p>
+      {retrying && <p>{t`Still trying`}</p>}
+      {!retrying && kind === 'SIGN_IN_CODE' && (
+        <p class="mail-reason">{t`Check the address, or show their QR code.`}</p>
+      )}
+    </div>
+  )
+}
+
 function Failures({
   failures,
   reload,
@@ -146,9 +161,8 @@ function Failures({
     await apiOf(app.http).retryMail()
     await reload()
   }
-  function actions({ id, kind, retrying, name, buyerId }: Failure): JSX.Element {
-    if (retrying) return <span>{t`Still trying`}</span>
-    if (kind === 'SIGN_IN_CODE') return <span>{t`Check the address, or show their QR code.`}</span>
+  function actions({ id, kind, retrying, name, buyerId }: Failure): JSX.Element | undefined {
+    if (retrying || kind === 'SIGN_IN_CODE') return undefined
     const button = (label: string, action: 'retry' | 'drop'): JSX.Element => (
       <ActionButton
         class="button button-small"
@@ -157,12 +171,13 @@ function Failures({
         onPress={() => settleDeadLetter(app, id, action).then(reload)}
       />
     )
-    return (
-      <div class="actions">
+    const buttons = (
+      <>
         {button(t`Try again`, 'retry')}
         {button(t`Remove`, 'drop')}
-      </div>
+      </>
     )
+    return <Menu about={name ?? buyerId} beside={buttons} />
   }
   return (
     <>
@@ -171,10 +186,9 @@ function Failures({
         keyOf={({ id }) => id}
         empty={t`No messages have failed.`}
         columns={[
-          [t`Name`, showRecipient],
-          [t`Notification`, ({ kind, at }) => `${kindWords[kind] ?? kind} · ${momentInWords(at)}`],
-          [t`Reason`, ({ reason }) => <span class="office-reason">{reason}</span>],
-          [t`Actions`, actions, 'end'],
+          [t`Name`, showRecipient, 'title'],
+          [t`Notification`, showFailure],
+          [t`Actions`, actions, 'acts'],
         ]}
       />
       {failures.some(({ kind, retrying }) => !retrying && kind !== 'SIGN_IN_CODE') && (

@@ -1,8 +1,7 @@
 /** Spanish for the page of one person, and the lists that lead to it. */
 export const spanish: Readonly<Record<string, string>> = {
-  'Name, paddle or number': 'Nombre, paleta o número',
-  'Name, party, paddle or table': 'Nombre, grupo, paleta o mesa',
-  'Name, paddle, e-mail or phone': 'Nombre, paleta, correo o teléfono',
+  'Name or number': 'Nombre o número',
+  'Name or paddle': 'Nombre o paleta',
   'Name, e-mail or phone': 'Nombre, correo o teléfono',
   'Not arrived': 'Sin llegar',
   'Have bid': 'Han pujado',
@@ -21,6 +20,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'This bill is in the name of': 'Esta cuenta está a nombre de',
   'Shares the paddle with': 'Comparte la paleta con',
   'No contact details.': 'No hay datos de contacto.',
+  'Across all sales': 'En todos los remates',
   'Other sales': 'Otros remates',
   'Take “{0}” ({1}) off the bill?': '¿Quitar «{0}» ({1}) de la cuenta?',
   'Cancel the pledge': 'Anular la aportación',

@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import { invoiceStatuses } from '../../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
 import { netPosition } from '../../../../protocol/billing/position-terms.ts'
@@ -15,7 +16,7 @@ import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { Checkbox, Form } from '../../base/ui/form.tsx'
+import { ActionButton, Checkbox, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { StatusPill } from '../../invoices/invoice-parts.tsx'
@@ -61,21 +62,35 @@ export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
     )
     return issued === 0 ? t`There is nothing new to invoice.` : t`Invoices issued: ${issued}.`
   }
+
+  // The form stands under the list, which can be long.
+  const issuing = useRef<HTMLDivElement>(null)
+  async function showIssuing(): Promise<void> {
+    issuing.current?.scrollIntoView({ block: 'center' })
+    issuing.current?.querySelector('button')?.focus()
+  }
+  const wayToForm = Boolean(list.data?.length) && (
+    <Permitted to="invoices.issue">
+      <ActionButton label={t`Issue invoices`} onPress={showIssuing} />
+    </Permitted>
+  )
   return (
-    <SaleFrame saleId={saleId} current="invoices">
+    <SaleFrame saleId={saleId} current="invoices" actions={wayToForm}>
       <ListPanel title={t`Invoices`}>
         <Loaded from={list}>{(invoices) => <InvoiceList invoices={invoices} show={show} />}</Loaded>
       </ListPanel>
       <Permitted to="invoices.issue">
-        <Panel title={t`Issue invoices`}>
-          <p>{t`Each buyer gets one invoice for everything that has not been invoiced yet. An issued invoice cannot be changed, so add shipping, donations and discounts under Checkout first.`}</p>
-          <Form submit={t`Issue all invoices`} onSubmit={issueAll}>
-            {hasMail && <Checkbox label={t`Send each new invoice by e-mail`} checked={sends} />}
-            {hasMail && sends.value && list.data && (
-              <QuotaWarning key={list.data.length} of="billingLeft" count={countNewInvoices} />
-            )}
-          </Form>
-        </Panel>
+        <div ref={issuing}>
+          <Panel title={t`Issue invoices`}>
+            <p>{t`Each buyer gets one invoice for everything that has not been invoiced yet. An issued invoice cannot be changed, so add shipping, donations and discounts under Checkout first.`}</p>
+            <Form submit={t`Issue all invoices`} onSubmit={issueAll}>
+              {hasMail && <Checkbox label={t`Send each new invoice by e-mail`} checked={sends} />}
+              {hasMail && sends.value && list.data && (
+                <QuotaWarning key={list.data.length} of="billingLeft" count={countNewInvoices} />
+              )}
+            </Form>
+          </Panel>
+        </div>
         {hasCards && <ChargeAllPanel saleId={saleId} reload={list.reload} />}
       </Permitted>
     </SaleFrame>
@@ -105,7 +120,7 @@ function InvoiceList({
   const owed = rows.reduce((sum, { position }) => addCapped(sum, position.toAsk), 0)
   return (
     <>
-      <ListBar label={t`Search`} placeholder={t`Name, paddle or number`} search={search}>
+      <ListBar label={t`Search`} placeholder={t`Name or number`} search={search}>
         <ListFilter label={t`Status`} value={status} options={filters} />
       </ListBar>
       <Table

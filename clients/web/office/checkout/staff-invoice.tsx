@@ -25,6 +25,7 @@ import {
 import { describeLine } from '../../invoices/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { isOutcomeUnknown } from '../../staff/failures.ts'
+import { Menu } from '../../staff/menu.tsx'
 import { Link, PageHead } from '../../staff/parts.tsx'
 import { Permitted, SalePermissions } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
@@ -103,30 +104,30 @@ function useRowActions({ invoice, reload }: InvoiceProps, open: (form: Opened) =
     const { collectedAt, credited, purchaseId } = line
     const collected = collectedAt === undefined
     const small = { class: 'button button-small', about: describeLine(line) }
-    return (
-      !credited &&
-      !line.lost && (
-        <div class="actions checkout-line-actions">
-          {purchaseId !== undefined && (
-            <ActionButton
-              {...small}
-              label={collected ? t`Mark collected` : t`Mark not collected`}
-              onPress={() =>
-                recordCollection(app.http, id, { purchaseIds: [purchaseId], collected }).then(reload)
-              }
-            />
-          )}
-          {line.kind !== 'discount' && (
-            <Permitted to="invoices.adjust">
-              <ActionButton {...small} label={t`Credit`} onPress={open({ form: 'credit', line })} />
-              {purchaseId !== undefined && collected && invoice.payeeId === undefined && (
-                <ActionButton {...small} label={t`Lost or broken`} onPress={open({ form: 'lost', line })} />
-              )}
-            </Permitted>
-          )}
-        </div>
-      )
+    if (credited || line.lost) return false
+
+    const buttons = (
+      <>
+        {purchaseId !== undefined && (
+          <ActionButton
+            {...small}
+            label={collected ? t`Mark collected` : t`Mark not collected`}
+            onPress={() =>
+              recordCollection(app.http, id, { purchaseIds: [purchaseId], collected }).then(reload)
+            }
+          />
+        )}
+        {line.kind !== 'discount' && (
+          <Permitted to="invoices.adjust">
+            <ActionButton {...small} label={t`Credit`} onPress={open({ form: 'credit', line })} />
+            {purchaseId !== undefined && collected && invoice.payeeId === undefined && (
+              <ActionButton {...small} label={t`Lost or broken`} onPress={open({ form: 'lost', line })} />
+            )}
+          </Permitted>
+        )}
+      </>
     )
+    return <Menu about={describeLine(line)} beside={buttons} />
   }
   function paymentActions(payment: PaymentBody): JSX.Element | false {
     const small = { class: 'button button-small' }

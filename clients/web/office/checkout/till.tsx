@@ -60,17 +60,16 @@ function Takings({ till }: { readonly till: TillBody }): JSX.Element {
         keyOf={({ by, byName }) => by ?? byName ?? ''}
         empty={t`No payments were recorded on this day.`}
         columns={[
-          [t`Cashier`, ({ by, byName }) => <Name name={byName ?? by ?? t`Automatic`} />, 'title'],
+          [t`Cashier`, ({ by, byName }) => <Name name={byName ?? by ?? t`Automatic`} />],
           ...paymentMethods.map(
             (method) =>
               [
                 methodWords[method],
                 ({ methods }: Row) => showTakings(methods.find((one) => one.method === method)),
                 'end',
-                'labelled',
               ] as const,
           ),
-          [t`Total`, ({ net }) => <strong>{formatSigned(net, currency)}</strong>, 'figure'],
+          [t`Total`, ({ net }) => <strong>{formatSigned(net, currency)}</strong>, 'end'],
         ]}
       />
       {paidOut !== undefined && (

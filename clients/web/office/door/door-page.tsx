@@ -16,7 +16,7 @@ import { ListPanel, Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { AddPersonDialog } from '../people/add-person.tsx'
-import { describeSeat, StatusMark, useSettled } from '../people/people-list.tsx'
+import { describeTable, StatusMark, useSettled } from '../people/people-list.tsx'
 import { GuestDialog, Substitution } from './guest-dialog.tsx'
 import { describeArrivals, WaitingList } from './summary.tsx'
 
@@ -61,7 +61,7 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
     <SaleFrame saleId={sale.id} sale={sale} current="door" actions={walkIn}>
       <ListPanel title={t`Check-in`}>
         <div ref={root}>
-          <ListBar label={t`Find a guest`} placeholder={t`Name, party, paddle or table`} search={search}>
+          <ListBar label={t`Find a guest`} placeholder={t`Name or number`} search={search}>
             <ListFilter
               label={t`Show`}
               value={filter}
@@ -110,7 +110,7 @@ function Guests({ door, onChoose }: GuestsProps): JSX.Element {
           [t`Paddle`, ({ paddle }) => paddle, 'lead'],
           [t`Name`, ({ name }) => <Name name={name} />, 'title'],
           [t`Notes`, (guest) => (guest.insteadOf ?? guest.replacedBy) && <Substitution guest={guest} />],
-          [t`Table`, ({ notes: _, ...seat }) => describeSeat(seat)],
+          [t`Table`, describeTable],
           [
             t`Status`,
             (guest) => <StatusMark person={guest} paddle={{ status: guest.paddleStatus ?? 'approved' }} />,

@@ -17,7 +17,7 @@ import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { describeSavedCard } from '../../invoices/words.ts'
 import { DebtWarning } from '../../staff/debt-warning.tsx'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
-import { Contact, ListPanel } from '../../staff/parts.tsx'
+import { ListPanel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Kept, RowButton } from '../../staff/settlement-parts.tsx'
@@ -27,7 +27,7 @@ import { GuestSettingsButton } from '../door/settings.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { LinkButton } from '../links/link-dialog.tsx'
 import { decidePaddle, holderOf } from './paddle-actions.tsx'
-import { describeMail, describeSeat, readWantedText, StatusMark } from './people-list.tsx'
+import { describeMail, describeTable, readWantedText, StatusMark } from './people-list.tsx'
 import { AddButton, DuplicatesButton, ListButtons, MailHint, useDialogs } from './person-actions.tsx'
 import { SwapPaddlesButton } from './swap-paddles.tsx'
 
@@ -145,7 +145,7 @@ function Guests({ sale, show = '', reloadSale }: GuestsProps): JSX.Element {
       more={more}
     >
       <ListPanel title={t`Guests`}>
-        <ListBar label={t`Search`} placeholder={t`Name, paddle, e-mail or phone`} search={search}>
+        <ListBar label={t`Search`} placeholder={t`Name or paddle`} search={search}>
           <ListFilter label={t`Show`} value={shown} options={options} />
         </ListBar>
         <Kept from={list}>
@@ -211,7 +211,7 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
   const showContact = ({ email, person, phone }: Guest): JSX.Element | undefined =>
     email || phone ? (
       <>
-        <Contact email={email} phone={phone} />
+        <span class="office-contact">{email ?? phone}</span>
         {person && describeMail(person) && <p class="hint guest-mail">{describeMail(person)}</p>}
       </>
     ) : undefined
@@ -229,7 +229,7 @@ function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }
         columns={[
           [t`Paddle`, ({ paddle }) => paddle, 'lead'],
           [t`Name`, showName, 'title'],
-          [t`Table and notes`, ({ person }) => person && describeSeat(person)],
+          [t`Table`, ({ person }) => person && describeTable(person)],
           [t`Contact`, showContact],
           [
             t`Debts`,

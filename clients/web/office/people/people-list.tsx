@@ -92,6 +92,11 @@ export function StatusMark({ person, paddle }: StatusProps): JSX.Element | null 
   return mark(status, paddleStatusWords[status])
 }
 
+/** A seat in one line, for a list. */
+export function describeTable({ party, table }: Pick<PersonBody, 'table' | 'party'>): string {
+  return [table && `${t`Table`}: ${table}`, party].filter(Boolean).join(' · ')
+}
+
 export function describeSeat({
   notes,
   party,

@@ -182,6 +182,7 @@ function BalancePanel({
   }
   return (
     <Panel title={t`Balance in ${currency}`}>
+      <p class="hint">{t`Across all sales`}</p>
       {position && <Balance position={position} currency={currency} />}
       {amount > 0 && (
         <Figures

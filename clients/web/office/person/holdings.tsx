@@ -1,4 +1,5 @@
 /** What a person has won, pledged and bid on in one sale. */
+
 import type { JSX } from 'preact'
 import type { PreviewItem } from '../../../../protocol/billing/previews.ts'
 import { lotIdOf } from '../../../../protocol/lots.ts'
@@ -12,6 +13,7 @@ import { isPledge } from '../../staff/act-preview.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Name, Panel } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
+import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import type { Attendance } from './profile.ts'
 
@@ -48,7 +50,13 @@ export function Holdings({ personId, attendance, onChanged }: HoldingsProps): JS
   /** Linked people bid as one, but each bid has its own author. */
   function showPartner({ bidderId }: PreviewItem): JSX.Element | false {
     const name = people.find((one) => one.bidderId === bidderId)?.name
-    return bidderId !== personId && <Name name={name ?? bidderId} />
+    return (
+      bidderId !== personId && (
+        <PersonLink id={bidderId} saleId={saleId}>
+          {name ?? bidderId}
+        </PersonLink>
+      )
+    )
   }
 
   async function cancel(pledge: PreviewItem): Promise<void> {

@@ -64,16 +64,21 @@ export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.E
     const name = nameMessage(message)
     return (
       <li key={at}>
-        <div>
-          {invoiceId ? (
-            <a href={hashOf({ page: 'manage', id: invoiceId, section: 'invoice' })}>{name}</a>
-          ) : (
-            name
+        {invoiceId ? (
+          <a href={hashOf({ page: 'manage', id: invoiceId, section: 'invoice' })}>{name}</a>
+        ) : (
+          name
+        )}
+        <p class="hint">
+          {momentInWords(message.at, timeZone)}
+          {bookId !== attendance?.id && title && (
+            <>
+              {' · '}
+              <bdi>{title}</bdi>
+            </>
           )}
-          <p class={status === 'queued' ? 'hint' : 'person-unsent'}>{statusWords[status]}</p>
-          {bookId !== attendance?.id && title && <bdi class="hint">{title}</bdi>}
-        </div>
-        <span class="invoice-amount hint">{momentInWords(message.at, timeZone)}</span>
+        </p>
+        <p class={status === 'queued' ? 'hint' : 'person-unsent'}>{statusWords[status]}</p>
       </li>
     )
   }
@@ -85,7 +90,7 @@ export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.E
           messages.length === 0 ? (
             <p class="hint">{t`No invitation, invoice, receipt or letter that your job shows.`}</p>
           ) : (
-            <ul class="invoice-rows">{messages.map(showMessage)}</ul>
+            <ul class="invoice-rows person-messages">{messages.map(showMessage)}</ul>
           )
         }
       </Kept>

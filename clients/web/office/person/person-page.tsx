@@ -77,6 +77,10 @@ function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
   // Inside a sale, the account would only repeat a bill that is all of it.
   const showsAccount = sale === undefined || hasItemsElsewhere(account, sale.id)
   const accountPanels = showsAccount && <AccountPanels from={account} onChanged={reloadAll} />
+  // Outside a sale, an open account includes the person's own bill. Two equal figures would read as two debts.
+  const isInAccount = !isInSale && Boolean(account.load.data?.balances.length)
+  const bills = attendance?.bills.filter(({ bidderId }) => !isInAccount || bidderId !== id) ?? []
+
   const content = (
     <>
       <Summary profile={profile} />
@@ -84,9 +88,10 @@ function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
       <div class="person-page">
         <div class="stack">
           {!isInSale && accountPanels}
-          {attendance?.bills.map((bill) => (
-            <BillPanel key={bill.bidderId} profile={profile} attendance={attendance} bill={bill} />
-          ))}
+          {attendance &&
+            bills.map((bill) => (
+              <BillPanel key={bill.bidderId} profile={profile} attendance={attendance} bill={bill} />
+            ))}
           {attendance && <Holdings personId={id} attendance={attendance} onChanged={reloadAll} />}
           <MessagesPanel profile={profile} />
           {isInSale && accountPanels}
