@@ -209,6 +209,7 @@ test.runIf(here)(
     const page = await open(`manage/${id}/settlement`, 'es-PE')
     await waitForText(page, 'Cambió tras liquidar')
     await expectAccessible(page, 'settlement-es')
+    await findButton(page, /^Más .*Inés Peña$/).click()
     await findButton(page, 'Estado de cuenta Inés Peña').click()
     await expectAccessible(page, 'statement-es')
     await findButton(page, 'Registrar devolución').click()
@@ -223,6 +224,7 @@ test.runIf(here)(
     await expectAccessible(page, 'results-es')
 
     await page.goto(`${house.url}/#/office/consignors`)
+    await findButton(page, /^Más .*Inés Peña$/).click()
     await findButton(page, 'Editar Inés Peña').click()
     await findButton(page, 'Añadir un tramo de comisión').click()
     await expectAccessible(page, 'consignor-es')
