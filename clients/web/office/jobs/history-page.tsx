@@ -15,7 +15,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
 import { ListBar } from '../../staff/list-bar.tsx'
-import { ListPanel, Name } from '../../staff/parts.tsx'
+import { ListPanel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatRowTime } from '../../staff/typed-values.ts'
@@ -132,7 +132,7 @@ export function HistoryPage({ saleId }: { readonly saleId: string }): JSX.Elemen
               onOpen={open}
               columns={[
                 [t`When`, ({ at }) => formatRowTime(at, zone, app.session.serverNowMs()), 'status'],
-                [t`Who`, ({ who }) => <Name name={who} />],
+                [t`Who`, ({ who }) => <bdi>{who}</bdi>],
                 [t`Action`, ({ what }) => what, 'title'],
                 [t`Concerning`, (row) => describeSubject(row, saleId)],
                 [t`Details`, describeDetails, 'wide'],
