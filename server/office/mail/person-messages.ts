@@ -39,7 +39,7 @@ interface Due extends Omit<PersonMessage, 'status'> {
   readonly lackedAddress?: boolean
 }
 
-export interface Delivery {
+interface Delivery {
   /** Epoch ms. Present while the mail server refuses the account. */
   readonly pausedSinceMs: number | undefined
   listFailures(): Promise<readonly Failure[]>

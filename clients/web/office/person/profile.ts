@@ -49,7 +49,7 @@ async function readProfile(http: HouseHttp, id: string, saleId: string | undefin
 /** Without `saleId`, the server chooses the person's latest sale. */
 export function useProfile(personId: string, saleId: string | undefined): Load<Profile> {
   const { http, session } = useApp()
-  const shownId = useSignal<string | undefined>(undefined)
+  const shownId = useSignal(saleId)
   const load = useLoad(async () => {
     const profile = await readProfile(http, personId, saleId)
     shownId.value = profile.attendance?.id
