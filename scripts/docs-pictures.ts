@@ -63,6 +63,8 @@ try {
   const phone = await browser.newPage({ viewport: { width: 390, height: 800 }, reducedMotion: 'reduce' })
   const screens: string[] = []
   const takeScreen = async (): Promise<void> => {
+    // A phone has no pointer to highlight a row.
+    await phone.mouse.move(0, 0)
     await phone.waitForTimeout(1_500)
     const source = `data:image/png;base64,${(await phone.screenshot()).toString('base64')}`
     screens.push(`<img width="270" style="border:1px solid #bbb;border-radius:16px" src="${source}">`)
