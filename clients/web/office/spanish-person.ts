@@ -46,7 +46,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Not sent: the address is not confirmed': 'Sin enviar: la dirección no está confirmada',
   'Not sent: unsubscribed': 'Sin enviar: se dio de baja',
   'Not sent: this is a practice sale': 'Sin enviar: este remate es un ensayo',
-  'No invitation, invoice, receipt or letter that your job shows.':
-    'No hay invitaciones, facturas, recibos ni cartas que tu función permita ver.',
+  'No invitation, invoice, receipt or letter to show.':
+    'No hay invitaciones, facturas, recibos ni cartas que mostrar.',
   'This person is not in any of your sales.': 'Esta persona no está en ninguno de tus remates.',
 }

@@ -104,7 +104,11 @@ function Guests({ door, onChoose }: GuestsProps): JSX.Element {
       <Table
         rows={door.guests}
         keyOf={({ id }) => id}
-        empty={t`Nobody matches this search.`}
+        empty={
+          door.expected > 0
+            ? t`Nobody matches this search.`
+            : t`Nobody is here yet. Add a person, or import a guest list.`
+        }
         onOpen={onChoose}
         columns={[
           [t`Paddle`, ({ paddle }) => paddle, 'lead'],

@@ -88,7 +88,7 @@ export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.E
       <Kept from={load}>
         {({ messages }) =>
           messages.length === 0 ? (
-            <p class="hint">{t`No invitation, invoice, receipt or letter that your job shows.`}</p>
+            <p class="hint">{t`No invitation, invoice, receipt or letter to show.`}</p>
           ) : (
             <ul class="invoice-rows person-messages">{messages.map(showMessage)}</ul>
           )
