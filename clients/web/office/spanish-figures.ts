@@ -4,6 +4,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Total sold': 'Total vendido',
   'Sold and bid so far': 'Vendido y pujado hasta ahora',
   'Chart: the total has risen to {0} since {1}.': 'Gráfico: el total ha subido a {0} desde el {1}.',
+  'This includes the bids on open lots. The amounts below do not.':
+    'Incluye las pujas de los lotes abiertos. Los importes de abajo no las incluyen.',
   'Guests arrived': 'Han llegado',
   'Guests who have bid': 'Han pujado',
   'Still to collect': 'Queda por cobrar',

@@ -62,7 +62,8 @@ export function SaleFigures(props: SaleFiguresProps): JSX.Element | null {
   const figures = useFigures(props)
   const trend = figures?.trend ?? []
   const chart = useModule(trend.length > 0, () => import('./trend-chart.tsx'))
-  if (progress === undefined) return null
+  // An empty sale opens on its first step instead.
+  if (progress === undefined || (sale.lots === 0 && progress.raised === 0)) return null
 
   const { currency, raised } = progress
   return (
@@ -150,7 +151,7 @@ function FigureList(props: FigureListProps): JSX.Element {
           {withoutBids}
         </Figure>
       )}
-      {lotCounts !== undefined && (lotCounts.sold > 0 || !hasOpenLots) && (
+      {lotCounts !== undefined && lots > 0 && (lotCounts.sold > 0 || !hasOpenLots) && (
         <Figure sale={sale} label={t`Lots sold`} section="results">
           {t`${lotCounts.sold} of ${lots}`}
         </Figure>
@@ -181,7 +182,7 @@ function FigureList(props: FigureListProps): JSX.Element {
 
 /** Live lots have no closing time, so a live sale counts its lots instead. */
 function TimeFigure({ sale, stage, progress: { closing, lotCounts } }: FigureListProps): JSX.Element | null {
-  if (stage === 'settle') return null
+  if (stage === 'settle' || sale.lots === 0) return null
   const show = (label: string, value: ComponentChildren): JSX.Element => (
     <Figure sale={sale} label={label} section="evening">
       {value}

@@ -111,6 +111,9 @@ function Totals({ totals, progress }: TotalsProps): JSX.Element {
   return (
     <>
       {progress && <Figures figures={[always(nameTotal(progress), progress.raised)]} />}
+      {progress && totals.open > 0 && (
+        <p class="hint">{t`This includes the bids on open lots. The amounts below do not.`}</p>
+      )}
       <Figures
         figures={[
           [t`Lots sold`, totals.sold],
