@@ -74,7 +74,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sign-in code': 'Código de acceso',
   'Check the address, or show their QR code.': 'Comprueba la dirección o muéstrale su código QR.',
   'Recent failures': 'Fallos recientes',
-  Refresh: 'Actualizar',
   Row: 'Fila',
   'Row {0}: {1}': 'Fila {0}: {1}',
   'same e-mail': 'mismo correo',
