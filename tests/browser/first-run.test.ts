@@ -21,10 +21,13 @@ const listFields = (page: Page): Promise<string[]> =>
     .filter({ visible: true })
     .evaluateAll((fields) => [...new Set(fields.map((field) => field.getAttribute('name') ?? ''))])
 
-/** Asserts that the first screen of the page has at most 18 links, buttons and collapsible sections. */
+/**
+ * Asserts that the first screen of the page has at most 18 links, buttons and collapsible sections. A sale's figures
+ * are content, although each is also a link.
+ */
 async function expectFewControls(page: Page): Promise<void> {
   const names = await page
-    .locator('a, button, summary')
+    .locator('a:not(.sale-figure), button, summary')
     .filter({ visible: true })
     .evaluateAll((controls) =>
       controls.flatMap((control) => {
