@@ -40,7 +40,10 @@ try {
   mkdirSync(folder, { recursive: true })
   const take = async (name: string, prices = 4): Promise<void> => {
     // Wait until the prices have loaded, the toast has gone and the highlights have faded.
-    await page.getByText('€').nth(prices - 1).waitFor()
+    await page
+      .getByText('€')
+      .nth(prices - 1)
+      .waitFor()
     await page.locator('.toast').waitFor({ state: 'detached' })
     await page.waitForTimeout(1_500)
     await page.screenshot({ path: join(folder, `${name}.png`) })
