@@ -259,6 +259,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await office.goto(`${house.url}/#/manage/${id}/results`)
     await waitForText(findRow(office, 'Cleo'), /written off/i)
     const phone = await open(house.operatorToken(), `manage/${invoiceId}/invoice`, 'phone', 'es-ES')
+    await findButton(phone, 'Más acciones').click()
     await findButton(phone, 'Reclamar la deuda de nuevo').click()
     await inspect(phone, 'written-off-es')
     await submitDialog(phone, {}, 'Reclamar la deuda de nuevo')
@@ -286,10 +287,10 @@ describe.runIf(hasChromium())('card pages', () => {
     await findButton(office, 'Record it anyway').click()
     await findButton(office, 'Record repayment').waitFor()
     await inspect(office, 'overpaid-consignor')
-    await pressInMore(office, 'Write off')
+    await findButton(office, 'Write off').click()
     await office.getByLabel('Reason').fill('Moved abroad')
     await findButton(office, 'Write off the debt').click()
-    await office.getByText('Take back the write-off').waitFor({ state: 'attached' })
+    await findButton(office, 'Take back the write-off').waitFor()
     expect(await http.get(`/sales/${id}/statements`)).toMatchObject({
       statements: [{ due: 8_000, writtenOff: 12_000, balance: 0 }],
     })
