@@ -8,6 +8,7 @@
 import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'
 import { accountsQueries } from './billing/accounts.ts'
+import { figuresQueries } from './billing/figures.ts'
 import { invoiceStatuses } from './billing/invoice-terms.ts'
 import { previewQuery } from './billing/previews.ts'
 import { doorQuery } from './door.ts'
@@ -24,6 +25,7 @@ import {
 import { cardsMax, readLotRanges } from './lot-ranges.ts'
 import { lotNumberShape } from './lots.ts'
 import { officeSearchQuery } from './office-search.ts'
+import { personOverviewQuery } from './person-overview.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
@@ -211,6 +213,15 @@ export const httpQueries = {
   door: doorQuery,
   preview: previewQuery,
   officeSearch: officeSearchQuery,
+  personOverview: personOverviewQuery,
+  singleItems: z.object({
+    ended: z
+      .literal('true', { error: 'must be true' })
+      .exactOptional()
+      .describe('Lists the items that have ended. Default: those that have not'),
+    after: after(/^\d{1,15}(\.\d{1,15}){0,255}$/),
+  }),
+  ...figuresQueries,
   till: z.object({
     day: word(/^[2-8]\d{3}-\d\d-\d\d$/, 'must be a date such as 2027-03-06')
       .exactOptional()

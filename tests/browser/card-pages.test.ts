@@ -18,6 +18,7 @@ import {
   findButton,
   findLink,
   findRow,
+  pressInMore,
   submitDialog,
   toStripeSettings,
   waitForText,
@@ -234,7 +235,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await http.send('PATCH', `/sales/${id}`, { ...premium(1_800), reason: 'Wrong rate' })
     await expect.poll(async () => (await listAllInvoices(http, id)).length).toBe(2)
     await office.goto(`${house.url}/#/manage/${(await listAllInvoices(http, id))[1]?.id}/invoice`)
-    await findButton(office, 'Credit an amount').click()
+    await pressInMore(office, 'Credit an amount')
     await submitDialog(office, { Amount: '30', Reason: 'Chipped' }, 'Issue credit note')
     await findButton(office, 'Refund to card').click()
     await inspect(office, 'moved-refund')
@@ -251,13 +252,14 @@ describe.runIf(hasChromium())('card pages', () => {
       bounced: true,
     })
     await office.reload()
-    await findButton(office, 'Write off').click()
+    await pressInMore(office, 'Write off')
     await submitDialog(office, { Reason: 'Never heard of again' }, 'Write off the debt')
-    await findButton(office, 'Take back the write-off').waitFor()
+    await office.getByText('Take back the write-off').waitFor({ state: 'attached' })
     await inspect(office, 'written-off')
     await office.goto(`${house.url}/#/manage/${id}/results`)
     await waitForText(findRow(office, 'Cleo'), /written off/i)
     const phone = await open(house.operatorToken(), `manage/${invoiceId}/invoice`, 'phone', 'es-ES')
+    await findButton(phone, 'Más acciones').click()
     await findButton(phone, 'Reclamar la deuda de nuevo').click()
     await inspect(phone, 'written-off-es')
     await submitDialog(phone, {}, 'Reclamar la deuda de nuevo')
@@ -320,7 +322,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await inspect(page, 'own-bills')
 
     await office.goto(`${house.url}/#/manage/${id}/checkout`)
-    await office.locator('input[name=buyer]').fill('Dan')
+    await office.getByLabel('Paddle number or name').fill('Dan')
     await office.keyboard.press('Enter')
     await findButton(office, 'Record the deposit’s refund').waitFor()
     await inspect(office, 'spare-deposit')

@@ -1,9 +1,11 @@
 /** An operator gives out jobs, each person gets their own pages, and a bookkeeper reads the history, in Chromium. */
+
 import { expect, onTestFinished, test } from 'vitest'
 import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
+import { openPerson } from '../support/journey.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { addLots } from './views.ts'
 
@@ -70,6 +72,7 @@ test.runIf(hasChromium())(
     await go(`#/manage/${id}/settlement`)
     await page.getByText('That page is not part of your job').waitFor()
     await page.getByRole('link', { name: 'Guests' }).click()
+    await openPerson(page, 'Ann Example')
     await press(/QR code/)
     const link = await page.getByLabel('Link', { exact: true }).inputValue()
     const { token } = await anonymous.redeemSignInCode(link.split('/').at(-1) ?? '')
@@ -104,14 +107,17 @@ test.runIf(hasChromium())(
 
     await openSaleAs(house.operatorToken())
     await go('#/office/staff')
+    await press('More actions for Dora')
     await press(/Sign out devices.*Dora/)
     await page.getByRole('dialog').getByRole('button', { name: 'Sign out', exact: true }).click()
     await page.getByText('Dora is signed out.').waitFor()
     await ann.get('/bids')
+    await press('More actions for Dora')
     await press(/Revoke guest links.*Dora/)
     await page.getByRole('button', { name: 'Revoke guest links', exact: true }).click()
     await page.getByText('The links are revoked.').waitFor()
     await expect(ann.get('/bids')).rejects.toThrow('revoked')
+    await press('More actions for Dora')
     await press(/Remove.*Dora/)
     await page.getByText('Guests who used their QR codes are signed out too: 1 at most.').waitFor()
     await page.getByRole('dialog').getByRole('button', { name: 'Remove', exact: true }).click()

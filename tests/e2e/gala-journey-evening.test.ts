@@ -11,10 +11,13 @@ import {
   findPanel,
   findRow,
   installMartillo,
+  isPhone,
   Journey,
   nextWeek,
   openFold,
+  openMore,
   openSaleTab,
+  pressInMore,
   readSaleAddress,
   submitDialog,
   toCsvFile,
@@ -99,6 +102,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
   }
 
   async function closeSection(title: string): Promise<void> {
+    if (isPhone(organiser)) await openMore(organiser, title)
     await findButton(findPanel(organiser, title), 'Close now').click()
     await waitForText(organiser.getByRole('dialog'), 'Lots to close: 2.')
     await findButton(organiser, 'Close the lots').click()
@@ -155,7 +159,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
     ana = await registerAndBid('Ana', 'Wine table', 'Case of Rioja')
     ben = await registerAndBid('Ben', 'Main hall', 'Spa day')
     await openTab('Guests')
-    await findButton(organiser, 'Link two people').click()
+    await pressInMore(organiser, 'Link two people')
     await organiser.getByLabel('Person who joins').selectOption('Ben Rivera (1001)')
     await organiser.getByLabel('Shares the paddle and bill of').selectOption('Ana Rivera (1000)')
     await submitDialog(organiser, {}, 'Link them')

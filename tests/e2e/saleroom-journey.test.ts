@@ -18,8 +18,11 @@ import {
   Journey,
   nextWeek,
   openFold,
+  openMore,
   openOfficeTab,
+  openPerson,
   openSaleTab,
+  pressInMore,
   submitDialog,
   toCsvFile,
   toStripeSettings,
@@ -450,7 +453,6 @@ describe.runIf(hasChromium())('saleroom', () => {
     await type('h', 'Reopen lot 7')
     await findLink(bidder, 'My bids').click()
 
-    await findButton(manager, 'Refresh Results').click()
     await waitForText(findRow(findPanel(manager, 'Results'), 'Dining chair 6'), 'Sold below the reserve')
     await findButton(manager, 'Sell or offer lot 4').click()
     await manager.getByRole('dialog').getByLabel('Paddle number').fill(dealer.paddle)
@@ -715,12 +717,12 @@ describe.runIf(hasChromium())('saleroom', () => {
     await openSaleTab(manager, 'Guests')
     const row = findRow(findPanel(manager, 'Guests'), dealer.name)
     await waitForText(row, `Also owes ${pounds(owedFor(3, 4, 6))}`)
-    await findButton(row, /^More/).click()
-    await findButton(row, /^Block/).click()
+    await openPerson(manager, dealer.name)
+    await pressInMore(manager, 'Block')
     await submitDialog(manager, {}, 'Block')
-    await findButton(row, /^Unblock/).click()
+    await findButton(manager, 'Unblock').click()
     await submitDialog(manager, {}, 'Approve anyway')
-    await waitForText(row, 'Approved')
+    await waitForText(manager, 'Approved')
     await journey.screenshot(manager, 'debtor-with-a-paddle')
   })
 
@@ -732,8 +734,8 @@ describe.runIf(hasChromium())('saleroom', () => {
 
   step('13. the debtor and a consignor buy in the second sale', async () => {
     await openOfficeTab(manager, 'People')
-    await findButton(manager, 'More Consignor 8').click()
-    await findButton(manager, 'Paddle Consignor 8').click()
+    await openPerson(manager, 'Consignor 8')
+    await pressInMore(manager, 'Paddle')
     await manager.getByRole('dialog').getByLabel('Sale').selectOption(nextTitle)
     await submitDialog(manager, { 'Paddle number': '408' }, 'Approve')
     clerk = manager
@@ -770,6 +772,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await waitForText(findRow(findPanel(manager, 'Balance in GBP'), nextTitle), pounds(excess))
     await expect.poll(() => findRow(manager, 'BACS 77').count(), { timeout: 30_000 }).toBe(2)
     await journey.screenshot(manager, 'account')
+    await openMore(manager)
     await downloadPdf(manager, 'Statement of account')
   })
 
@@ -792,6 +795,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await findButton(manager, /^Undo Set-off/).waitFor({ state: 'detached' })
     await findLink(manager, 'Set-off · Net proceeds').waitFor()
     await journey.screenshot(manager, 'set-off')
+    await openMore(manager)
     await downloadPdf(manager, 'Statement of account')
     await setOff()
     await journey.killServer()

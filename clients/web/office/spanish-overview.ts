@@ -13,8 +13,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Toma unos minutos, y después puedes cambiarlo todo.',
   'The new sale gets its currency, rates, increments and conditions.':
     'El nuevo remate recibe su moneda, tarifas, incrementos y condiciones.',
-  'These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list above.':
-    'Son saltos por encima de ese importe y de diez veces la puja inicial. Para permitir uno, fija el límite de ese invitado en la lista de arriba.',
   Money: 'Dinero',
   Prepare: 'Preparar',
   Run: 'Dirigir',
@@ -52,7 +50,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Publish the sale': 'Publica el remate',
   'Until then, only staff can see it.': 'Hasta entonces, solo el personal puede verlo.',
   'Lots closed: {0} of {1}.': 'Lotes cerrados: {0} de {1}.',
-  'Total so far: {0}.': 'Total hasta ahora: {0}.',
   'Follow the bidding': 'Sigue las pujas',
   'Paddles and pledges that wait for approval: {0}.': 'Paletas y aportaciones que esperan aprobación: {0}.',
   'Give the refunds': 'Haz los reembolsos',
@@ -74,8 +71,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Stage: 'Etapa',
   'Change the date, copy, rehearse and more': 'Cambiar la fecha, copiar, ensayar y más',
   'Everyone, in all sales': 'Todos, en todos los remates',
-  'By name, e-mail or phone. Paddles and tables are on each sale’s Guests page.':
-    'Por nombre, correo o teléfono. Las paletas y las mesas están en la página Invitados de cada remate.',
   'Purchases with unknown charges: {0}. Enter their charges under Results.':
     'Compras con cargos desconocidos: {0}. Escribe sus cargos en Resultados.',
   'Is it only one thing?': '¿Es una sola cosa?',

@@ -10,7 +10,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Ask {0} to scan this code with their phone’s camera.':
     'Pide a {0} que escanee este código con la cámara de su teléfono.',
   'Block in': 'Bloquear en',
-  'By name, e-mail, phone or paddle number.': 'Por nombre, correo, teléfono o número de paleta.',
   'Closing reminder': 'Recordatorio de cierre',
   'column {0}': 'columna {0}',
   Contact: 'Contacto',
@@ -75,7 +74,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sign-in code': 'Código de acceso',
   'Check the address, or show their QR code.': 'Comprueba la dirección o muéstrale su código QR.',
   'Recent failures': 'Fallos recientes',
-  Refresh: 'Actualizar',
   Row: 'Fila',
   'Row {0}: {1}': 'Fila {0}: {1}',
   'same e-mail': 'mismo correo',

@@ -1231,6 +1231,17 @@ _ProgressBody_lotsWithoutBids = TypedDict("_ProgressBody_lotsWithoutBids", {
     "openingBid": "int",
 })
 
+_ProgressBody_lotCounts = TypedDict("_ProgressBody_lotCounts", {
+    "scheduled": "int",
+    "open": "int",
+    "sold": "int",
+})
+
+_ProgressBody_closing = TypedDict("_ProgressBody_closing", {
+    "firstAt": "int",
+    "lastAt": "int",
+})
+
 ProgressBody = TypedDict("ProgressBody", {
     "currency": "str",
     "raised": "int",
@@ -1243,6 +1254,36 @@ ProgressBody = TypedDict("ProgressBody", {
     "withoutBids": "int",
     "lotsWithoutBids": "list[_ProgressBody_lotsWithoutBids]",
     "appeals": "list[AppealBody]",
+    "lotCounts": "NotRequired[_ProgressBody_lotCounts]",
+    "closing": "NotRequired[_ProgressBody_closing]",
+})
+
+_ShowSaleFiguresResponse_trend = TypedDict("_ShowSaleFiguresResponse_trend", {
+    "at": "int",
+    "raised": "int",
+})
+
+_ShowSaleFiguresResponse_unsettled = TypedDict("_ShowSaleFiguresResponse_unsettled", {
+    "toAsk": "int",
+    "toRefund": "int",
+    "waiting": "int",
+})
+
+ShowSaleFiguresResponse = TypedDict("ShowSaleFiguresResponse", {
+    "trend": "NotRequired[list[_ShowSaleFiguresResponse_trend]]",
+    "bidders": "NotRequired[int]",
+    "bidderIds": "NotRequired[list[str]]",
+    "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
+})
+
+_ListSaleProgressResponse_sales = TypedDict("_ListSaleProgressResponse_sales", {
+    "raised": "int",
+    "lotCounts": "NotRequired[_ProgressBody_lotCounts]",
+    "id": "str",
+})
+
+ListSaleProgressResponse = TypedDict("ListSaleProgressResponse", {
+    "sales": "list[_ListSaleProgressResponse_sales]",
 })
 
 SetAppealRequest = TypedDict("SetAppealRequest", {
@@ -2513,7 +2554,13 @@ SearchOfficeResponse = TypedDict("SearchOfficeResponse", {
     "invoices": "list[InvoiceBody]",
     "people": "list[_SearchOfficeResponse_people]",
     "lots": "list[_SearchOfficeResponse_lots]",
+    "singleItems": "NotRequired[list[AuctionView]]",
     "hasMore": "bool",
+})
+
+ListSingleItemsResponse = TypedDict("ListSingleItemsResponse", {
+    "items": "list[AuctionView]",
+    "next": "NotRequired[str]",
 })
 
 OpenCardCheckoutRequest = TypedDict("OpenCardCheckoutRequest", {
@@ -2654,12 +2701,12 @@ ResolvePaymentProblemRequest = TypedDict("ResolvePaymentProblemRequest", {
     "note": "NotRequired[str]",
 })
 
-_PersonAddedBody_sharedPaddle = TypedDict("_PersonAddedBody_sharedPaddle", {
+_PeopleBody_people_sharedPaddle = TypedDict("_PeopleBody_people_sharedPaddle", {
     "number": "int",
     "names": "list[str]",
 })
 
-PersonAddedBody = TypedDict("PersonAddedBody", {
+_PeopleBody_people = TypedDict("_PeopleBody_people", {
     "id": "str",
     "name": "str",
     "email": "NotRequired[str]",
@@ -2667,7 +2714,7 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "postalAddress": "NotRequired[str]",
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "paddle": "NotRequired[int]",
-    "sharedPaddle": "NotRequired[_PersonAddedBody_sharedPaddle]",
+    "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
     "table": "NotRequired[str]",
     "party": "NotRequired[str]",
     "notes": "NotRequired[str]",
@@ -2675,12 +2722,76 @@ PersonAddedBody = TypedDict("PersonAddedBody", {
     "invitedAt": "NotRequired[int]",
     "bouncedAt": "NotRequired[int]",
     "blocked": "bool",
-    "ignoredFields": "NotRequired[list[str]]",
+    "arrivedAt": "NotRequired[int]",
+    "isReplaced": "NotRequired[Literal[True]]",
 })
 
 PeopleBody = TypedDict("PeopleBody", {
-    "people": "list[PersonAddedBody]",
+    "people": "list[_PeopleBody_people]",
     "next": "NotRequired[str]",
+})
+
+CheckInResponse = TypedDict("CheckInResponse", {
+    "id": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
+    "paddle": "NotRequired[int]",
+    "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
+    "table": "NotRequired[str]",
+    "party": "NotRequired[str]",
+    "notes": "NotRequired[str]",
+    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
+    "invitedAt": "NotRequired[int]",
+    "bouncedAt": "NotRequired[int]",
+    "blocked": "bool",
+    "arrivedAt": "NotRequired[int]",
+    "insteadOf": "NotRequired[str]",
+    "replacedBy": "NotRequired[str]",
+    "ignoredFields": "NotRequired[list[str]]",
+})
+
+_ShowPersonResponse_sales = TypedDict("_ShowPersonResponse_sales", {
+    "id": "str",
+    "title": "str",
+    "paddle": "int",
+})
+
+_ShowPersonResponse_sale = TypedDict("_ShowPersonResponse_sale", {
+    "id": "str",
+    "paddle": "NotRequired[PaddleBody]",
+    "mayCheckIn": "bool",
+    "holdings": "list[_PreviewActResponse_items]",
+    "payerIds": "list[str]",
+    "people": "list[_PreviewActResponse_people]",
+})
+
+ShowPersonResponse = TypedDict("ShowPersonResponse", {
+    "id": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "record": "NotRequired[CheckInResponse]",
+    "sales": "list[_ShowPersonResponse_sales]",
+    "sale": "NotRequired[_ShowPersonResponse_sale]",
+})
+
+_ListPersonMessagesResponse_messages = TypedDict("_ListPersonMessagesResponse_messages", {
+    "kind": "Literal['INVITATION', 'INVOICE', 'RECEIPT', 'REMINDER', 'THANKS', 'STATEMENT']",
+    "at": "int",
+    "bookId": "NotRequired[str]",
+    "title": "NotRequired[str]",
+    "invoiceId": "NotRequired[str]",
+    "number": "NotRequired[str]",
+    "amount": "NotRequired[int]",
+    "currency": "NotRequired[str]",
+    "status": "Literal['queued', 'waiting', 'failed', 'address_added', 'no_mail', 'no_address', 'unverified', 'unsubscribed', 'practice']",
+})
+
+ListPersonMessagesResponse = TypedDict("ListPersonMessagesResponse", {
+    "messages": "list[_ListPersonMessagesResponse_messages]",
 })
 
 AddPersonRequest = TypedDict("AddPersonRequest", {
@@ -2691,6 +2802,25 @@ AddPersonRequest = TypedDict("AddPersonRequest", {
     "paddle": "NotRequired[float]",
     "saleId": "NotRequired[str]",
     "allowDuplicate": "NotRequired[bool]",
+})
+
+PersonAddedBody = TypedDict("PersonAddedBody", {
+    "id": "str",
+    "name": "str",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "postalAddress": "NotRequired[str]",
+    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
+    "paddle": "NotRequired[int]",
+    "sharedPaddle": "NotRequired[_PeopleBody_people_sharedPaddle]",
+    "table": "NotRequired[str]",
+    "party": "NotRequired[str]",
+    "notes": "NotRequired[str]",
+    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
+    "invitedAt": "NotRequired[int]",
+    "bouncedAt": "NotRequired[int]",
+    "blocked": "bool",
+    "ignoredFields": "NotRequired[list[str]]",
 })
 
 _ImportPeopleRequest_people = TypedDict("_ImportPeopleRequest_people", {
@@ -2797,28 +2927,6 @@ ImportResultsResponse = TypedDict("ImportResultsResponse", {
     "dryRun": "bool",
     "results": "list[_ImportResultsResponse_results]",
     "unsold": "NotRequired[list[_ImportResultsResponse_unsold]]",
-    "ignoredFields": "NotRequired[list[str]]",
-})
-
-CheckInResponse = TypedDict("CheckInResponse", {
-    "id": "str",
-    "name": "str",
-    "email": "NotRequired[str]",
-    "phone": "NotRequired[str]",
-    "postalAddress": "NotRequired[str]",
-    "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
-    "paddle": "NotRequired[int]",
-    "sharedPaddle": "NotRequired[_PersonAddedBody_sharedPaddle]",
-    "table": "NotRequired[str]",
-    "party": "NotRequired[str]",
-    "notes": "NotRequired[str]",
-    "paddleStatus": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
-    "invitedAt": "NotRequired[int]",
-    "bouncedAt": "NotRequired[int]",
-    "blocked": "bool",
-    "arrivedAt": "NotRequired[int]",
-    "insteadOf": "NotRequired[str]",
-    "replacedBy": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -3878,12 +3986,6 @@ ShowTaxReportResponse = TypedDict("ShowTaxReportResponse", {
     "rows": "list[_ShowTaxReportResponse_rows]",
 })
 
-_SaleTotalsBody_unsettled = TypedDict("_SaleTotalsBody_unsettled", {
-    "toAsk": "int",
-    "toRefund": "int",
-    "waiting": "int",
-})
-
 SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "capped": "NotRequired[Literal[True]]",
     "saleId": "str",
@@ -3913,7 +4015,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "testPayments": "NotRequired[int]",
     "writtenOff": "NotRequired[int]",
     "outstanding": "int",
-    "unsettled": "NotRequired[_SaleTotalsBody_unsettled]",
+    "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
     "commission": "int",
     "incomplete": "int",
 })
