@@ -161,7 +161,12 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   // A later time would fire timers.
   shiftClock: set('body', () => ({ to: Date.now() })),
   createMarket: set('body', ({ random }) => ({ id: `market${random.below(2)}` })),
-  createBook: set('body', (values) => ({ id: `${values.recall('market')}:${values.random.below(2)}` })),
+  // A slow restart would start a volatility auction (PHASE4), which the walk would take for a read that changed.
+  createBook: set('body', (values) => ({
+    id: `${values.recall('market')}:${values.random.below(2)}`,
+    dynamicBandPpm: 0,
+    volatilityMs: 0,
+  })),
   moveFunds: set('body', ({ random }) => ({ id: `transfer${random.bits()}` })),
   showOwnAccount: inMarket,
   showAccount: inMarket,
