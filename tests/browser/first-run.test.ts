@@ -21,13 +21,10 @@ const listFields = (page: Page): Promise<string[]> =>
     .filter({ visible: true })
     .evaluateAll((fields) => [...new Set(fields.map((field) => field.getAttribute('name') ?? ''))])
 
-/**
- * Asserts that the first screen of the page has at most 18 links, buttons and collapsible sections. A sale's figures
- * are content, although each is also a link.
- */
-async function expectFewControls(page: Page): Promise<void> {
+/** Asserts that the first screen of the page has few links, buttons and collapsible sections. */
+async function expectFewControls(page: Page, most = 18): Promise<void> {
   const names = await page
-    .locator('a:not(.sale-figure), button, summary')
+    .locator('a, button, summary')
     .filter({ visible: true })
     .evaluateAll((controls) =>
       controls.flatMap((control) => {
@@ -36,7 +33,7 @@ async function expectFewControls(page: Page): Promise<void> {
         return bottom + scrolled > 0 && top + scrolled < 800 ? [control.textContent] : []
       }),
     )
-  expect(names.length, names.join()).toBeLessThanOrEqual(18)
+  expect(names.length, names.join()).toBeLessThanOrEqual(most)
 }
 
 let journey: Journey | undefined
@@ -89,7 +86,8 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
   await findButton(page, 'Publish now').click()
   await findButton(page, 'Extend everything').waitFor()
   await waitForText(page, 'There is no continuous backup.')
-  await expectFewControls(page)
+  // The overview has six figures more, each of which is a link.
+  await expectFewControls(page, 24)
   expect(await page.locator('main').textContent()).not.toMatch(/premium|consignor/i)
   const address = String(await page.getByText(/#\/sale\//).textContent())
   expect(address).toContain(journey.url)
