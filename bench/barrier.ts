@@ -5,7 +5,7 @@
  */
 import { Agent, get } from 'node:http'
 import { join } from 'node:path'
-import { staleHeader } from '../protocol/consistency.ts'
+import { staleHeader } from '../protocol/http/consistency.ts'
 import { TestCluster } from '../tests/support/cluster.ts'
 import { builtMain, call, removeFolder, startHouse, temporaryFolder } from '../tests/support/processes.ts'
 import { buildWithoutBarrier } from '../tests/support/without-barrier.ts'

@@ -6,7 +6,7 @@
  */
 import { range } from 'es-toolkit'
 import pLimit from 'p-limit'
-import type { DebtorsBody } from '../protocol/billing/customers.ts'
+import type { DebtorsBody } from '../protocol/office/billing/customers.ts'
 import { CustomerHouse } from '../server/testing/customer-house.ts'
 import { type BenchOptions, median } from './report.ts'
 

@@ -9,7 +9,7 @@ import { systemClock as clock, sleep } from '../lib/runtime/clock.ts'
 import { createLogger } from '../lib/runtime/logger.ts'
 import { createMetrics } from '../lib/runtime/metrics.ts'
 import { startServices } from '../lib/runtime/services.ts'
-import { noCharges } from '../protocol/charges.ts'
+import { noCharges } from '../protocol/sales/charges.ts'
 import {
   type AfterSaleOptions,
   allSimulated,

@@ -17,7 +17,7 @@ import type { Drill, DrillReason } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { logLevels } from '../lib/runtime/logger.ts'
 import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
-import type { BackupHealth } from '../protocol/backup.ts'
+import type { BackupHealth } from '../protocol/operating/backup.ts'
 import {
   type OrderDesk,
   type RunningServer,

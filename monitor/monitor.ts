@@ -12,8 +12,8 @@
 import type { CancelTimer, Clock } from '../lib/runtime/clock.ts'
 import type { Logger } from '../lib/runtime/logger.ts'
 import { scaleTimeout } from '../lib/wire/timing.ts'
-import type { ClusterView } from '../protocol/cluster-view.ts'
 import type { GroupId, ServerId } from '../protocol/ids.ts'
+import type { ClusterView } from '../protocol/operating/cluster-view.ts'
 import {
   type Cluster,
   ClusterError,

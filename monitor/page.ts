@@ -6,8 +6,8 @@
  *
  * Source: docs/reference/spec.md WATCH11.
  */
-import { type ClusterTier, describeCluster, listClusterLines } from '../protocol/cluster-picture.ts'
-import type { ClusterView } from '../protocol/cluster-view.ts'
+import { type ClusterTier, describeCluster, listClusterLines } from '../protocol/operating/cluster-picture.ts'
+import type { ClusterView } from '../protocol/operating/cluster-view.ts'
 import type { MonitorStatus } from './monitor.ts'
 import { style } from './page-style.ts'
 

@@ -4,7 +4,7 @@
  * meaning. The order of the checks that yield them is the machine's. Source: docs/reference/protocol.md, "Rejection codes" and
  * "HTTP".
  */
-import { isShortOfAskingBid } from './formats.ts'
+import { isShortOfAskingBid } from './auctions/formats.ts'
 
 export interface RejectionMeaning {
   /** Status of the HTTP answer. */

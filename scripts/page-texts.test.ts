@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { spanish, tables } from '../clients/web/base/all-spanish.ts'
-import { factsOfFormat } from '../protocol/formats.ts'
+import { factsOfFormat } from '../protocol/auctions/formats.ts'
 import { historyLines } from '../protocol/operations/history-lines.ts'
 import { pageTexts, textsOf } from './page-texts.ts'
 
@@ -11,7 +11,10 @@ const said = pageTexts(fileURLToPath(new URL('../clients/web', import.meta.url))
 const shown = [
   ...historyLines.values(),
   ...['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words),
-  ...textsOf(readFileSync(new URL('../protocol/cluster-picture.ts', import.meta.url), 'utf8'), 'ts'),
+  ...textsOf(
+    readFileSync(new URL('../protocol/operating/cluster-picture.ts', import.meta.url), 'utf8'),
+    'ts',
+  ),
 ]
 const valuesIn = (text: string): readonly string[] => [...text.matchAll(/\{\d\}/g)].map(String).sort()
 

@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import lighthouse from 'lighthouse'
-import { lotIdOf } from '../protocol/lots.ts'
+import { lotIdOf } from '../protocol/sales/lots.ts'
 import { addLots, tokenFor } from '../tests/browser/views.ts'
 import { houseHttp } from '../tests/support/bidder.ts'
 import { freePort } from '../tests/support/processes.ts'

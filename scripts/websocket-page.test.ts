@@ -3,7 +3,7 @@ import { on } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import WebSocket from 'ws'
-import { privateEvents, publicEvents } from '../protocol/server-frames.ts'
+import { privateEvents, publicEvents } from '../protocol/socket/server-frames.ts'
 import { TestHouse } from '../server/testing/test-server.ts'
 import { call, until } from '../tests/support/processes.ts'
 

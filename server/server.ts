@@ -1,6 +1,6 @@
 /** Starts a server: the engine, with the office plugged in. */
 import type { OperationId } from '../protocol/operations/index.ts'
-import type { TopicKind } from '../protocol/topics.ts'
+import type { TopicKind } from '../protocol/socket/topics.ts'
 import { refuseWhileReplaced } from './engine/deployment/replaced.ts'
 import type { HandledBy, ServedBy } from './engine/feature.ts'
 import type { engineFeatures } from './engine/features.ts'

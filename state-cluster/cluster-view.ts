@@ -9,7 +9,7 @@
  */
 import { groupBy, maxBy, sumBy, uniq, uniqBy } from 'es-toolkit'
 import { formatAddress } from '../lib/wire/stream.ts'
-import type { ClusterView, Failover } from '../protocol/cluster-view.ts'
+import type { ClusterView, Failover } from '../protocol/operating/cluster-view.ts'
 import { type Cluster, ClusterError, type Survey } from './cluster.ts'
 import type { NodeReport } from './link/survey-wire.ts'
 import { readOwnersIfAble } from './owners-read.ts'

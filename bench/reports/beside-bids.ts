@@ -4,7 +4,7 @@
  * Rounds alternate, and the report's process is suspended in every other one, so a drift of the machine affects both alike.
  * Invariant: the rows that the report wrote meanwhile are counted, so a report that stands still cannot pass.
  */
-import type { ReportRunsBody } from '../../protocol/reports.ts'
+import type { ReportRunsBody } from '../../protocol/operating/reports.ts'
 import { call } from '../../tests/support/processes.ts'
 import { LoadProcess } from '../load/load.ts'
 import { median } from '../report.ts'

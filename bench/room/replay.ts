@@ -5,7 +5,7 @@
  * guests run it, and each is copied by several replayers, which parse almost nothing. Copy `n` bids on the `n`th part of
  * the catalogue, so every lot has the same history as its original, and the same requests fit it.
  */
-import { cardsMax, readLotRanges, writeLotRanges } from '../../protocol/lot-ranges.ts'
+import { cardsMax, readLotRanges, writeLotRanges } from '../../protocol/auctions/lot-ranges.ts'
 import { RawSocket } from '../load/raw-socket.ts'
 import { type RequestInit, sendCounted, tally } from './traffic.ts'
 

@@ -1,7 +1,11 @@
 /** `martillo accounts export` and `martillo sale totals`. */
 import { type Command, Option } from 'commander'
-import { type AccountsFormat, accountsFormats, type SaleTotalsBody } from '../../protocol/billing/accounts.ts'
-import { formatPercent } from '../../protocol/charges.ts'
+import {
+  type AccountsFormat,
+  accountsFormats,
+  type SaleTotalsBody,
+} from '../../protocol/office/billing/accounts.ts'
+import { formatPercent } from '../../protocol/sales/charges.ts'
 import {
   fetchMonthAccounts,
   fetchSaleAccounts,

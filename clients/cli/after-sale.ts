@@ -5,9 +5,9 @@
  * Source: docs/guides/after-sale.md.
  */
 import { Argument, type Command, Option } from 'commander'
-import type { OrderMarkRequest, SaleOrderBody } from '../../protocol/after-sale.ts'
-import { type PaymentMethod, paymentMethods } from '../../protocol/billing/invoice-terms.ts'
-import { findAwaitedMark, type OrderMark, orderMarks, orderSteps } from '../../protocol/order-marks.ts'
+import type { OrderMarkRequest, SaleOrderBody } from '../../protocol/office/after-sale.ts'
+import { type PaymentMethod, paymentMethods } from '../../protocol/office/billing/invoice-terms.ts'
+import { findAwaitedMark, type OrderMark, orderMarks, orderSteps } from '../../protocol/office/order-marks.ts'
 import { markOrder } from '../core/billing/orders.ts'
 import { formatAmount } from '../core/index.ts'
 import { type Io, printJson, printLine } from './io.ts'

@@ -3,8 +3,8 @@
  */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'

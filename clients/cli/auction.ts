@@ -4,9 +4,9 @@
  */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { auctionStatuses } from '../../protocol/auction-statuses.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { AuctionsQuery } from '../../protocol/http-queries.ts'
+import { auctionStatuses } from '../../protocol/auctions/auction-statuses.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { AuctionsQuery } from '../../protocol/http/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import {

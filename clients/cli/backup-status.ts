@@ -1,6 +1,6 @@
 /** `martillo house backup` and `martillo house end-drill`. */
 import type { Command } from 'commander'
-import type { BackupHealth, BackupStatusBody } from '../../protocol/backup.ts'
+import type { BackupHealth, BackupStatusBody } from '../../protocol/operating/backup.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { facts, plain } from './text.ts'

@@ -6,11 +6,11 @@
 
 import { randomBytes } from 'node:crypto'
 import type { Command } from 'commander'
-import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
-import { factsOfFormat, isShortOfAskingBid, showsRanks } from '../../protocol/formats.ts'
+import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
+import { factsOfFormat, isShortOfAskingBid, showsRanks } from '../../protocol/auctions/formats.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { lotOfId } from '../../protocol/lots.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
 import {
   amountText,
   type BidOutcome,

@@ -6,7 +6,7 @@
  */
 import type { Command } from 'commander'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
-import type { BlocksBody } from '../../protocol/sale-answers.ts'
+import type { BlocksBody } from '../../protocol/sales/sale-answers.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

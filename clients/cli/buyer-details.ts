@@ -1,8 +1,8 @@
 /** `martillo buyer show` and `buyer edit`, and the contact options that `buyer add` shares with them. */
 import { type Command, Option } from 'commander'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
+import type { BuyerProfileBody } from '../../protocol/http/page-answers.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
-import type { BuyerProfileBody } from '../../protocol/page-answers.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

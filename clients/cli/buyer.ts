@@ -6,7 +6,7 @@
 import type { Command } from 'commander'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
-import { type Role, roles } from '../../protocol/server-frames.ts'
+import { type Role, roles } from '../../protocol/socket/server-frames.ts'
 import { buyerDataOf } from '../core/audit.ts'
 import { registerBlockVerbs } from './block.ts'
 import {

@@ -1,5 +1,6 @@
 /** `martillo consignor …`: consignors, their statements, expenses and payouts, and the settlement of a sale. */
 import { type Command, Option } from 'commander'
+import { isId } from '../../protocol/ids.ts'
 import {
   type Commission,
   type ConsignorBody,
@@ -7,8 +8,7 @@ import {
   payoutMethods,
   type StatementBody,
   type StatementsBody,
-} from '../../protocol/billing/consignors.ts'
-import { isId } from '../../protocol/ids.ts'
+} from '../../protocol/office/billing/consignors.ts'
 import { buildPath } from '../core/api/call.ts'
 import { apiOf } from '../core/api/index.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'

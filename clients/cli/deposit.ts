@@ -7,7 +7,7 @@
  */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
-import type { DepositsBody, PaddleBody, SaleBody } from '../../protocol/sale-answers.ts'
+import type { DepositsBody, PaddleBody, SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { formatAmount } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'

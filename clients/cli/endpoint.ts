@@ -5,9 +5,9 @@
  * ENDPOINT4.
  */
 import type { Command } from 'commander'
-import type { EndpointBody } from '../../protocol/http-answers.ts'
+import { type NotificationKind, notificationKinds } from '../../protocol/auctions/notifications.ts'
+import type { EndpointBody } from '../../protocol/http/http-answers.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
-import { type NotificationKind, notificationKinds } from '../../protocol/notifications.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'

@@ -1,7 +1,7 @@
 /** `martillo buyer erasures | finish-erasure`: erasures that wait for an unpaid purchase. */
 import type { Command } from 'commander'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
-import type { ErasuresBody } from '../../protocol/personal-data.ts'
+import type { ErasuresBody } from '../../protocol/office/personal-data.ts'
 import { apiOf } from '../core/api/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'

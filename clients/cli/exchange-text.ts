@@ -4,9 +4,9 @@
  * Amounts of a currency (any asset named with three capital letters) are in major units, such as 12.50.
  * Amounts of other assets are integers in their smallest unit. Source: docs/guides/exchange.md.
  */
-import type { BookEvent } from '../../protocol/exchange.ts'
+import type { BookEvent } from '../../protocol/exchange/exchange.ts'
 import type { Amount } from '../../protocol/money.ts'
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { amountText } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { plain } from './text.ts'

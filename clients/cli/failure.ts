@@ -6,7 +6,7 @@
  * docs/reference/protocol.md, "Command line".
  */
 
-import type { ProblemCode } from '../../protocol/problems.ts'
+import type { ProblemCode } from '../../protocol/http/problems.ts'
 import type { RejectionCode } from '../../protocol/rejection-codes.ts'
 import { ClientError, ProblemError } from '../core/index.ts'
 

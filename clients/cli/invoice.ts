@@ -1,16 +1,16 @@
 /** `martillo invoice`: issues, lists and prints invoices, and records payments, refunds and credit notes. */
 
 import { type Command, Option } from 'commander'
+import type { SubjectId } from '../../protocol/ids.ts'
 import {
   type InvoiceStatus,
   invoiceStatuses,
   type PaymentMethod,
   paymentMethods,
-} from '../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody, InvoiceLineBody } from '../../protocol/billing/invoices.ts'
-import { toPlainPosition } from '../../protocol/billing/position-terms.ts'
-import { formatPercent } from '../../protocol/charges.ts'
-import type { SubjectId } from '../../protocol/ids.ts'
+} from '../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody, InvoiceLineBody } from '../../protocol/office/billing/invoices.ts'
+import { toPlainPosition } from '../../protocol/office/billing/position-terms.ts'
+import { formatPercent } from '../../protocol/sales/charges.ts'
 import { buildPath } from '../core/api/call.ts'
 import { chargeAllInvoices, chargeInvoice } from '../core/billing/cards.ts'
 import { downloadFile } from '../core/billing/documents.ts'

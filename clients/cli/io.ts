@@ -4,7 +4,7 @@
  * Commands never access the process directly or exit it; `run` returns the exit code. Output is sanitised, so
  * that text from a server, a file or an argument cannot control the terminal (docs/reference/spec.md CLI40).
  */
-import { withHiddenReplaced } from '../../protocol/visible-text.ts'
+import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 
 export interface Output {
   write(text: string): unknown

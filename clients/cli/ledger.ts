@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
 import { type Command, Option } from 'commander'
 import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
-import type { HttpQueryOf } from '../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../protocol/http/http-queries.ts'
 import type { OutcomeBody } from '../../protocol/ledger/answers.ts'
 import {
   type Checkpoint,

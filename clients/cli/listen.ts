@@ -10,7 +10,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import type { Command } from 'commander'
 import { Webhook } from 'standardwebhooks'
-import { type NotificationEvent, notificationKinds } from '../../protocol/notifications.ts'
+import { type NotificationEvent, notificationKinds } from '../../protocol/auctions/notifications.ts'
 import { formatAmount } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'

@@ -6,9 +6,9 @@
  */
 import { type Command, Option } from 'commander'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import type { HttpQueryOf } from '../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../protocol/http/http-queries.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
-import type { LogLinesBody } from '../../protocol/reports.ts'
+import type { LogLinesBody } from '../../protocol/operating/reports.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { momentOf } from './report-options.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

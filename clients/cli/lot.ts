@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { DeskBody, WrittenBid } from '../../protocol/live-sales.ts'
+import type { DeskBody, WrittenBid } from '../../protocol/sales/live-sales.ts'
 import { type Api, apiOf, type Input, type Output } from '../core/api/index.ts'
 import { formatAmount } from '../core/index.ts'
 import { listWrittenBids, readDesk } from '../core/live-sales.ts'

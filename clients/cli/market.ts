@@ -4,8 +4,8 @@
  * Every command is safe to repeat. See exchange-text.ts for how amounts are written.
  */
 import type { Command } from 'commander'
-import type { BookBody } from '../../protocol/exchange-answers.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
+import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { type Api, apiOf } from '../core/api/index.ts'
 import { quantityText, readQuantityOf } from './exchange-text.ts'

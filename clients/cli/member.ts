@@ -1,6 +1,6 @@
 /** `martillo member invite`, `list` and `remove`. */
 import type { Command } from 'commander'
-import type { MemberBody, MembersBody } from '../../protocol/members.ts'
+import type { MemberBody, MembersBody } from '../../protocol/operating/members.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

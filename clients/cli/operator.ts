@@ -5,8 +5,9 @@
  * command that brings them back in line.
  */
 import type { Command } from 'commander'
-import type { HouseBody, HouseSettings } from '../../protocol/http-answers.ts'
-import { forEver } from '../../protocol/http-bodies.ts'
+import { recoveryMsDefault } from '../../protocol/auctions/recovery.ts'
+import type { HouseBody, HouseSettings } from '../../protocol/http/http-answers.ts'
+import { forEver } from '../../protocol/http/http-bodies.ts'
 import { defaultIncrements, type IncrementBand, type IncrementTable } from '../../protocol/money.ts'
 import {
   type ContactField,
@@ -14,8 +15,7 @@ import {
   issuerFields,
   siteFields,
   stationeryFields,
-} from '../../protocol/organisation.ts'
-import { recoveryMsDefault } from '../../protocol/recovery.ts'
+} from '../../protocol/office/organisation.ts'
 import { amountText } from '../core/index.ts'
 import { registerBackupStatus } from './backup-status.ts'
 import { collect } from './buyer.ts'

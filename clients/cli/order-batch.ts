@@ -8,8 +8,8 @@
  * sent. Repeating the command with the same `--number` is safe. Source: docs/guides/exchange.md; spec ORDER7.
  */
 
-import type { BatchedRequest } from '../../protocol/exchange.ts'
-import type { BatchAnswers } from '../../protocol/exchange-answers.ts'
+import type { BatchedRequest } from '../../protocol/exchange/exchange.ts'
+import type { BatchAnswers } from '../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
 import { apiOf } from '../core/api/index.ts'

@@ -5,8 +5,8 @@
  * number, so an order cannot be placed twice. Source: docs/guides/exchange.md.
  */
 import type { Command } from 'commander'
-import { type bookDepths, type Side, sides } from '../../protocol/exchange.ts'
-import type { OrderAnswer } from '../../protocol/exchange-answers.ts'
+import { type bookDepths, type Side, sides } from '../../protocol/exchange/exchange.ts'
+import type { OrderAnswer } from '../../protocol/exchange/exchange-answers.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type BookWatchEvent, placeOrder } from '../core/index.ts'
 import { quantityText, readQuantityOf } from './exchange-text.ts'

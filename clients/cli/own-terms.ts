@@ -1,11 +1,16 @@
 /**
  * The `martillo auction create` options for terms that are specific to an auction format.
  *
- * The options are generated from protocol/formats.ts, so a new term needs no change here. Values are parsed
+ * The options are generated from protocol/auctions/formats.ts, so a new term needs no change here. Values are parsed
  * by the term's kind. The server checks whether the chosen format has the term.
  */
 import type { Command } from 'commander'
-import { auctionFormats, type FormatFacts, type OwnTerm, type OwnTerms } from '../../protocol/formats.ts'
+import {
+  auctionFormats,
+  type FormatFacts,
+  type OwnTerm,
+  type OwnTerms,
+} from '../../protocol/auctions/formats.ts'
 import { readAmount, readDuration, readInteger } from './values.ts'
 
 interface OwnOption {

@@ -1,8 +1,8 @@
 /** `martillo people list | add | import | invite`: the people whom the staff of a sale know. */
 import type { Command } from 'commander'
-import type { PersonBody } from '../../protocol/guests.ts'
 import { isId, type SaleId } from '../../protocol/ids.ts'
 import { paddleNumberMax, pageLimitMax } from '../../protocol/limits.ts'
+import type { PersonBody } from '../../protocol/office/guests.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { type ImportedGuest, importGuests } from '../core/tables/import-guests.ts'
 import { collect } from './buyer.ts'

@@ -7,8 +7,8 @@
  * and prices.
  */
 import type { Command } from 'commander'
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { BidEntry } from '../../protocol/http-answers.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { BidEntry } from '../../protocol/http/http-answers.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { pageLimitMax as limit } from '../../protocol/limits.ts'
 import { amountText, type HouseHttp, isEnded } from '../core/index.ts'

@@ -7,7 +7,7 @@ import { resolve } from 'node:path'
 import { fontFileError, isFontFile } from '../../lib/pdf/settings.ts'
 import { isHttpUrl } from '../../lib/runtime/config.ts'
 import { isId } from '../../protocol/ids.ts'
-import { isVisibleText } from '../../protocol/visible-text.ts'
+import { isVisibleText } from '../../protocol/values/visible-text.ts'
 import { parseMoment } from '../core/index.ts'
 import {
   type Feed,

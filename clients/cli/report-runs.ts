@@ -4,9 +4,9 @@
  */
 
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { SignInMethodsBody } from '../../protocol/page-answers.ts'
-import type { ReportRun } from '../../protocol/reports.ts'
-import { withHiddenReplaced } from '../../protocol/visible-text.ts'
+import type { SignInMethodsBody } from '../../protocol/http/page-answers.ts'
+import type { ReportRun } from '../../protocol/operating/reports.ts'
+import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import {

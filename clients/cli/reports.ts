@@ -8,8 +8,8 @@ import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import { isTimeZone } from '../../protocol/local-time.ts'
-import { timeZoneError } from '../../protocol/organisation.ts'
+import { timeZoneError } from '../../protocol/office/organisation.ts'
+import { isTimeZone } from '../../protocol/values/local-time.ts'
 import {
   checkpointFault,
   faultOf,

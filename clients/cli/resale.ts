@@ -3,9 +3,13 @@
  * `martillo offer list | accept | decline | withdraw`, and `martillo sale merge-paddles | exempt`.
  */
 import type { Command } from 'commander'
-import type { NoSecondChance, PurchaseChangeBody, PurchaseOffer } from '../../protocol/billing/resale.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { paddleNumberMax } from '../../protocol/limits.ts'
+import type {
+  NoSecondChance,
+  PurchaseChangeBody,
+  PurchaseOffer,
+} from '../../protocol/office/billing/resale.ts'
 import { listAuctionPurchases } from '../core/billing/purchases.ts'
 import * as resale from '../core/billing/resale.ts'
 import { formatAmount, type HouseHttp } from '../core/index.ts'

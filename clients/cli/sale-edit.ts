@@ -1,7 +1,7 @@
 /** `martillo sale edit` and `martillo sale publish`. */
 import type { Command } from 'commander'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
-import type { SaleBody } from '../../protocol/sale-answers.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
+import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'

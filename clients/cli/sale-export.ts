@@ -1,7 +1,7 @@
 /** `martillo sale export` and `martillo sale template`. */
 
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotOfId } from '../../protocol/lots.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
 import { layOutLots, type StaffData } from '../core/catalogue/export-lots.ts'
 import { readLotViews, readSaleLots } from '../core/catalogue/sale-lots.ts'
 import { layOutTemplate } from '../core/catalogue/template.ts'

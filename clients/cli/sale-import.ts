@@ -1,7 +1,7 @@
 /** `martillo sale import`. */
 
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { SaleBody } from '../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { type CatalogueFile, readCatalogueFile } from '../core/catalogue/catalogue-file.ts'
 import { readLotNumber } from '../core/catalogue/cell-values.ts'
 import { compareLots, type PlannedLot } from '../core/catalogue/compare-lots.ts'

@@ -1,7 +1,7 @@
 /** `martillo sale paddles | purchases | buyers`: who takes part in a sale, and who bought what. */
 import type { Command } from 'commander'
 import type { SaleId } from '../../protocol/ids.ts'
-import type { PaddleBody, PurchaseBody } from '../../protocol/sale-answers.ts'
+import type { PaddleBody, PurchaseBody } from '../../protocol/sales/sale-answers.ts'
 import { indexWinners } from '../core/catalogue/export-lots.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'

@@ -1,8 +1,8 @@
 /** Helpers shared by the `martillo sale` commands. */
 
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import type { SaleBody } from '../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import type { Target } from './target.ts'

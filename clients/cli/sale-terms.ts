@@ -1,9 +1,15 @@
 /** The options that set a sale's terms, shared by `sale create` and `sale edit`. */
 import type { Command } from 'commander'
-import { type Charges, noCharges, type PremiumBand, parsePercent, taxBases } from '../../protocol/charges.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { type SaleMode, saleModes } from '../../protocol/sale-modes.ts'
+import {
+  type Charges,
+  noCharges,
+  type PremiumBand,
+  parsePercent,
+  taxBases,
+} from '../../protocol/sales/charges.ts'
+import { type SaleMode, saleModes } from '../../protocol/sales/sale-modes.ts'
 import { collect } from './buyer.ts'
 import { readDepositTerms } from './deposit.ts'
 import { usageFailure } from './failure.ts'

@@ -1,8 +1,8 @@
 /** The options of `sale create` and `sale edit` that set a sale's schedule, and how `sale show` prints it. */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { formatLocalTime, isTimeZone, parseLocalTime } from '../../protocol/local-time.ts'
-import type { SaleBody } from '../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
+import { formatLocalTime, isTimeZone, parseLocalTime } from '../../protocol/values/local-time.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { durationText } from './text.ts'

@@ -5,8 +5,8 @@
  */
 import type { Command } from 'commander'
 import type { AuctionId } from '../../protocol/ids.ts'
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
-import { firstCursor, readStreamName } from '../../protocol/streams.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
+import { firstCursor, readStreamName } from '../../protocol/socket/streams.ts'
 import { type FollowEvent, formatAmount } from '../core/index.ts'
 import { type ExchangeEvent, exchangeEventText, isExchangeEvent } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'

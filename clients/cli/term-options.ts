@@ -3,9 +3,9 @@
  */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { auctionFormats } from '../../protocol/formats.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
-import { readJson } from '../../protocol/json.ts'
+import { auctionFormats } from '../../protocol/auctions/formats.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
+import { readJson } from '../../protocol/socket/json.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
 import { readOwnTerms, withOwnTermOptions } from './own-terms.ts'

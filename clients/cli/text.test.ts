@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { PrivateEventFrame } from '../../protocol/server-frames.ts'
+import type { PrivateEventFrame } from '../../protocol/socket/server-frames.ts'
 import { view } from '../core/testing/frames.ts'
 import { auctionText, ownEventText } from './text.ts'
 

@@ -2,11 +2,11 @@
  * Formats tables, durations, auctions and events for the terminal. Control characters are removed from
  * user-supplied text, such as titles and aliases, so that it cannot control the terminal.
  */
-import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
-import type { PriceSchedule } from '../../protocol/price-schedule.ts'
-import { noDeadlineMs, uncalledAtMs } from '../../protocol/sale-modes.ts'
-import type { PrivateEventFrame, PublicEventFrame } from '../../protocol/server-frames.ts'
-import { withHiddenReplaced } from '../../protocol/visible-text.ts'
+import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
+import type { PriceSchedule } from '../../protocol/auctions/price-schedule.ts'
+import { noDeadlineMs, uncalledAtMs } from '../../protocol/sales/sale-modes.ts'
+import type { PrivateEventFrame, PublicEventFrame } from '../../protocol/socket/server-frames.ts'
+import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 import { askingBidAt, findStanding, formatAmount } from '../core/index.ts'
 
 /** Puts text on one line, without control or invisible characters. */

@@ -6,7 +6,7 @@
  * Source: no-color.org.
  */
 import widthOf from 'string-width'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { formatAmount, isEnded, viewAt } from '../core/index.ts'
 import type { Io } from './io.ts'
 import { durationText, plain } from './text.ts'

@@ -6,7 +6,7 @@
  */
 
 import type { Command } from 'commander'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { findStanding, isEnded, type Session, type SessionState, type WatchEvent } from '../core/index.ts'
 import { CliFailure, exitCodes } from './failure.ts'

@@ -5,7 +5,7 @@
  * does not happen, or to let a connection age. Source: docs/reference/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT50.
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { epochsPerTimeline } from '../../protocol/ids.ts'
 import type { Driver, Scenario } from './driver.ts'
 import { type Line, ScriptedHouse } from './scripted-house.ts'

@@ -8,8 +8,8 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { type WebSocket, WebSocketServer } from 'ws'
-import type { ClientFrameType } from '../../protocol/client-frames.ts'
-import type { ServerFrame } from '../../protocol/server-frames.ts'
+import type { ClientFrameType } from '../../protocol/socket/client-frames.ts'
+import type { ServerFrame } from '../../protocol/socket/server-frames.ts'
 
 /** A frame that the client sent. */
 export interface Sent {

@@ -1,6 +1,6 @@
 /** The scenarios for a bidder's own standing. Source: docs/reference/spec.md CLIENT51. */
 import { deepEqual, equal } from 'node:assert/strict'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { Driver, Report, Scenario } from './driver.ts'
 import type { Line, ScriptedHouse } from './scripted-house.ts'
 

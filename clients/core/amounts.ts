@@ -1,2 +1,2 @@
 /** Amounts as people write them. The parser is in the protocol, because the state machine uses it too. */
-export * from '../../protocol/amounts.ts'
+export * from '../../protocol/values/amounts.ts'

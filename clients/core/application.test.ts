@@ -1,9 +1,9 @@
 /** A session and the application around it: stores, tokens that fail, listeners that throw, and many listeners of one thing. */
 import { describe, expect, it, vi } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
-import type { Levels } from '../../protocol/exchange.ts'
-import { checksumOf } from '../../protocol/order-book.ts'
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import type { Levels } from '../../protocol/exchange/exchange.ts'
+import { checksumOf } from '../../protocol/exchange/order-book.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { HouseHttp } from './http.ts'
 import type { Fetch } from './ports.ts'
 import { Session } from './session.ts'

@@ -3,7 +3,7 @@
  * sequences.
  */
 import { describe, expect, it } from 'vitest'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { publicEventFrame, wireView } from '../../server/engine/frames/frames.ts'
 import { apply, auctionView, emptyState, isPublic } from '../../state-cluster/machine/index.ts'

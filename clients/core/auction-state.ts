@@ -4,11 +4,11 @@
  * Applying events to a snapshot gives the same view as a fresh snapshot, for every field that events carry
  * (auction-state.machine.test.ts checks this). Events must be applied in order, which `Watch` ensures.
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { nextFallAfter, type PriceSchedule, priceAt } from '../../protocol/auctions/price-schedule.ts'
 import { correctionsMax } from '../../protocol/limits.ts'
 import type { Amount } from '../../protocol/money.ts'
-import { nextFallAfter, type PriceSchedule, priceAt } from '../../protocol/price-schedule.ts'
-import type { PublicEventFrame } from '../../protocol/server-frames.ts'
+import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 
 const unsold = { buyNow: null, hammerPrice: null, winner: null } as const
 

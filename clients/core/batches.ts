@@ -1,6 +1,6 @@
 /** Splits a long list into batches that each fit into one request. */
 import { bodyBytesMax } from '../../protocol/limits.ts'
-import { utf8Length } from '../../protocol/utf8.ts'
+import { utf8Length } from '../../protocol/socket/utf8.ts'
 
 /** Space for the request's other fields, such as a reason. */
 const envelopeBytes = 4_096

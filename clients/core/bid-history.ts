@@ -4,13 +4,13 @@
  * The `price` of a bid belongs to its `highBidder`. If that is not its `bidder`, a hidden maximum outbid the bidder at once,
  * and the amount that the bidder offered is not public.
  */
-import type { BidEntry } from '../../protocol/http-answers.ts'
+import type { BidEntry } from '../../protocol/http/http-answers.ts'
 import type { Amount } from '../../protocol/money.ts'
 
 export interface HistoryLine {
   readonly seq: number
   readonly serverTime: number
-  /** A public name (protocol/bidder-names.ts). */
+  /** A public name (protocol/auctions/bidder-names.ts). */
   readonly bidder: string
   /** `outbid`: beaten at once. `automatic`: the maximum that beat it. `raised`: the leader raised a maximum, and the price stayed. */
   readonly kind: 'bid' | 'outbid' | 'automatic' | 'raised'

@@ -1,9 +1,9 @@
 /** Books that a session watches: snapshots, changes, wrong checksums, new sockets. */
 import { expect, it } from 'vitest'
-import type { ClientFrame } from '../../protocol/client-frames.ts'
-import type { Levels } from '../../protocol/exchange.ts'
-import { checksumOf } from '../../protocol/order-book.ts'
-import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { Levels } from '../../protocol/exchange/exchange.ts'
+import { checksumOf } from '../../protocol/exchange/order-book.ts'
+import type { ClientFrame } from '../../protocol/socket/client-frames.ts'
+import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import { BookWatches } from './book-watches.ts'
 import { createNotify } from './listeners.ts'
 

@@ -4,10 +4,10 @@
  * Listeners get the same best price levels that the server has. After a checksum mismatch or a reconnect, the
  * book starts again from a snapshot. Source: docs/guides/exchange.md, "Market data"; spec CLIENT25.
  */
-import type { bookDepths, Side } from '../../protocol/exchange.ts'
-import { type FrameErrorCode, isRetried } from '../../protocol/frame-errors.ts'
-import { checksumOf, LevelBook } from '../../protocol/order-book.ts'
-import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { bookDepths, Side } from '../../protocol/exchange/exchange.ts'
+import { checksumOf, LevelBook } from '../../protocol/exchange/order-book.ts'
+import { type FrameErrorCode, isRetried } from '../../protocol/socket/frame-errors.ts'
+import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
 import { visitEach } from './listeners.ts'
 

@@ -1,5 +1,5 @@
 /** What a session's watches, streams, books and topics need from it. */
-import type { ClientFrame } from '../../protocol/client-frames.ts'
+import type { ClientFrame } from '../../protocol/socket/client-frames.ts'
 import type { Notify } from './listeners.ts'
 import type { Random } from './ports.ts'
 

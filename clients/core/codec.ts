@@ -4,12 +4,13 @@
  * Decoding never throws: an invalid message gives `undefined`. Frames of unknown types are passed on, and the
  * session ignores them. The web client uses only JSON, which keeps MessagePack out of its bundle.
  */
-import type { ClientFrame } from '../../protocol/client-frames.ts'
-import { readJson, writeJson } from '../../protocol/json.ts'
+
 import { answerDepthMax } from '../../protocol/limits.ts'
-import { readMsgpack, writeMsgpack } from '../../protocol/msgpack.ts'
-import type { ServerFrame } from '../../protocol/server-frames.ts'
-import { jsonSubprotocol, msgpackSubprotocol, type Subprotocol } from '../../protocol/subprotocols.ts'
+import type { ClientFrame } from '../../protocol/socket/client-frames.ts'
+import { readJson, writeJson } from '../../protocol/socket/json.ts'
+import { readMsgpack, writeMsgpack } from '../../protocol/socket/msgpack.ts'
+import type { ServerFrame } from '../../protocol/socket/server-frames.ts'
+import { jsonSubprotocol, msgpackSubprotocol, type Subprotocol } from '../../protocol/socket/subprotocols.ts'
 
 export interface Codec {
   readonly subprotocol: Subprotocol

@@ -10,10 +10,10 @@
  *
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT49.
  */
-import type { ClientFrame } from '../../protocol/client-frames.ts'
-import { type CloseMeaning, meaningOfClose } from '../../protocol/close-codes.ts'
-import type { ServerFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import { bearerSubprotocol } from '../../protocol/subprotocols.ts'
+import type { ClientFrame } from '../../protocol/socket/client-frames.ts'
+import { type CloseMeaning, meaningOfClose } from '../../protocol/socket/close-codes.ts'
+import type { ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
+import { bearerSubprotocol } from '../../protocol/socket/subprotocols.ts'
 import { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { jsonCodec } from './codec.ts'

@@ -1,6 +1,6 @@
 /**
  * Compares the cursors of one stream. A cursor has a `TIMELINE-POSITION` for each Raft group, joined by dots, and `0` is the
- * beginning. protocol/streams.ts reads them too, but would bring zod into the bundle.
+ * beginning. protocol/socket/streams.ts reads them too, but would bring zod into the bundle.
  */
 
 const readPosition = (place: string): number => Number(place.split('-')[1])

@@ -4,8 +4,9 @@
  * On a session, a rejected bid is a normal result (`BidOutcome`) rather than an error. Over HTTP it is a
  * `ProblemError` with the rejection code.
  */
-import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
-import type { Problem } from '../../protocol/problems.ts'
+
+import type { Problem } from '../../protocol/http/problems.ts'
+import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
 
 export type ClientErrorCode =
   /** The connection could not be made, or no response arrived in time. */

@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT49.
  */
-import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
 import type { Clock } from './ports.ts'
 import { TimeSync } from './time-sync.ts'

@@ -7,13 +7,13 @@
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
  * Source: docs/reference/spec.md CLIENT14.
  */
-import { staleHeader } from '../../protocol/consistency.ts'
+import { staleHeader } from '../../protocol/http/consistency.ts'
+import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/http/ignored-fields.ts'
+import type { Problem } from '../../protocol/http/problems.ts'
+import { unkeyedWrites } from '../../protocol/http/unkeyed-writes.ts'
 import type { RequestId } from '../../protocol/ids.ts'
-import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/ignored-fields.ts'
-import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
-import type { Problem } from '../../protocol/problems.ts'
-import { unkeyedWrites } from '../../protocol/unkeyed-writes.ts'
+import { readJson } from '../../protocol/socket/json.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { ClientError, ProblemError } from './errors.ts'
 import { overdueMs } from './pending-requests.ts'

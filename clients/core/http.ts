@@ -1,19 +1,7 @@
 /** The published methods of the HTTP client. A new operation needs none: `api/` has a call for each. */
 
-import type {
-  OfferBody,
-  OffersBody,
-  OrderRetriedBody,
-  OrderSagaBody,
-  OrderTotalsBody,
-  ParkedOrdersBody,
-  SaleOrderBody,
-  SaleOrdersBody,
-} from '../../protocol/after-sale.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { BackupStatusBody } from '../../protocol/backup.ts'
-import type { WatchListBody } from '../../protocol/buyers.ts'
-import type { CatalogueBody, StaffTermsBody } from '../../protocol/catalogue-answers.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { WatchListBody } from '../../protocol/auctions/buyers.ts'
 import type {
   AccountBody,
   BatchBody,
@@ -22,9 +10,7 @@ import type {
   MarketsBody,
   OrderAnswer,
   OrdersBody,
-} from '../../protocol/exchange-answers.ts'
-import type { TableName } from '../../protocol/export-tables.ts'
-import type { PeopleBody, PeopleImportedBody, PersonBody } from '../../protocol/guests.ts'
+} from '../../protocol/exchange/exchange-answers.ts'
 import type {
   AuctionsBody,
   BidsBody,
@@ -35,12 +21,9 @@ import type {
   StreamBody,
   TokenIssuedBody,
   TokensRevokedBody,
-} from '../../protocol/http-answers.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
-import type { AuctionsQuery, HttpQueryOf } from '../../protocol/http-queries.ts'
-import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
-import type { LotBatchBody } from '../../protocol/lot-batch.ts'
-import type { MailStatus, TestMailResult } from '../../protocol/mail.ts'
+} from '../../protocol/http/http-answers.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
+import type { AuctionsQuery, HttpQueryOf } from '../../protocol/http/http-queries.ts'
 import type {
   BuyerProfileBody,
   DeadLetterSettledBody,
@@ -52,8 +35,32 @@ import type {
   SignedInBody,
   SignInCodeBody,
   SignInMethodsBody,
-} from '../../protocol/page-answers.ts'
-import type { ExportBody, LogLinesBody, ReportRun, ReportRunsBody } from '../../protocol/reports.ts'
+} from '../../protocol/http/page-answers.ts'
+import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
+import type {
+  OfferBody,
+  OffersBody,
+  OrderRetriedBody,
+  OrderSagaBody,
+  OrderTotalsBody,
+  ParkedOrdersBody,
+  SaleOrderBody,
+  SaleOrdersBody,
+} from '../../protocol/office/after-sale.ts'
+import type { PeopleBody, PeopleImportedBody, PersonBody } from '../../protocol/office/guests.ts'
+import type { MailStatus, TestMailResult } from '../../protocol/office/mail.ts'
+import type {
+  EmailSignedInBody,
+  EmailSignInStartedBody,
+  SignInLinkBody,
+  StaffInvitedBody,
+  StaffListBody,
+} from '../../protocol/office/sign-in.ts'
+import type { BackupStatusBody } from '../../protocol/operating/backup.ts'
+import type { TableName } from '../../protocol/operating/export-tables.ts'
+import type { ExportBody, LogLinesBody, ReportRun, ReportRunsBody } from '../../protocol/operating/reports.ts'
+import type { CatalogueBody, StaffTermsBody } from '../../protocol/sales/catalogue-answers.ts'
+import type { LotBatchBody } from '../../protocol/sales/lot-batch.ts'
 import type {
   BlocksBody,
   DepositsBody,
@@ -63,15 +70,8 @@ import type {
   PurchasesBody,
   SaleBody,
   SalesBody,
-} from '../../protocol/sale-answers.ts'
-import type { ServerFrameOf, StreamEventBody } from '../../protocol/server-frames.ts'
-import type {
-  EmailSignedInBody,
-  EmailSignInStartedBody,
-  SignInLinkBody,
-  StaffInvitedBody,
-  StaffListBody,
-} from '../../protocol/sign-in.ts'
+} from '../../protocol/sales/sale-answers.ts'
+import type { ServerFrameOf, StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { callRoute, fillPath } from './api/call.ts'
 import { HttpRequester } from './http-requester.ts'
 
@@ -509,7 +509,7 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'GET /books/:id', { id: bookId, query: { depth } })
   }
 
-  /** A page of a book's resting orders (see protocol/order-book.ts). */
+  /** A page of a book's resting orders (see protocol/exchange/order-book.ts). */
   orders(
     bookId: string,
     query: { readonly after?: string; readonly limit?: number } = {},

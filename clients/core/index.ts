@@ -5,9 +5,9 @@
  * These exports are the public API of `martillo/client` and `martillo-client` (scripts/build-client.mjs).
  */
 
-export type { AuctionView, LotOutcome, Standing } from '../../protocol/auction-view.ts'
+export type { AuctionView, LotOutcome, Standing } from '../../protocol/auctions/auction-view.ts'
 export type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
-export { type Moment, parseMoment } from '../../protocol/moments.ts'
+export { type Moment, parseMoment } from '../../protocol/values/moments.ts'
 export {
   type AmountNotation,
   type AmountRead,

@@ -4,15 +4,15 @@
  *
  * A refused call throws a `ProblemError`. Each function names the codes that a page should turn into a question.
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
-import type { DeskBody, WrittenBidsBody } from '../../protocol/live-sales.ts'
-import type { PaddleBody } from '../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
+import type { DeskBody, WrittenBidsBody } from '../../protocol/sales/live-sales.ts'
+import type { PaddleBody } from '../../protocol/sales/sale-answers.ts'
 import { callRoute } from './api/call.ts'
 import type { HouseHttp } from './http.ts'
 
-export { type BidderName, readBidderName } from '../../protocol/bidder-names.ts'
-export type { DeskBody, WrittenBid, WrittenBidsBody } from '../../protocol/live-sales.ts'
+export { type BidderName, readBidderName } from '../../protocol/auctions/bidder-names.ts'
+export type { DeskBody, WrittenBid, WrittenBidsBody } from '../../protocol/sales/live-sales.ts'
 export { type HistoryLine, listHistory } from './bid-history.ts'
 
 type Http = Pick<HouseHttp, 'get' | 'send'>

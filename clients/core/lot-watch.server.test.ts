@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { type Answer, TestHouse } from '../../server/testing/test-server.ts'
 import { type Connected, connect, findStanding, isEnded, type WebSocketClass } from './index.ts'
 

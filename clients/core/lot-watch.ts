@@ -4,8 +4,8 @@
  *
  * Source: spec CLIENT52.
  */
-import type { AuctionView, LotOutcome } from '../../protocol/auction-view.ts'
-import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
+import type { AuctionView, LotOutcome } from '../../protocol/auctions/auction-view.ts'
+import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
 import { type Notify, visitEach } from './listeners.ts'
 import type { WatchEvent, Watcher } from './watch.ts'
 

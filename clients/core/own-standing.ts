@@ -7,9 +7,13 @@
  *
  * Source: spec CLIENT51.
  */
-import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
-import { findOutcome, type Holding } from '../../protocol/lot-outcome.ts'
-import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
+import { findOutcome, type Holding } from '../../protocol/auctions/lot-outcome.ts'
+import type {
+  PrivateEventFrame,
+  PublicEventFrame,
+  ServerFrameOf,
+} from '../../protocol/socket/server-frames.ts'
 import { isEnded } from './auction-state.ts'
 
 /** These events change nobody's standing. */

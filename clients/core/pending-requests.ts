@@ -5,9 +5,9 @@
  * request id and an order keeps its number, so each takes effect at most once. A resent bid also carries its
  * age (`ageMs`). The session calls `resend` when a socket opens.
  */
-import type { ClientFrameOf } from '../../protocol/client-frames.ts'
-import { isRetried } from '../../protocol/frame-errors.ts'
-import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { ClientFrameOf } from '../../protocol/socket/client-frames.ts'
+import { isRetried } from '../../protocol/socket/frame-errors.ts'
+import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import { ClientError, type ClientErrorCode } from './errors.ts'
 import type { Clock, Random } from './ports.ts'
 import type { BidOutcome, OrderOutcome } from './session-types.ts'

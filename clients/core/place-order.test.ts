@@ -2,7 +2,7 @@
  * Tests orders whose response is lost, and order numbers that another client of the same trader also uses.
  */
 import { expect, it } from 'vitest'
-import type { AccountBody, OrderAnswer } from '../../protocol/exchange-answers.ts'
+import type { AccountBody, OrderAnswer } from '../../protocol/exchange/exchange-answers.ts'
 import { ClientError } from './errors.ts'
 import { placeOrder } from './place-order.ts'
 

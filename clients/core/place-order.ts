@@ -5,7 +5,7 @@
  * such a retry and when another client of the same trader has just used the number. Read the account to tell
  * the two cases apart. Source: docs/guides/exchange.md; spec ORDER1, CLIENT26.
  */
-import type { OrderAnswer } from '../../protocol/exchange-answers.ts'
+import type { OrderAnswer } from '../../protocol/exchange/exchange-answers.ts'
 import { ClientError } from './errors.ts'
 import type { HouseHttp } from './http.ts'
 

@@ -1,5 +1,5 @@
 /** Reads the value of a topic over HTTP, from the route that the server itself reads for its sockets. */
-import type { TopicKind } from '../../protocol/topics.ts'
+import type { TopicKind } from '../../protocol/socket/topics.ts'
 import { ProblemError } from './errors.ts'
 import type { HttpRequester } from './http-requester.ts'
 

@@ -7,13 +7,13 @@
  *
  * Source: clients/core/README.md, "Without WebSockets"; spec CLIENT54.
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { ClientFrame, ClientFrameOf } from '../../protocol/client-frames.ts'
-import { staleHeader } from '../../protocol/consistency.ts'
-import { isRetried } from '../../protocol/frame-errors.ts'
-import type { StreamBody } from '../../protocol/http-answers.ts'
-import type { ServerFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import { jsonSubprotocol, readOffer } from '../../protocol/subprotocols.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { staleHeader } from '../../protocol/http/consistency.ts'
+import type { StreamBody } from '../../protocol/http/http-answers.ts'
+import type { ClientFrame, ClientFrameOf } from '../../protocol/socket/client-frames.ts'
+import { isRetried } from '../../protocol/socket/frame-errors.ts'
+import type { ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
+import { jsonSubprotocol, readOffer } from '../../protocol/socket/subprotocols.ts'
 import { isEnded } from './auction-state.ts'
 import { ProblemError } from './errors.ts'
 import { type HouseHttpOptions, HttpRequester } from './http-requester.ts'

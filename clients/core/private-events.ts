@@ -1,5 +1,5 @@
 /** Tells the events that go to one bidder from all other frames. The table of schemas would bring zod into the bundle. */
-import type { PrivateEventFrame } from '../../protocol/server-frames.ts'
+import type { PrivateEventFrame } from '../../protocol/socket/server-frames.ts'
 
 const privateTypes: Readonly<Record<PrivateEventFrame['type'], true>> = {
   outbid: true,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { commitmentOf } from '../../protocol/commitments.ts'
+import { commitmentOf } from '../../protocol/auctions/commitments.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { SealedBids } from './sealed-bids.ts'
 

@@ -3,11 +3,11 @@
  * phase.
  *
  * The amount and nonce stay on this device. They are stored before the commitment is sent, so every bid that
- * the server has can be revealed. The session handles responses and retries, and protocol/commitments.ts
+ * the server has can be revealed. The session handles responses and retries, and protocol/auctions/commitments.ts
  * computes the commitment.
  * Source: docs/reference/protocol.md, "Commitments"; docs/reference/spec.md COMMIT8.
  */
-import { commitmentOf, isNonce, nonceBytes } from '../../protocol/commitments.ts'
+import { commitmentOf, isNonce, nonceBytes } from '../../protocol/auctions/commitments.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../protocol/money.ts'
 import { ClientError } from './errors.ts'

@@ -3,13 +3,17 @@
  *
  * Every state change has a reason from a fixed list, so that a page or a log can explain it.
  */
-import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
-import type { ClientFrameOf, FrameId } from '../../protocol/client-frames.ts'
-import type { BidKind } from '../../protocol/fields.ts'
-import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
+import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import type { Amount } from '../../protocol/money.ts'
-import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { ClientFrameOf, FrameId } from '../../protocol/socket/client-frames.ts'
+import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
+import type {
+  PrivateEventFrame,
+  PublicEventFrame,
+  ServerFrameOf,
+} from '../../protocol/socket/server-frames.ts'
+import type { BidKind } from '../../protocol/values/fields.ts'
 import type { BackoffOptions } from './backoff.ts'
 import type { Codec } from './codec.ts'
 import type { Clock, NewId, Random, Transport } from './ports.ts'

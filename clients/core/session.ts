@@ -8,8 +8,8 @@
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT54.
  */
 import type { AuctionId, RequestId, SubjectId } from '../../protocol/ids.ts'
-import type { PublicEventFrame, ServerFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
-import type { TopicKind, TopicValues } from '../../protocol/topics.ts'
+import type { PublicEventFrame, ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
+import type { TopicKind, TopicValues } from '../../protocol/socket/topics.ts'
 import { type BookDepth, type BookWatchEvent, BookWatches } from './book-watches.ts'
 import type { Channel } from './channel.ts'
 import { Connection } from './connection.ts'

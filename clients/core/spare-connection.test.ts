@@ -1,9 +1,9 @@
 /** Tests how a session leaves a server that is silent, slow or cut off, with in-memory sockets and a manual clock. */
 import { describe, expect, it } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { RequestId } from '../../protocol/ids.ts'
-import type { ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import { HouseHttp } from './http.ts'
 import type { HttpRequest, HttpResponse } from './ports.ts'
 import { Session } from './session.ts'

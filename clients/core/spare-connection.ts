@@ -11,7 +11,7 @@
  * After a move, the former connection stays here until the pending bids are answered, because it may still answer them.
  * Source: spec CLIENT47, CLIENT48.
  */
-import type { ServerFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { ServerFrame, ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import type { Codec } from './codec.ts'

@@ -8,8 +8,8 @@
  * skips the events that it has had.
  * Source: docs/reference/protocol.md, "Streams"; spec CLIENT24.
  */
-import { type FrameErrorCode, isRetried } from '../../protocol/frame-errors.ts'
-import type { ServerFrameOf, StreamEventBody } from '../../protocol/server-frames.ts'
+import { type FrameErrorCode, isRetried } from '../../protocol/socket/frame-errors.ts'
+import type { ServerFrameOf, StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
 import { isAfter, mergeCursors } from './cursors.ts'
 import { visitEach } from './listeners.ts'

@@ -6,11 +6,15 @@
  * order. Source: spec CLIENT10 to CLIENT12, CLIENT18.
  */
 
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import { isRetried } from '../../protocol/frame-errors.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedAuctionsMax } from '../../protocol/limits.ts'
-import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
+import { isRetried } from '../../protocol/socket/frame-errors.ts'
+import type {
+  PrivateEventFrame,
+  PublicEventFrame,
+  ServerFrameOf,
+} from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
 import { findStanding, LotWatch } from './lot-watch.ts'
 import { hasStake } from './own-standing.ts'

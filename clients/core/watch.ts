@@ -10,10 +10,14 @@
  *   asking ──subscribed──▶ live ──gap, resync──▶ asking          (a new socket: asking)
  *          ──resumed────▶
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { type AuctionId, timelineOf } from '../../protocol/ids.ts'
-import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
+import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
+import type {
+  PrivateEventFrame,
+  PublicEventFrame,
+  ServerFrameOf,
+} from '../../protocol/socket/server-frames.ts'
 import { applyEvent, isEnded, outdatesView } from './auction-state.ts'
 import { type Notify, visitEach } from './listeners.ts'
 import { OwnStanding } from './own-standing.ts'

@@ -9,9 +9,9 @@
  */
 
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
-import type { OwnOrderBody } from '../../protocol/exchange-answers.ts'
+import type { OwnOrderBody } from '../../protocol/exchange/exchange-answers.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { type FollowEvent, ProblemError } from '../core/index.ts'
 import type { House } from './house.ts'
 import type { Field } from './message.ts'

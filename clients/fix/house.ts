@@ -6,7 +6,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
-import type { BookBody } from '../../protocol/exchange-answers.ts'
+import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
 import { type Fetch, HouseHttp, Session, type Transport } from '../core/index.ts'
 
 export interface House {

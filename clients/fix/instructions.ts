@@ -4,7 +4,7 @@
  * This is an allowlist: a field is accepted only if requests.ts acts on it, if it merely describes the order, or if its value asks
  * for what the exchange does anyway. Source: docs/guides/fix.md, "Order instructions"; spec FIX2.
  */
-import type { BookBody } from '../../protocol/exchange-answers.ts'
+import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
 import { headerTags, instrumentTags, partyTags, tagSet, trailerTags } from './dictionary.ts'
 import type { FixMessage } from './message.ts'
 import { tag } from './tags.ts'

@@ -9,9 +9,9 @@
  */
 
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
-import type { Levels, Side } from '../../protocol/exchange.ts'
-import type { BookBody } from '../../protocol/exchange-answers.ts'
-import { changesOf } from '../../protocol/order-book.ts'
+import type { Levels, Side } from '../../protocol/exchange/exchange.ts'
+import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
+import { changesOf } from '../../protocol/exchange/order-book.ts'
 import type { BookDepth, BookWatchEvent } from '../core/index.ts'
 import type { Books, House } from './house.ts'
 import type { Field, FixMessage } from './message.ts'

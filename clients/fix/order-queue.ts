@@ -8,8 +8,8 @@
  * session file before its order is sent. Source: docs/guides/fix.md, "Orders"; spec ORDER1, ORDER7, FIX2, FIX5.
  */
 
-import type { BatchedRequest } from '../../protocol/exchange.ts'
-import type { BatchAnswers, BookBody } from '../../protocol/exchange-answers.ts'
+import type { BatchedRequest } from '../../protocol/exchange/exchange.ts'
+import type { BatchAnswers, BookBody } from '../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { ClientError, type OrderOutcome } from '../core/index.ts'
 import type { Account } from './account.ts'

@@ -8,7 +8,7 @@
  * FIX3.
  */
 import { type RejectionCode, rejections } from '../../protocol/rejection-codes.ts'
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { type Field, timestamp } from './message.ts'
 import { averageText, priceText } from './prices.ts'
 import type { RequestLog } from './request-log.ts'

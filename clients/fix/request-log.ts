@@ -4,7 +4,7 @@
  * Account events carry only numbers. This log supplies what a report needs besides: the ClOrdID, the side of a rejected order, and
  * which request replaced or cancelled an order. Source: docs/guides/fix.md, "ClOrdID"; spec FIX2, FIX3.
  */
-import type { Side, TimeInForce } from '../../protocol/exchange.ts'
+import type { Side, TimeInForce } from '../../protocol/exchange/exchange.ts'
 import { readWholeNumber } from './message.ts'
 
 /** The terms of an order that a replacement cannot change. */

@@ -3,8 +3,8 @@
  *
  * A term is either passed on to the exchange or the request is rejected; none is dropped. Source: docs/guides/fix.md, "Orders"; spec FIX2.
  */
-import type { Side, TimeInForce } from '../../protocol/exchange.ts'
-import type { BookBody } from '../../protocol/exchange-answers.ts'
+import type { Side, TimeInForce } from '../../protocol/exchange/exchange.ts'
+import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
 import { findUnsupported, postOnlyInstruction } from './instructions.ts'
 import { type FixMessage, readTimestamp, readWholeNumber } from './message.ts'
 import { readPrice } from './prices.ts'

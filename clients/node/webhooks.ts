@@ -1,8 +1,8 @@
 /** The entry point `martillo/webhooks`: checks and reads a delivery to a site's webhook. */
 import { Webhook } from 'standardwebhooks'
-import type { SiteEvent } from '../../protocol/billing/marketplace.ts'
+import type { SiteEvent } from '../../protocol/office/billing/marketplace.ts'
 
-export type { LotEvent, MoneyEvent, SiteEvent } from '../../protocol/billing/marketplace.ts'
+export type { LotEvent, MoneyEvent, SiteEvent } from '../../protocol/office/billing/marketplace.ts'
 
 /** The headers of Node's requests, or those of the Fetch API. */
 export type WebhookHeaders =

@@ -1,5 +1,5 @@
 /** Calendar months and days as the periods of reports. The time zone is UTC unless one is given. */
-import { type CalendarUnit, formatLocalDate, parseCalendarPeriod } from '../../protocol/calendar.ts'
+import { type CalendarUnit, formatLocalDate, parseCalendarPeriod } from '../../protocol/values/calendar.ts'
 import type { Period } from './report.ts'
 import { settleMs } from './rows.ts'
 

@@ -20,7 +20,7 @@ import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
 import { z } from 'zod'
 import { syncFolder } from '../../lib/runtime/sync-path.ts'
-import { readJson } from '../../protocol/json.ts'
+import { readJson } from '../../protocol/socket/json.ts'
 import { ReportError } from './report.ts'
 
 export const fileMode = 0o600

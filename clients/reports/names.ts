@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { TableName } from '../../protocol/export-tables.ts'
+import type { TableName } from '../../protocol/operating/export-tables.ts'
 import { writeAtomically } from './files.ts'
 import { columnsOf, type Period } from './report.ts'
 import { type Job, type ReadPage, settleMs } from './rows.ts'

@@ -5,7 +5,7 @@
  * other. Both must be pure functions of their input, so that a run can resume and anyone can reproduce a
  * file.
  */
-import type { TableName, TableRecord } from '../../protocol/export-tables.ts'
+import type { TableName, TableRecord } from '../../protocol/operating/export-tables.ts'
 
 export type Cell = string | number | undefined
 export type Row = readonly Cell[]

@@ -5,8 +5,8 @@
  * At most one batch and two pages are in memory.
  */
 import { z } from 'zod'
-import { exportTables, type TableName, type TableRecord } from '../../protocol/export-tables.ts'
-import { type ExportBody, exportBody } from '../../protocol/reports.ts'
+import { exportTables, type TableName, type TableRecord } from '../../protocol/operating/export-tables.ts'
+import { type ExportBody, exportBody } from '../../protocol/operating/reports.ts'
 import {
   type Column,
   type Period,

@@ -8,7 +8,7 @@
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { Clock } from '../../lib/runtime/clock.ts'
-import { instantMs } from '../../protocol/fields.ts'
+import { instantMs } from '../../protocol/values/fields.ts'
 import { lastPeriod, type NamedPeriod, periodsSince, type Unit } from './calendar.ts'
 import { parsed, readText, writeAtomically } from './files.ts'
 import { fileNameOf, type Plan } from './run.ts'

@@ -5,8 +5,8 @@
  * source-cache.ts. Every joined value names the snapshot that it came from, and its place in that snapshot.
  */
 import { z } from 'zod'
-import { toWallClockMs } from '../../protocol/calendar.ts'
-import { firstFault } from '../../protocol/fields.ts'
+import { toWallClockMs } from '../../protocol/values/calendar.ts'
+import { firstFault } from '../../protocol/values/fields.ts'
 import type { Cell, Column, Report, Row } from './report.ts'
 
 export interface Found {

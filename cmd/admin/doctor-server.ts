@@ -1,20 +1,20 @@
 /** The doctor's checks that need an operator's token: those of "Ready for guests?", drill mode, the cluster, incidents and refunds. */
 
 import { describeDrill, type Io, Target } from '../../clients/cli/index.ts'
-import type { BackupStatusBody } from '../../protocol/backup.ts'
-import { type ClearingBody, describeClearing } from '../../protocol/billing/clearing.ts'
-import type { UnsentRefundsBody } from '../../protocol/billing/payment-problems.ts'
-import { describeCluster } from '../../protocol/cluster-picture.ts'
-import type { ClusterView } from '../../protocol/cluster-view.ts'
+import type { ServersBody } from '../../protocol/http/page-answers.ts'
+import { type ClearingBody, describeClearing } from '../../protocol/office/billing/clearing.ts'
+import type { UnsentRefundsBody } from '../../protocol/office/billing/payment-problems.ts'
+import type { BackupStatusBody } from '../../protocol/operating/backup.ts'
+import { describeCluster } from '../../protocol/operating/cluster-picture.ts'
+import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import type {
   IncidentBody,
   IncidentsBody,
   UnfinishedWork,
   UnfinishedWorkBody,
-} from '../../protocol/incidents.ts'
-import { formatMoney } from '../../protocol/local-formats.ts'
-import type { ServersBody } from '../../protocol/page-answers.ts'
-import type { Readiness } from '../../protocol/readiness.ts'
+} from '../../protocol/operating/incidents.ts'
+import type { Readiness } from '../../protocol/operating/readiness.ts'
+import { formatMoney } from '../../protocol/values/local-formats.ts'
 import { checkClock } from '../../server/index.ts'
 import type { Finding } from './doctor-stripe.ts'
 

@@ -17,7 +17,7 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
-import { connectionSeen } from '../../protocol/page-answers.ts'
+import { connectionSeen } from '../../protocol/http/page-answers.ts'
 import { checkDiskSpace, chooseCarrier, EdgeUnavailableError, serverSection } from '../../server/index.ts'
 import { afterSaleSection } from '../wiring/after-sale-settings.ts'
 import { nameCommand } from '../wiring/command-name.ts'

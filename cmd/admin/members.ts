@@ -11,9 +11,9 @@ import { hostname, userInfo } from 'node:os'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, type LoadedConfig } from '../../lib/runtime/config.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
-import { listClusterLines } from '../../protocol/cluster-picture.ts'
-import type { ClusterView } from '../../protocol/cluster-view.ts'
 import { idLengthMax, type SubjectId } from '../../protocol/ids.ts'
+import { listClusterLines } from '../../protocol/operating/cluster-picture.ts'
+import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import {
   connectCluster,
   type MembersByGroup,

@@ -1,6 +1,6 @@
 /** A continuous backup whose destination can change while the process runs. Its code is loaded with the first destination. */
 import pLimit from 'p-limit'
-import type { BackupHealth } from '../../protocol/backup.ts'
+import type { BackupHealth } from '../../protocol/operating/backup.ts'
 import type { BackupReadings, ContinuousBackup, ContinuousBackupOptions } from './continuous-backup.ts'
 import type { BackupConfig } from './settings.ts'
 

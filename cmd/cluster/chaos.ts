@@ -5,7 +5,7 @@
  * from the previous one.
  */
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import type { Failover } from '../../protocol/cluster-view.ts'
+import type { Failover } from '../../protocol/operating/cluster-view.ts'
 import type { Cut, Links } from './links.ts'
 import type { ManagedProcess } from './managed-process.ts'
 import type { Supervisor } from './supervisor.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { newSecretText, parseSecrets } from '../../lib/wire/proof.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
-import type { ClusterView } from '../../protocol/cluster-view.ts'
+import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import { connectCluster, type RemoteCluster, readClusterView } from '../../state-cluster/index.ts'
 import { createTiming } from '../wiring/settings.ts'
 import {

@@ -2,7 +2,7 @@
 import { chmodSync, copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
-import type { ClusterView } from '../../protocol/cluster-view.ts'
+import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import type { ManagedProcess } from './managed-process.ts'
 import type { Ports } from './ports.ts'
 

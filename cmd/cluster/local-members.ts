@@ -5,8 +5,8 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Io, Target } from '../../clients/cli/index.ts'
-import type { ClusterView } from '../../protocol/cluster-view.ts'
-import type { InvitationBody } from '../../protocol/members.ts'
+import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
+import type { InvitationBody } from '../../protocol/operating/members.ts'
 import { nameMember, readMemberFile } from '../members/member-file.ts'
 import {
   copyOperatorToken,

@@ -4,7 +4,7 @@
  * A death is handled alike whether `--chaos`, a person or a bug caused it.
  */
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import type { ClusterView, Failover } from '../../protocol/cluster-view.ts'
+import type { ClusterView, Failover } from '../../protocol/operating/cluster-view.ts'
 import { describeFailedStart, type LocalCluster } from './local-cluster.ts'
 import type { ManagedProcess } from './managed-process.ts'
 

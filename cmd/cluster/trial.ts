@@ -15,7 +15,7 @@ import {
   type Target,
 } from '../../clients/cli/index.ts'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import type { Failover } from '../../protocol/cluster-view.ts'
+import type { Failover } from '../../protocol/operating/cluster-view.ts'
 import type { ManagedProcess } from './managed-process.ts'
 import type { Death } from './supervisor.ts'
 

@@ -6,7 +6,7 @@
  */
 import { Drill, type DrillReason } from '../../lib/runtime/drill.ts'
 import type { Service } from '../../lib/runtime/services.ts'
-import type { BackupHealth } from '../../protocol/backup.ts'
+import type { BackupHealth } from '../../protocol/operating/backup.ts'
 import { BackupSwitch } from '../backup/backup-switch.ts'
 import type { BackupConfig } from '../backup/settings.ts'
 import type { Deployment } from '../backup/snapshot.ts'

@@ -8,7 +8,7 @@
  */
 import type { StartService } from '../../lib/runtime/services.ts'
 import { scaleTimeout } from '../../lib/wire/timing.ts'
-import type { BackupHealth } from '../../protocol/backup.ts'
+import type { BackupHealth } from '../../protocol/operating/backup.ts'
 import type { FolderDrill } from '../backup/folder-drill.ts'
 import type { BackupConfig } from '../backup/settings.ts'
 import type { Deployment } from '../backup/snapshot.ts'

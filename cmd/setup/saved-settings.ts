@@ -8,7 +8,7 @@ import { z } from 'zod'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import { ConfigError } from '../../lib/runtime/config.ts'
 import { jsonOf } from '../../lib/runtime/log-search.ts'
-import { setupBodies } from '../../protocol/setup.ts'
+import { setupBodies } from '../../protocol/office/setup.ts'
 import type { BackupConfig } from '../backup/settings.ts'
 import { publishFile, streamOf } from '../backup/streams.ts'
 

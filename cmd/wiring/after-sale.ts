@@ -12,8 +12,8 @@ import { systemClock } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
-import { describeDelivery } from '../../protocol/after-sale.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
+import { describeDelivery } from '../../protocol/office/after-sale.ts'
 import type {
   AfterSaleOptions,
   Bus,

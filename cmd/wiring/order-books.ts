@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md AFTER24.
  */
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
-import { readCursor, writeCursor } from '../../protocol/streams.ts'
+import { readCursor, writeCursor } from '../../protocol/socket/streams.ts'
 import {
   areCardsOn,
   beginCharge,

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
-import type { OrderProvider } from '../../protocol/after-sale.ts'
+import type { OrderProvider } from '../../protocol/office/after-sale.ts'
 import type { afterSaleSection } from './after-sale-settings.ts'
 
 type Config = ConfigOf<typeof afterSaleSection.settings>

@@ -8,9 +8,9 @@
  */
 
 import type { Logger } from '../../lib/runtime/logger.ts'
-import { chargesOn } from '../../protocol/charges.ts'
-import { lotOfId } from '../../protocol/lots.ts'
-import { type Place, readCursor, writeCursor } from '../../protocol/streams.ts'
+import { chargesOn } from '../../protocol/sales/charges.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
+import { type Place, readCursor, writeCursor } from '../../protocol/socket/streams.ts'
 import type { Sale, SalesSource } from '../../services/after-sale/index.ts'
 import { type Cluster, reads, reopenedReason, type StreamEvent } from '../../state-cluster/index.ts'
 

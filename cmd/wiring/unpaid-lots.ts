@@ -7,9 +7,9 @@
 
 import { createHash } from 'node:crypto'
 import type { Logger } from '../../lib/runtime/logger.ts'
-import { readBidderName } from '../../protocol/bidder-names.ts'
+import { readBidderName } from '../../protocol/auctions/bidder-names.ts'
+import { dropRetracted } from '../../protocol/auctions/retractions.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
-import { dropRetracted } from '../../protocol/retractions.ts'
 import type { Order } from '../../services/after-sale/index.ts'
 import { type BidPlaced, type Cluster, reads } from '../../state-cluster/index.ts'
 

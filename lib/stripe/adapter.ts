@@ -8,7 +8,7 @@ import { Agent as HttpAgent } from 'node:http'
 import { Agent as HttpsAgent } from 'node:https'
 import Stripe from 'stripe'
 import type { Amount } from '../../protocol/money.ts'
-import type { StripePermission } from '../../protocol/stripe-permissions.ts'
+import type { StripePermission } from '../../protocol/office/stripe-permissions.ts'
 import { type AmountRefusal, amountMessages, toStripeCharge, toStripeRefund } from './amounts.ts'
 import { StripeCallError } from './errors.ts'
 import {

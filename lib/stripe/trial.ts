@@ -1,6 +1,6 @@
 /** Tries a key as guests would use it. Both trials reject with `StripeCallError`. */
 import { randomUUID } from 'node:crypto'
-import { listStripePermissions } from '../../protocol/stripe-permissions.ts'
+import { listStripePermissions } from '../../protocol/office/stripe-permissions.ts'
 import type { StripeAdapter } from './adapter.ts'
 import { StripeCallError } from './errors.ts'
 

@@ -5,9 +5,9 @@
  * docs/guides/ledger.md.
  */
 import { z } from 'zod'
-import { auctionView } from '../auction-view.ts'
-import { amount, count, currency, instantMs, list } from '../fields.ts'
-import { saleBody } from '../sale-answers.ts'
+import { auctionView } from '../auctions/auction-view.ts'
+import { saleBody } from '../sales/sale-answers.ts'
+import { amount, count, currency, instantMs, list } from '../values/fields.ts'
 
 const texts = list(z.string())
 

@@ -4,7 +4,7 @@
  * Node and browsers supply their own SHA-256 and Ed25519, so that both run the same verifier. Only canonical
  * base64 is accepted. Source: RFC 4648 §3.5, §4.
  */
-import { readJson } from '../json.ts'
+import { readJson } from '../socket/json.ts'
 
 // Node and browsers have these, but this folder is compiled without the types of either.
 declare function atob(text: string): string

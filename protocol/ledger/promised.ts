@@ -8,7 +8,7 @@
  * Source: docs/guides/ledger.md; docs/reference/spec.md PROOF3.
  */
 import type { AuctionId } from '../ids.ts'
-import { lotOfId } from '../lots.ts'
+import { lotOfId } from '../sales/lots.ts'
 import { readCheckpoint } from './checkpoint.ts'
 import { type Entry, type LedgerEvent, type OpenedEntry, verifyEntry } from './entry.ts'
 import type { TreeHead } from './merkle.ts'

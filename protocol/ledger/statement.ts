@@ -8,7 +8,7 @@
  * Source: docs/guides/ledger.md; docs/reference/spec.md CONSIGN6, CONSIGN7.
  */
 import { isAmount } from '../money.ts'
-import { sha256 } from '../sha256.ts'
+import { sha256 } from '../values/sha256.ts'
 import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
 import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'
 import { fromJson, invalid, isTexts, type Primitives, utf8 } from './primitives.ts'

@@ -1,7 +1,7 @@
 /** Operations of the accounts export and a sale's totals. None changes anything. Source: docs/reference/billing.md, "Accounts". */
-import { accountsMediaTypes, saleTotalsBody } from '../billing/accounts.ts'
-import { clearingBody } from '../billing/clearing.ts'
-import { taxReportBody } from '../billing/tax-report.ts'
+import { accountsMediaTypes, saleTotalsBody } from '../office/billing/accounts.ts'
+import { clearingBody } from '../office/billing/clearing.ts'
+import { taxReportBody } from '../office/billing/tax-report.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

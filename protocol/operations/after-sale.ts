@@ -12,7 +12,7 @@ import {
   parkedOrdersBody,
   saleOrderBody,
   saleOrdersBody,
-} from '../after-sale.ts'
+} from '../office/after-sale.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

@@ -3,10 +3,10 @@
  *
  * Source: docs/reference/protocol.md, "HTTP" and "Sales"; docs/reference/spec.md HTTP30.
  */
-import { auctionView } from '../auction-view.ts'
-import { auctionsBody, bidPlaced, bidsBody } from '../http-answers.ts'
-import type { HttpBodyName } from '../http-bodies.ts'
-import { deskBody } from '../live-sales.ts'
+import { auctionView } from '../auctions/auction-view.ts'
+import { auctionsBody, bidPlaced, bidsBody } from '../http/http-answers.ts'
+import type { HttpBodyName } from '../http/http-bodies.ts'
+import { deskBody } from '../sales/live-sales.ts'
 import { byCommand, ofListing, plain } from './effects.ts'
 import { bidRefusals, decided, manageRefusals, type Operation } from './operation.ts'
 

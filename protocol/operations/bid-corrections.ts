@@ -3,8 +3,8 @@
  *
  * Source: docs/reference/spec.md UNDO2 to UNDO5, LIVE14.
  */
-import { auctionView } from '../auction-view.ts'
-import { bidsRemovedBody } from '../live-sales.ts'
+import { auctionView } from '../auctions/auction-view.ts'
+import { bidsRemovedBody } from '../sales/live-sales.ts'
 import { byCommand, plain } from './effects.ts'
 import { bidRefusals, decided, manageRefusals, type Operation } from './operation.ts'
 

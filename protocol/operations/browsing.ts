@@ -1,5 +1,5 @@
 /** Operations that read part of a catalogue. Source: docs/reference/protocol.md, "Browsing a catalogue". */
-import { cardPrices, cardTexts, catalogueIndex } from '../browsing.ts'
+import { cardPrices, cardTexts, catalogueIndex } from '../sales/browsing.ts'
 import type { Operation } from './operation.ts'
 
 const read = {

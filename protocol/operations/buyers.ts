@@ -1,6 +1,6 @@
 /** Operations on a buyer's contact details and watch list. Source: docs/reference/protocol.md, "HTTP". */
-import { watchListBody } from '../buyers.ts'
-import { buyerProfile } from '../page-answers.ts'
+import { watchListBody } from '../auctions/buyers.ts'
+import { buyerProfile } from '../http/page-answers.ts'
 import { byDispatcher, ofOwner, outsideSales } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

@@ -1,6 +1,6 @@
 /** Operations for card payments through Stripe. Source: docs/reference/billing.md. */
-import { cardCheckBody, cardPageBody, chargesBody, webhookReceivedBody } from '../billing/cards.ts'
-import { invoiceBody, invoiceChargedBody } from '../billing/invoices.ts'
+import { cardCheckBody, cardPageBody, chargesBody, webhookReceivedBody } from '../office/billing/cards.ts'
+import { invoiceBody, invoiceChargedBody } from '../office/billing/invoices.ts'
 import { byDispatcher, ofOwner, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

@@ -10,7 +10,7 @@ import {
   statementBody,
   statementProofBody,
   statementsBody,
-} from '../billing/consignors.ts'
+} from '../office/billing/consignors.ts'
 import { byDispatcher, ofOwner, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

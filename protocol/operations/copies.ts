@@ -1,6 +1,6 @@
 /** Operations that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
-import { lotsChangedBody, unsoldLotsBody } from '../copies.ts'
-import { saleBody } from '../sale-answers.ts'
+import { lotsChangedBody, unsoldLotsBody } from '../office/copies.ts'
+import { saleBody } from '../sales/sale-answers.ts'
 import { byCommand, ofListing, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

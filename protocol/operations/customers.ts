@@ -4,7 +4,7 @@ import {
   customerHistoryBody,
   customerTransferBody,
   debtorsBody,
-} from '../billing/customers.ts'
+} from '../office/billing/customers.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

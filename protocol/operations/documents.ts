@@ -1,6 +1,6 @@
 /** Operations for documents as PDF, and for sending them by e-mail. See docs/reference/billing.md. */
 
-import { invitationQueued } from '../mail.ts'
+import { invitationQueued } from '../office/mail.ts'
 import { byDispatcher, ofOwner, plain } from './effects.ts'
 import { letterOperations } from './letters.ts'
 import type { Operation } from './operation.ts'

@@ -1,7 +1,7 @@
 /** Operations for check-in, pledges that wait for staff, and self-checkout. */
-import { pledgeMadeBody } from '../billing/giving.ts'
-import { previewBody } from '../billing/previews.ts'
-import { billsBody, checkedOutBody, doorBody, doorGuestBody } from '../door.ts'
+import { pledgeMadeBody } from '../office/billing/giving.ts'
+import { previewBody } from '../office/billing/previews.ts'
+import { billsBody, checkedOutBody, doorBody, doorGuestBody } from '../office/door.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

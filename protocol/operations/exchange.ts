@@ -14,8 +14,8 @@ import {
   orderPlaced,
   ordersBody,
   ordersCancelled,
-} from '../exchange-answers.ts'
-import type { HttpBodyName } from '../http-bodies.ts'
+} from '../exchange/exchange-answers.ts'
+import type { HttpBodyName } from '../http/http-bodies.ts'
 import { byCommand, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

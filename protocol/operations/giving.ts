@@ -1,5 +1,5 @@
 /** Operations for donations, fund-a-need appeals, fixed-price items, a sale's progress and its printed papers. */
-import { saleFiguresBody, saleProgressBody } from '../billing/figures.ts'
+import { saleFiguresBody, saleProgressBody } from '../office/billing/figures.ts'
 import {
   appealBody,
   donationsBody,
@@ -9,8 +9,8 @@ import {
   pledgeMadeBody,
   progressBody,
   saleItemBody,
-} from '../billing/giving.ts'
-import { paperKinds } from '../billing/giving-terms.ts'
+} from '../office/billing/giving.ts'
+import { paperKinds } from '../office/billing/giving-terms.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

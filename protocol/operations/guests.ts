@@ -3,9 +3,9 @@
  *
  * Source: docs/reference/protocol.md, "People".
  */
-import { peopleBody, peopleImportedBody, personAddedBody } from '../guests.ts'
-import { personMessagesBody, personOverviewBody } from '../person-overview.ts'
-import { resultsImportedBody } from '../platform-results.ts'
+import { peopleBody, peopleImportedBody, personAddedBody } from '../office/guests.ts'
+import { personMessagesBody, personOverviewBody } from '../office/person-overview.ts'
+import { resultsImportedBody } from '../office/platform-results.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

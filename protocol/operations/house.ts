@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
-import { backupStatus } from '../backup.ts'
+
 import {
   buyerRegistered,
   endpointBody,
@@ -13,8 +13,9 @@ import {
   streamBody,
   tokenIssued,
   tokensRevoked,
-} from '../http-answers.ts'
-import { roles } from '../server-frames.ts'
+} from '../http/http-answers.ts'
+import { backupStatus } from '../operating/backup.ts'
+import { roles } from '../socket/server-frames.ts'
 import { byCommand, byDispatcher, ofOwner, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

@@ -3,8 +3,8 @@
  *
  * Source: docs/reference/spec.md PERSON1 to PERSON7.
  */
-import { emailCodeChecked, invitationBody, likelyDuplicates, peopleMerged } from '../identity.ts'
-import { signedInAccount } from '../sign-in.ts'
+import { emailCodeChecked, invitationBody, likelyDuplicates, peopleMerged } from '../office/identity.ts'
+import { signedInAccount } from '../office/sign-in.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

@@ -13,7 +13,7 @@ import {
   invoicesIssuedBody,
   paymentRecordedBody,
   tillBody,
-} from '../billing/invoices.ts'
+} from '../office/billing/invoices.ts'
 import { byDispatcher, ofOwner, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

@@ -1,6 +1,6 @@
 /** Operations for reminders and thank-you letters. See docs/guides/letters.md. */
-import { letterKinds, wordedKinds } from '../billing/letter-terms.ts'
-import { letterBody, letterPreview, lettersQueued, lotDonor } from '../billing/letters.ts'
+import { letterKinds, wordedKinds } from '../office/billing/letter-terms.ts'
+import { letterBody, letterPreview, lettersQueued, lotDonor } from '../office/billing/letters.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

@@ -1,5 +1,5 @@
 /** Operations for e-mail: invitations, the mail server's status, and unsubscribing. See docs/operating/mail.md. */
-import { invitationQueued, mailRetry, mailSending, mailStatus, testMailResult } from '../mail.ts'
+import { invitationQueued, mailRetry, mailSending, mailStatus, testMailResult } from '../office/mail.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

@@ -7,7 +7,7 @@ import {
   sellersBody,
   siteWebhookBody,
   siteWebhooksBody,
-} from '../billing/marketplace.ts'
+} from '../office/billing/marketplace.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

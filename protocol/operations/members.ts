@@ -1,5 +1,5 @@
 /** Operations on the members of a cluster. Source: docs/operating/members.md. */
-import { invitationBody, membersBody } from '../members.ts'
+import { invitationBody, membersBody } from '../operating/members.ts'
 import { byCommand, byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

@@ -7,11 +7,11 @@
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30; RFC 9457.
  */
 import type { z } from 'zod'
-import { type HttpBodyName, httpBodies } from '../http-bodies.ts'
-import type { HttpQueryName } from '../http-queries.ts'
-import { bookkeeperPermissions, type Permission, salePermissions } from '../permissions.ts'
-import type { ProblemCode } from '../problems.ts'
-import type { Role } from '../server-frames.ts'
+import { type HttpBodyName, httpBodies } from '../http/http-bodies.ts'
+import type { HttpQueryName } from '../http/http-queries.ts'
+import { bookkeeperPermissions, type Permission, salePermissions } from '../http/permissions.ts'
+import type { ProblemCode } from '../http/problems.ts'
+import type { Role } from '../socket/server-frames.ts'
 import type { Audit, LinkScope } from './effects.ts'
 
 /** What the server loads before it asks the policy. Each kind has a guard (`server/engine/access/guards.ts`). */

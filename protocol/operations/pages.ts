@@ -16,8 +16,8 @@ import {
   signInCode,
   signInMethods,
   watchersBody,
-} from '../page-answers.ts'
-import { reachedLimits } from '../reached-limits.ts'
+} from '../http/page-answers.ts'
+import { reachedLimits } from '../http/reached-limits.ts'
 import { browsingOperations } from './browsing.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'

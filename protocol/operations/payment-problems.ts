@@ -1,5 +1,5 @@
 /** Operations on payment problems. Source: docs/reference/billing.md. */
-import { paymentProblemsBody, unsentRefundsBody } from '../billing/payment-problems.ts'
+import { paymentProblemsBody, unsentRefundsBody } from '../office/billing/payment-problems.ts'
 import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

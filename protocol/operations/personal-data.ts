@@ -1,5 +1,5 @@
 /** Operations that export a person's data, and that finish an erasure which waits for a payment. */
-import { buyerExportBody, erasuresBody } from '../personal-data.ts'
+import { buyerExportBody, erasuresBody } from '../office/personal-data.ts'
 import { byDispatcher, ofOwner, outsideSales } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

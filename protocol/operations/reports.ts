@@ -4,8 +4,8 @@
  * Invariant: each needs the role operator or auditor, and none changes the replicated state.
  * Source: docs/guides/reports.md; docs/operating/logs.md.
  */
-import { tableNames } from '../export-tables.ts'
-import { exportBody, logLinesBody, reportRunsBody } from '../reports.ts'
+import { tableNames } from '../operating/export-tables.ts'
+import { exportBody, logLinesBody, reportRunsBody } from '../operating/reports.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

@@ -11,8 +11,8 @@ import {
   purchaseOffersBody,
   relistedBody,
   secondChanceBody,
-} from '../billing/resale.ts'
-import { underbidsBody } from '../copies.ts'
+} from '../office/billing/resale.ts'
+import { underbidsBody } from '../office/copies.ts'
 import { byCommand, ofListing, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 

@@ -5,11 +5,11 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 
-import { auctionView } from '../auction-view.ts'
-import { purchaseRecordsBody } from '../billing/purchases.ts'
-import { catalogueBody, staffTermsBody } from '../catalogue-answers.ts'
-import { writtenBidsBody } from '../live-sales.ts'
-import { lotBatchBody } from '../lot-batch.ts'
+import { auctionView } from '../auctions/auction-view.ts'
+import { purchaseRecordsBody } from '../office/billing/purchases.ts'
+import { catalogueBody, staffTermsBody } from '../sales/catalogue-answers.ts'
+import { writtenBidsBody } from '../sales/live-sales.ts'
+import { lotBatchBody } from '../sales/lot-batch.ts'
 import {
   blockBody,
   blocksBody,
@@ -20,7 +20,7 @@ import {
   purchasesBody,
   saleBody,
   salesBody,
-} from '../sale-answers.ts'
+} from '../sales/sale-answers.ts'
 import { copyOperations } from './copies.ts'
 import { byCommand, ofListing, outsideSales, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'

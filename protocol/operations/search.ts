@@ -1,5 +1,5 @@
 /** The office's search. It covers the sales in which the caller has a position. Source: docs/reference/spec.md SEARCH1. */
-import { officeSearchBody, singleItemsBody } from '../office-search.ts'
+import { officeSearchBody, singleItemsBody } from '../office/office-search.ts'
 import type { Operation } from './operation.ts'
 
 export const searchOperations = {

@@ -1,6 +1,7 @@
 /** Operations that set up mail, cards and the backup, and check the result. See docs/operating/setup.md. */
-import { readiness } from '../readiness.ts'
-import { setupStatus } from '../setup.ts'
+
+import { setupStatus } from '../office/setup.ts'
+import { readiness } from '../operating/readiness.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
 import type { Operation } from './operation.ts'
 

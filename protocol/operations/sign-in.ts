@@ -1,6 +1,6 @@
 /** Operations for e-mail sign-in, sign-in links and staff. */
 
-import { saleHistoryBody, saleStaffBody } from '../sale-staff.ts'
+import { saleHistoryBody, saleStaffBody } from '../office/sale-staff.ts'
 import {
   emailSignedIn,
   emailSignInStarted,
@@ -8,7 +8,7 @@ import {
   staffInvited,
   staffList,
   staffSetUp,
-} from '../sign-in.ts'
+} from '../office/sign-in.ts'
 import { byCommand, ofListing, outsideSales, plain } from './effects.ts'
 import { identityOperations } from './identity.ts'
 import { decided, type Operation } from './operation.ts'

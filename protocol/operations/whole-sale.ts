@@ -1,5 +1,5 @@
 /** Operations on all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE1 to DATE5. */
-import { saleChangeBody } from '../sale-answers.ts'
+import { saleChangeBody } from '../sales/sale-answers.ts'
 import { byCommand, ofListing } from './effects.ts'
 import { eveningOperations } from './evening.ts'
 import { decided, type Operation } from './operation.ts'

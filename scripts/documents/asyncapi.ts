@@ -5,13 +5,13 @@
  * It is written from the server's point of view: "receive" means that a client sends. Source: AsyncAPI 3.0.0;
  * docs/reference/spec.md HTTP31.
  */
-import { auctionView } from '../../protocol/auction-view.ts'
-import { type ClientFrameType, clientFrames, frameAnswers } from '../../protocol/client-frames.ts'
-import { closeCodes, closeTitles } from '../../protocol/close-codes.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
+import { auctionView } from '../../protocol/auctions/auction-view.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
-import { serverFrames, streamEvent } from '../../protocol/server-frames.ts'
-import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/subprotocols.ts'
+import { type ClientFrameType, clientFrames, frameAnswers } from '../../protocol/socket/client-frames.ts'
+import { closeCodes, closeTitles } from '../../protocol/socket/close-codes.ts'
+import { frameErrors } from '../../protocol/socket/frame-errors.ts'
+import { serverFrames, streamEvent } from '../../protocol/socket/server-frames.ts'
+import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/socket/subprotocols.ts'
 import { examplesOfFrame } from './examples.ts'
 import { componentsOf, type Json, nameOf, type Openness } from './schemas.ts'
 

@@ -1,9 +1,10 @@
 /** Generates docs/reference/codes.md from the tables of codes in protocol/. */
-import { closeCodes, closeTitles } from '../../protocol/close-codes.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
-import { notificationKinds } from '../../protocol/notifications.ts'
-import { type ProblemCode, problems, statusesOf } from '../../protocol/problems.ts'
+
+import { notificationKinds } from '../../protocol/auctions/notifications.ts'
+import { type ProblemCode, problems, statusesOf } from '../../protocol/http/problems.ts'
 import { isRejectionCode } from '../../protocol/rejection-codes.ts'
+import { closeCodes, closeTitles } from '../../protocol/socket/close-codes.ts'
+import { frameErrors } from '../../protocol/socket/frame-errors.ts'
 import { formatCode, formatTable, generatedNote } from './markdown.ts'
 
 function formatProblems(codes: readonly ProblemCode[]): string {

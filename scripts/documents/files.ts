@@ -11,7 +11,7 @@ import {
   notificationKinds,
   notificationSchemas,
   schemaPathOf,
-} from '../../protocol/notifications.ts'
+} from '../../protocol/auctions/notifications.ts'
 import { asyncApi } from './asyncapi.ts'
 import { generateRoutes } from './calls.ts'
 import { drawings } from './drawings.ts'

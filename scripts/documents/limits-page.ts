@@ -102,11 +102,11 @@ ${formatLimits([
 }
 
 const salesSources = [
-  'protocol/sale-modes.ts',
-  'protocol/lots.ts',
-  'protocol/charges.ts',
-  'protocol/guest-terms.ts',
-  'protocol/guests.ts',
+  'protocol/sales/sale-modes.ts',
+  'protocol/sales/lots.ts',
+  'protocol/sales/charges.ts',
+  'protocol/sales/guest-terms.ts',
+  'protocol/office/guests.ts',
   'state-cluster/machine/office/links/link-paddles.ts',
 ]
 
@@ -143,7 +143,7 @@ reads of live auctions continue (LOAD8).
 
 ## Sales, guests and billing
 
-${formatLimits([...salesSources.flatMap((path) => findLimits(readSource(path))), ...findLimitsInFolder('protocol/billing')])}
+${formatLimits([...salesSources.flatMap((path) => findLimits(readSource(path))), ...findLimitsInFolder('protocol/office/billing')])}
 
 ## Files that commands read
 

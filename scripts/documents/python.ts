@@ -1,11 +1,12 @@
 /**
- * Generates the Python client's module of codes from protocol/close-codes.ts, frame-errors.ts and money.ts.
+ * Generates the Python client's module of codes from protocol/socket/close-codes.ts, frame-errors.ts and money.ts.
  */
-import { closeCodes } from '../../protocol/close-codes.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
+
+import { unkeyedWrites } from '../../protocol/http/unkeyed-writes.ts'
 import { minorDigits } from '../../protocol/money.ts'
-import { privateEvents, publicEvents } from '../../protocol/server-frames.ts'
-import { unkeyedWrites } from '../../protocol/unkeyed-writes.ts'
+import { closeCodes } from '../../protocol/socket/close-codes.ts'
+import { frameErrors } from '../../protocol/socket/frame-errors.ts'
+import { privateEvents, publicEvents } from '../../protocol/socket/server-frames.ts'
 
 const namesOf = (entries: readonly string[]): string =>
   entries

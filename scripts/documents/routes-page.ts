@@ -1,6 +1,6 @@
 /** Generates docs/reference/routes.md from the registry of HTTP operations in protocol/operations/. */
-import { httpBodies } from '../../protocol/http-bodies.ts'
-import { httpQueries } from '../../protocol/http-queries.ts'
+import { httpBodies } from '../../protocol/http/http-bodies.ts'
+import { httpQueries } from '../../protocol/http/http-queries.ts'
 import { operationGroups } from '../../protocol/operations/index.ts'
 import { listRoles, type Operation } from '../../protocol/operations/operation.ts'
 import { formatCode, formatTable, generatedNote } from './markdown.ts'

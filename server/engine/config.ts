@@ -21,7 +21,7 @@ import { hostIn, isLoopback, isNetwork } from '../../lib/runtime/networks.ts'
 import { stripeAccountSettings, stripeRule, stripeServerSettings } from '../../lib/stripe/settings.ts'
 import { isId } from '../../protocol/ids.ts'
 import { pictureBytesMax, tokenTtlSecondsMax } from '../../protocol/limits.ts'
-import { parseMoment } from '../../protocol/moments.ts'
+import { parseMoment } from '../../protocol/values/moments.ts'
 import { parseServerUrl } from './server-urls.ts'
 
 export const serverSection = configSection(

@@ -7,9 +7,9 @@
  */
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
-import { closeCodes } from '../../protocol/close-codes.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
+import { closeCodes } from '../../protocol/socket/close-codes.ts'
+import { frameErrors } from '../../protocol/socket/frame-errors.ts'
 
 export type ServerMetrics = ReturnType<typeof serverMetrics>
 

@@ -1,5 +1,5 @@
 /** HTTP handlers that list and abandon work across sales that cannot finish. Source: docs/reference/spec.md INTENT3. */
-import type { UnfinishedWorkBody } from '../../protocol/incidents.ts'
+import type { UnfinishedWorkBody } from '../../protocol/operating/incidents.ts'
 import { ClusterError, compact, reads } from '../../state-cluster/index.ts'
 import { jsonAnswer, problemAnswer } from '../engine/http/answers.ts'
 import { identityOf } from '../engine/http/call-parts.ts'

@@ -6,9 +6,9 @@
  * HTTP30.
  */
 import { memoize } from 'es-toolkit'
+import { problemBody, statusesOf } from '../../protocol/http/problems.ts'
 import { operations } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'
-import { problemBody, statusesOf } from '../../protocol/problems.ts'
 
 export interface GivenAnswer {
   readonly method: string

@@ -1,8 +1,8 @@
 /** A server on a real node with three groups, in which a test or a benchmark holds one sale after another. */
 import { systemClock } from '../../lib/runtime/clock.ts'
-import type { CustomerAccountBody } from '../../protocol/billing/customers.ts'
-import type { InvoiceBody, InvoicesBody } from '../../protocol/billing/invoices.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import type { CustomerAccountBody } from '../../protocol/office/billing/customers.ts'
+import type { InvoiceBody, InvoicesBody } from '../../protocol/office/billing/invoices.ts'
 import { openSingleNode, type SingleNode } from '../../state-cluster/index.ts'
 import { NodeBench } from '../../state-cluster/node/testing/nodes.ts'
 import { type Answer, type AskOptions, TestHouse } from './test-server.ts'

@@ -5,7 +5,7 @@
 
 import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { jsonSubprotocol } from '../../protocol/subprotocols.ts'
+import { jsonSubprotocol } from '../../protocol/socket/subprotocols.ts'
 import { SocketSession } from '../engine/ws/socket-session.ts'
 import type { FakeSocket } from './fake-carrier.ts'
 import type { MemoryCluster } from './memory-cluster.ts'

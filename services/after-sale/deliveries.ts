@@ -3,7 +3,7 @@
  *
  * The address is looked up for each request and is never stored here, so erasing the buyer's record erases it.
  */
-import type { OrderDelivery } from '../../protocol/after-sale.ts'
+import type { OrderDelivery } from '../../protocol/office/after-sale.ts'
 import type { Party } from './kit/party.ts'
 
 /** Resolves with one entry for each buyer, in order. */

@@ -5,7 +5,7 @@
  */
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { withDeadline } from '../../lib/runtime/services.ts'
-import type { StaffMark } from '../../protocol/after-sale.ts'
+import type { StaffMark } from '../../protocol/office/after-sale.ts'
 import { type ConsumerName, type Running, serviceNames } from './after-sale.ts'
 import { CallError } from './kit/http-client.ts'
 import type { Peer } from './kit/peers.ts'

@@ -6,9 +6,9 @@
  */
 import { z } from 'zod'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
-import type { MarkOutcome, SaleOrderBody, StaffMark } from '../../protocol/after-sale.ts'
-import { paymentMethods } from '../../protocol/billing/invoice-terms.ts'
-import { type AwaitedMark, findAwaitedMark, hasEvent } from '../../protocol/order-marks.ts'
+import type { MarkOutcome, SaleOrderBody, StaffMark } from '../../protocol/office/after-sale.ts'
+import { paymentMethods } from '../../protocol/office/billing/invoice-terms.ts'
+import { type AwaitedMark, findAwaitedMark, hasEvent } from '../../protocol/office/order-marks.ts'
 import { creditStep } from './kit/party.ts'
 import type { Service } from './kit/service.ts'
 import { readOrders } from './kit/tables.ts'

@@ -1,7 +1,7 @@
 /** Tells who carried out each step of an order, and who will carry out the rest. */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
-import type { OrderProvider, SaleOrderBody } from '../../protocol/after-sale.ts'
-import { findAwaitedMark, type OrderStepName, orderSteps } from '../../protocol/order-marks.ts'
+import type { OrderProvider, SaleOrderBody } from '../../protocol/office/after-sale.ts'
+import { findAwaitedMark, type OrderStepName, orderSteps } from '../../protocol/office/order-marks.ts'
 import { allDone } from './after-sale.ts'
 import type { Facts } from './schema/events.ts'
 

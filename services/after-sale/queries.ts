@@ -4,7 +4,7 @@
  * Arguments are validated here, whether they come from this process or over HTTP.
  */
 import { z } from 'zod'
-import type { SaleOrderBody } from '../../protocol/after-sale.ts'
+import type { SaleOrderBody } from '../../protocol/office/after-sale.ts'
 import type { ConsumerName, Running } from './after-sale.ts'
 import { RequestError } from './kit/http-server.ts'
 import type { Service } from './kit/service.ts'

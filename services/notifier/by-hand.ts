@@ -8,7 +8,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'
-import { mailEndpoint } from '../../protocol/mail.ts'
+import { mailEndpoint } from '../../protocol/office/mail.ts'
 import { HostAddresses } from './addresses.ts'
 import { challengeAnswerBytesMax, newChallenge, repeats } from './challenge.ts'
 import type { NotifierConfig } from './config.ts'

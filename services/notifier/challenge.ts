@@ -9,7 +9,7 @@
  * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md NOTE19.
  */
 import { randomBytes } from 'node:crypto'
-import { rfc3339 } from '../../protocol/notifications.ts'
+import { rfc3339 } from '../../protocol/auctions/notifications.ts'
 
 export const challengeKind = 'WEBHOOK_CHALLENGE'
 

@@ -7,8 +7,8 @@
  * Source: docs/reference/protocol.md, "Notifications"; Standard Webhooks, "Deliverability and reliability".
  */
 import { type BackoffLimits, backoffMs } from '../../lib/runtime/backoff.ts'
-import { mailEndpoint } from '../../protocol/mail.ts'
-import { subscriptionOf } from '../../protocol/web-push.ts'
+import { subscriptionOf } from '../../protocol/auctions/web-push.ts'
+import { mailEndpoint } from '../../protocol/office/mail.ts'
 import { BoundedSet } from './bounded-set.ts'
 import type { Passage } from './gate.ts'
 import type { OutgoingMessage } from './queue.ts'

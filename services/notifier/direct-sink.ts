@@ -5,8 +5,9 @@
  * dead-lettered, or dropped because the buyer has no webhook.
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE3, NOTE12.
  */
-import type { MailMessage } from '../../protocol/mail.ts'
-import type { NotificationMessage } from '../../protocol/notifications.ts'
+
+import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
+import type { MailMessage } from '../../protocol/office/mail.ts'
 import { DeliveryQueues, type DeliveryQueuesParts } from './delivery-queues.ts'
 import { outgoingMessage } from './message.ts'
 import { closedError, disownedError, type NotificationSink } from './sink.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
-import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { bodyBytesMax, outgoingMessage } from './message.ts'
 import { bidNotification } from './testing/messages.ts'
 

@@ -7,9 +7,9 @@
  * Source: docs/reference/protocol.md, "Notifications"; CloudEvents JSON format; SQS "SendMessage" (allowed
  * characters, 256 KiB).
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { MailMessage } from '../../protocol/mail.ts'
-import type { NotificationEvent, NotificationMessage } from '../../protocol/notifications.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { NotificationEvent, NotificationMessage } from '../../protocol/auctions/notifications.ts'
+import type { MailMessage } from '../../protocol/office/mail.ts'
 import type { OutgoingMessage } from './queue.ts'
 
 /**

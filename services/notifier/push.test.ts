@@ -1,7 +1,7 @@
 import { createECDH, randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { loadConfig } from '../../lib/runtime/config.ts'
-import { pushAddressOf } from '../../protocol/web-push.ts'
+import { pushAddressOf } from '../../protocol/auctions/web-push.ts'
 import { notifierConfig } from './config.ts'
 import { withPush } from './push.ts'
 import type { Post } from './webhook.ts'

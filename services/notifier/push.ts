@@ -7,8 +7,8 @@
  */
 import { createECDH, createHmac } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import type { NotificationEvent } from '../../protocol/notifications.ts'
-import { type Subscription, subscriptionOf } from '../../protocol/web-push.ts'
+import type { NotificationEvent } from '../../protocol/auctions/notifications.ts'
+import { type Subscription, subscriptionOf } from '../../protocol/auctions/web-push.ts'
 import type { NotifierConfig } from './config.ts'
 import type { WebhookKey } from './secret.ts'
 import type { Post, PostResult, WebhookPoster } from './webhook.ts'

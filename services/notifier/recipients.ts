@@ -4,9 +4,10 @@
  * A message carries the address that its buyer had when it was published, and may wait a long time. The buyer can be
  * removed in between, so delivery and erasure look the webhook up again.
  */
+
+import { lineOf } from '../../protocol/auctions/notifications.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { donorSigner, mailEndpoint } from '../../protocol/mail.ts'
-import { lineOf } from '../../protocol/notifications.ts'
+import { donorSigner, mailEndpoint } from '../../protocol/office/mail.ts'
 import type { MailSource } from './mail/source.ts'
 
 interface Webhooks {

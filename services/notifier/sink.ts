@@ -6,8 +6,9 @@
  * in the outbox, and resends them with the same ids after a crash.
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE3.
  */
-import type { MailMessage } from '../../protocol/mail.ts'
-import type { NotificationMessage } from '../../protocol/notifications.ts'
+
+import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
+import type { MailMessage } from '../../protocol/office/mail.ts'
 import { QueueError } from './queue.ts'
 
 export interface NotificationSink {

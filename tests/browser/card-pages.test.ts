@@ -8,9 +8,9 @@ import {
   listAllInvoices,
   recordPayment,
 } from '../../clients/core/billing/invoices.ts'
-import type { InvoiceBody } from '../../protocol/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import type { InvoiceBody } from '../../protocol/office/billing/invoices.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import {

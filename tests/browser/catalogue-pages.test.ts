@@ -1,9 +1,9 @@
 /** An organiser prepares, publishes and corrects a catalogue in Chromium, by its visible labels. */
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import { detailsOf } from '../../protocol/lot-details.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, openMore, waitForText } from '../support/journey.ts'

@@ -7,9 +7,9 @@ import {
   recordPayment,
 } from '../../clients/core/billing/invoices.ts'
 import { correctPurchase } from '../../clients/core/billing/resale.ts'
-import type { PurchaseRecordsBody } from '../../protocol/billing/purchases.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import type { PurchaseRecordsBody } from '../../protocol/office/billing/purchases.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import {

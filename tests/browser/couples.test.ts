@@ -1,7 +1,7 @@
 /** A couple with one e-mail address bids from two phones, and gets one bill. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, openPerson, openSaleTab, pressInMore, waitForText } from '../support/journey.ts'

@@ -1,7 +1,7 @@
 /** The auctioneer's desk in Chromium: a clerk runs a sale with the keyboard, and a second screen follows. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import {

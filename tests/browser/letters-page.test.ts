@@ -1,6 +1,6 @@
 /** The day after a gala, in Chromium: the charity's settings, reminders, thanks and the credit for donors. */
 import { expect, onTestFinished, test } from 'vitest'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { startMailServer } from '../support/mail-server.ts'

@@ -1,6 +1,6 @@
 /** Staff see the daily quota and a pause, and retry failed e-mail, in Chromium. */
 import { expect, onTestFinished, test } from 'vitest'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { startMailServer } from '../support/mail-server.ts'

@@ -1,8 +1,8 @@
 /** Staff move a gala to a new date and back, and enter a maximum and an offer for guests, in Chromium. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { listSaleOffers } from '../../clients/core/billing/resale.ts'
-import { formatLocalTime } from '../../protocol/local-time.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
+import { formatLocalTime } from '../../protocol/values/local-time.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, pressInMore, submitDialog, waitForText } from '../support/journey.ts'

@@ -1,7 +1,7 @@
 /** Staff rehearse a sale, sell a second one, and start the next sale from this one, in Chromium. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'

@@ -1,7 +1,7 @@
 /** Staff use the office's search box in Chromium, by keyboard and on a phone. */
 import { expect, onTestFinished, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'

@@ -1,7 +1,7 @@
 /** An organiser uses the People, Staff and Organisation pages in Chromium, by their visible labels. */
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { openPerson, openSaleTab, pressInMore } from '../support/journey.ts'

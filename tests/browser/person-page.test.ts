@@ -1,7 +1,7 @@
 /** A volunteer on a phone finds a guest, and answers what she has won, what she owes, and whether her receipt was sent. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import {

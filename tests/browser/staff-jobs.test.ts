@@ -1,8 +1,8 @@
 /** An operator gives out jobs, each person gets their own pages, and a bookkeeper reads the history, in Chromium. */
 
 import { expect, onTestFinished, test } from 'vitest'
-import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import type { InvoicesBody } from '../../protocol/office/billing/invoices.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { openPerson } from '../support/journey.ts'

@@ -1,7 +1,7 @@
 /** The office in Chromium, on a data directory that release 0.3.0 wrote, before and after the new features are on. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { findButton, findLink, openOfficeTab, toCsvFile, waitForText } from '../support/journey.ts'

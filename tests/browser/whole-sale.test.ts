@@ -1,8 +1,8 @@
 /** Staff correct a whole sale's times and rates in Chromium. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { issueInvoices } from '../../clients/core/billing/invoices.ts'
-import type { InvoicesBody } from '../../protocol/billing/invoices.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
+import type { InvoicesBody } from '../../protocol/office/billing/invoices.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'

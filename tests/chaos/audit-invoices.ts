@@ -6,7 +6,7 @@
 import { issueInvoices, listAllInvoices, listAuctionPurchases } from '../../clients/core/billing/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { lotOfId } from '../../protocol/lots.ts'
+import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { Act, AuditedOrder } from './audit-orders.ts'
 
 /** What the book of one lot says. */

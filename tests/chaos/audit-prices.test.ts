@@ -1,8 +1,8 @@
 /** The price audit reports differences, except those that an outage explains. */
 import { expect, test } from 'vitest'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import type { PublicEventFrame } from '../../protocol/server-frames.ts'
+import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 import { Prices } from './audit-prices.ts'
 
 const schedule = { price: 1_000, nextAt: 10_000, step: 100, stepMs: 250, floor: 100 }

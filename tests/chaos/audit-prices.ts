@@ -7,10 +7,10 @@
  * Source: docs/reference/spec.md DUTCH3, DUTCH4, DUTCH6.
  */
 import { askingBidAt } from '../../clients/core/index.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { priceAt } from '../../protocol/auctions/price-schedule.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { priceAt } from '../../protocol/price-schedule.ts'
-import type { PublicEventFrame } from '../../protocol/server-frames.ts'
+import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 
 /** A shift of an auction's clock after an outage. */
 export interface Move {

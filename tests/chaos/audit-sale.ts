@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/spec.md SALE2, SALE4, SALE5, PADDLE3, PADDLE4.
  */
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import type { AuditedAuction, AuditedSale, Find } from './record.ts'
 
 /** For each auction, the bidder behind each alias. */

@@ -1,7 +1,7 @@
 /** The audit detects each kind of problem, and reports none for a clean record. */
 import { expect, test } from 'vitest'
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { PublicEventFrame } from '../../protocol/server-frames.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 import { type AuditInput, audit } from './audit.ts'
 import type { HistoryRow, Outage, Post, Rule } from './record.ts'
 

@@ -7,8 +7,8 @@
  * Source: docs/internals/design.md, "What must never happen"; docs/reference/spec.md BID, CLOSE, OUTAGE,
  * OUTBOX.
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { PublicEventFrame } from '../../protocol/server-frames.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 import { auditNotifications } from './audit-notifications.ts'
 import { auditSale } from './audit-sale.ts'
 import {

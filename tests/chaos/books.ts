@@ -10,7 +10,7 @@
  * Source: docs/reference/spec.md ORDER1, ORDER2, TRADER1 to TRADER4.
  */
 import { ClientError, ProblemError } from '../../clients/core/index.ts'
-import { bookDepths } from '../../protocol/exchange.ts'
+import { bookDepths } from '../../protocol/exchange/exchange.ts'
 import { until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 import { type Drill, play, type Scene } from './drill.ts'

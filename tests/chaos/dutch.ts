@@ -10,9 +10,9 @@
  */
 import type { Session } from '../../clients/core/index.ts'
 import { askingBidAt } from '../../clients/core/index.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import { type PriceSchedule, priceAt } from '../../protocol/auctions/price-schedule.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { type PriceSchedule, priceAt } from '../../protocol/price-schedule.ts'
 import { houseHttp, openSession } from '../support/bidder.ts'
 import { until } from '../support/processes.ts'
 import { type Move, Prices } from './audit-prices.ts'

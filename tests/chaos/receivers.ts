@@ -7,7 +7,7 @@
  */
 import type { ServerResponse } from 'node:http'
 import { Webhook } from 'standardwebhooks'
-import type { NotificationEvent } from '../../protocol/notifications.ts'
+import type { NotificationEvent } from '../../protocol/auctions/notifications.ts'
 import { freePort } from '../support/processes.ts'
 import { type Answer, type Receiver, repeat, startReceiver } from '../support/webhook-receiver.ts'
 import type { Post } from './record.ts'

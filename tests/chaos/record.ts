@@ -4,9 +4,13 @@
  *
  * Times are epoch milliseconds by the servers' clocks, and amounts are minor units.
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { PaddleBody } from '../../protocol/sale-answers.ts'
-import type { PrivateEventFrame, PublicEventFrame, StreamEventBody } from '../../protocol/server-frames.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
+import type { PaddleBody } from '../../protocol/sales/sale-answers.ts'
+import type {
+  PrivateEventFrame,
+  PublicEventFrame,
+  StreamEventBody,
+} from '../../protocol/socket/server-frames.ts'
 
 export const rules = [
   'acknowledged bid lost',

@@ -7,9 +7,9 @@
  * Source: docs/reference/spec.md SALE1 to SALE5, PADDLE1 to PADDLE4.
  */
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
-import type { StreamEventBody } from '../../protocol/server-frames.ts'
-import { readCursor } from '../../protocol/streams.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
+import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
+import { readCursor } from '../../protocol/socket/streams.ts'
 import { type Drill, type DrillOptions, type DrillReport, play, type Scene } from './drill.ts'
 import { killLeader, killServer } from './faults.ts'
 import { type LoadAuction, pause } from './load.ts'

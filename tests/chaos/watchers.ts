@@ -16,10 +16,10 @@ import {
   webSocketTransport,
 } from '../../clients/core/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
-import { accountEvents, type BookEvent, type Side } from '../../protocol/exchange.ts'
-import type { OrdersBody } from '../../protocol/exchange-answers.ts'
-import { checksumOf, LevelBook, OrderBook } from '../../protocol/order-book.ts'
-import type { ServerFrame, StreamEventBody } from '../../protocol/server-frames.ts'
+import { accountEvents, type BookEvent, type Side } from '../../protocol/exchange/exchange.ts'
+import type { OrdersBody } from '../../protocol/exchange/exchange-answers.ts'
+import { checksumOf, LevelBook, OrderBook } from '../../protocol/exchange/order-book.ts'
+import type { ServerFrame, StreamEventBody } from '../../protocol/socket/server-frames.ts'
 
 /** A session whose connection can be cut without a close frame. */
 export class Watcher {

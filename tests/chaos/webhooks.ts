@@ -5,7 +5,7 @@
  * each id is kept, and duplicates are counted.
  */
 import { Webhook } from 'standardwebhooks'
-import type { NotificationEvent } from '../../protocol/notifications.ts'
+import type { NotificationEvent } from '../../protocol/auctions/notifications.ts'
 import { loadWebhookKey, webhookSecretOf } from '../../services/notifier/secret.ts'
 import {
   type Answer,

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
-import type { BidEntry } from '../../protocol/http-answers.ts'
+import type { BidEntry } from '../../protocol/http/http-answers.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'

@@ -2,7 +2,7 @@
 import { afterAll, expect, test } from 'vitest'
 import { getProgress } from '../../clients/core/billing/index.ts'
 import { acceptConditions } from '../../clients/core/live-sales.ts'
-import { detailsOf } from '../../protocol/lot-details.ts'
+import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import { houseHttp } from '../support/bidder.ts'
 import {
   collect,

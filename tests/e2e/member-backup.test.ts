@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import type { BackupStatusBody } from '../../protocol/backup.ts'
+import type { BackupStatusBody } from '../../protocol/operating/backup.ts'
 import {
   createLot,
   folderForTest,

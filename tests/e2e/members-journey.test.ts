@@ -18,8 +18,8 @@ import {
   type SubjectId,
 } from '../../clients/core/index.ts'
 import { fetchFromSelf } from '../../cmd/domain/own-fetch.ts'
-import { lotIdOf } from '../../protocol/lots.ts'
-import type { InvitationBody, MembersBody } from '../../protocol/members.ts'
+import type { InvitationBody, MembersBody } from '../../protocol/operating/members.ts'
+import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { Namespaces } from '../chaos/network.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, type Page } from '../support/browser.ts'

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
-import type { BidEntry } from '../../protocol/http-answers.ts'
+import type { BidEntry } from '../../protocol/http/http-answers.ts'
 import type { RequestId } from '../../protocol/ids.ts'
 import { houseHttp, openSession } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'

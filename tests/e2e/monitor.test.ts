@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto'
 import { afterEach, expect, test } from 'vitest'
 import type { Session } from '../../clients/core/index.ts'
-import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import type { ReadinessCheck } from '../../protocol/readiness.ts'
+import type { ReadinessCheck } from '../../protocol/operating/readiness.ts'
 import { createLot, folderForTest, houseForTest, runJson, untilShipped } from '../support/backups.ts'
 import { startMailServer } from '../support/mail-server.ts'
 import { mailPassword, startOutsideServices } from '../support/outside-services.ts'

@@ -2,9 +2,9 @@
  * Rules that the schemas do not state. Most operations need no hint: add one when a walk lists an operation that never succeeded.
  */
 import { range } from 'es-toolkit'
-import { commitmentOf } from '../../protocol/commitments.ts'
-import { auctionFormats, factsOfFormat } from '../../protocol/formats.ts'
-import { httpBodies } from '../../protocol/http-bodies.ts'
+import { commitmentOf } from '../../protocol/auctions/commitments.ts'
+import { auctionFormats, factsOfFormat } from '../../protocol/auctions/formats.ts'
+import { httpBodies } from '../../protocol/http/http-bodies.ts'
 import type { OperationId } from '../../protocol/operations/index.ts'
 import type { Caller, Json } from './steps.ts'
 import type { Values } from './values.ts'

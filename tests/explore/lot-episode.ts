@@ -1,7 +1,7 @@
 /** Takes one lot from its creation to its end, with every operation of the registry that names a lot. */
 import { range } from 'es-toolkit'
 import type { Random } from '../../lib/runtime/random.ts'
-import { httpBodies } from '../../protocol/http-bodies.ts'
+import { httpBodies } from '../../protocol/http/http-bodies.ts'
 import { type OperationId, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
 import { pickWeighted, shuffle } from './choices.ts'

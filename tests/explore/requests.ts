@@ -1,6 +1,6 @@
 /** Draws a request for any operation from its entry in the registry. */
-import { checkHttpBody, httpBodies } from '../../protocol/http-bodies.ts'
-import { httpQueries } from '../../protocol/http-queries.ts'
+import { checkHttpBody, httpBodies } from '../../protocol/http/http-bodies.ts'
+import { httpQueries } from '../../protocol/http/http-queries.ts'
 import { type OperationId, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
 import { type Draft, operationHints } from './hints.ts'

@@ -1,5 +1,5 @@
 /** The steps of a walk. They are plain data, so that a walk can be saved, shortened and replayed. */
-import type { Role } from '../../protocol/server-frames.ts'
+import type { Role } from '../../protocol/socket/server-frames.ts'
 import type { Json } from '../sim/billing/auditor.ts'
 
 export type { Json }

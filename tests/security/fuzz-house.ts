@@ -10,8 +10,8 @@
  */
 
 import type { Random } from '../../lib/runtime/random.ts'
-import { writeMsgpack } from '../../protocol/msgpack.ts'
-import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/subprotocols.ts'
+import { writeMsgpack } from '../../protocol/socket/msgpack.ts'
+import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/socket/subprotocols.ts'
 import { frameOf, opcodes, RawClient, upgradeRequest } from '../support/raw-client.ts'
 
 export interface HouseTarget {

@@ -7,7 +7,7 @@
  * It uses only the events, the reserve and the format's price direction, so that a bug in the auditor cannot
  * hide one in the state machine. Source: docs/internals/design.md, "What must never happen".
  */
-import { factsOfFormat } from '../../protocol/formats.ts'
+import { factsOfFormat } from '../../protocol/auctions/formats.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import {
   type CreateAuction,

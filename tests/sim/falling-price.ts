@@ -1,7 +1,7 @@
 /**
  * The auditor's model of a Dutch auction's price, computed step by step.
  *
- * It shares no code with protocol/price-schedule.ts, which the state machine and clients use. Source:
+ * It shares no code with protocol/auctions/price-schedule.ts, which the state machine and clients use. Source:
  * docs/reference/spec.md DUTCH2 to DUTCH4.
  */
 export interface FallingTerms {

@@ -4,10 +4,10 @@
  * Frames and commands are built by production code. Tokens are plain subject ids, and a watch always starts from a snapshot.
  */
 import type { SocketHandlers, Transport } from '../../clients/core/index.ts'
-import type { ClientFrame, ClientFrameOf } from '../../protocol/client-frames.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { protocolVersion, type ServerFrame } from '../../protocol/server-frames.ts'
-import { jsonSubprotocol, readOffer } from '../../protocol/subprotocols.ts'
+import type { ClientFrame, ClientFrameOf } from '../../protocol/socket/client-frames.ts'
+import { protocolVersion, type ServerFrame } from '../../protocol/socket/server-frames.ts'
+import { jsonSubprotocol, readOffer } from '../../protocol/socket/subprotocols.ts'
 import { buildBidCommand } from '../../server/engine/frames/bid-commands.ts'
 import {
   acceptedFrame,

@@ -9,7 +9,7 @@ import { crc32 } from '../../lib/runtime/checksum.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import { packTuple, unpackTuple } from '../../lib/wire/tuples.ts'
-import { commitmentOf } from '../../protocol/commitments.ts'
+import { commitmentOf } from '../../protocol/auctions/commitments.ts'
 import type { BatchOutcome } from '../../state-cluster/cluster.ts'
 import type { LinkBackend } from '../../state-cluster/link/backend.ts'
 import {

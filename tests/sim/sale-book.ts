@@ -5,7 +5,7 @@
  *
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
-import { billOf, chargesOn } from '../../protocol/charges.ts'
+import { billOf, chargesOn } from '../../protocol/sales/charges.ts'
 import type { Command, Reply } from '../../state-cluster/machine/index.ts'
 import type { Twin, TwinLot } from './twins.ts'
 

@@ -7,9 +7,9 @@
 
 import type { Random } from '../../lib/runtime/random.ts'
 import { startHeartbeats } from '../../monitor/index.ts'
+import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
-import type { NotificationMessage } from '../../protocol/notifications.ts'
-import type { Place } from '../../protocol/streams.ts'
+import type { Place } from '../../protocol/socket/streams.ts'
 import { CutOffWatch } from '../../server/engine/cut-off.ts'
 import { publicEventFrame } from '../../server/engine/frames/frames.ts'
 import { GroupDuties } from '../../server/engine/jobs/group-duties.ts'

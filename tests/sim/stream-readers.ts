@@ -10,7 +10,7 @@
 
 import type { Random } from '../../lib/runtime/random.ts'
 import type { GroupId } from '../../protocol/ids.ts'
-import type { Place } from '../../protocol/streams.ts'
+import type { Place } from '../../protocol/socket/streams.ts'
 import type { Stream, StreamPage } from '../../server/engine/streams/stream-pages.ts'
 import { type PlacedEvent, streamCodes } from '../../state-cluster/machine/index.ts'
 import type { CheckedGroup } from './checked-group.ts'

@@ -10,8 +10,8 @@
  */
 
 import type { Random } from '../../lib/runtime/random.ts'
-import { commitmentOf } from '../../protocol/commitments.ts'
-import { factsOfFormat } from '../../protocol/formats.ts'
+import { commitmentOf } from '../../protocol/auctions/commitments.ts'
+import { factsOfFormat } from '../../protocol/auctions/formats.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
 import type { ClusterErrorCode } from '../../state-cluster/cluster.ts'

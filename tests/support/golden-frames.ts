@@ -1,5 +1,5 @@
 /**
- * Reads the golden frames in `protocol/testdata`, in file order: reference WebSocket frames, as text and as
+ * Reads the golden frames in `protocol/socket/testdata`, in file order: reference WebSocket frames, as text and as
  * bytes.
  *
  * Tests check the codecs and clients against them, and the published API documents use them as examples.
@@ -14,7 +14,10 @@ export interface GoldenFrame {
 }
 
 export function goldenFrames(side: 'client' | 'server'): readonly GoldenFrame[] {
-  const file = readFileSync(new URL(`../../protocol/testdata/${side}-frames.txt`, import.meta.url), 'utf8')
+  const file = readFileSync(
+    new URL(`../../protocol/socket/testdata/${side}-frames.txt`, import.meta.url),
+    'utf8',
+  )
   const lines = file.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
   const frames: GoldenFrame[] = []
   for (let at = 0; at < lines.length; at += 2) {

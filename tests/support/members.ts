@@ -1,7 +1,7 @@
 /** Runs members of a cluster as real processes on loopback. Call `close` at the end of the test. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { MembersBody } from '../../protocol/members.ts'
+import type { MembersBody } from '../../protocol/operating/members.ts'
 import {
   call,
   type Exit,

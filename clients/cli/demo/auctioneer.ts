@@ -1,7 +1,7 @@
 /** The demo's auctioneer. It opens one lot after another, takes bids from the room, and sells when the bidding stops. */
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid, readDesk } from '../../core/live-sales.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { BidEntry } from '../../../protocol/http-answers.ts'
+import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import { type BidRecord, compareWithHistory } from './bid-records.ts'
 

@@ -1,6 +1,6 @@
 /** Compares what one bidder was told in one auction with the auction's history. */
 import { groupBy } from 'es-toolkit'
-import type { BidEntry } from '../../../protocol/http-answers.ts'
+import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import { type HouseHttp, ProblemError } from '../../core/index.ts'
 

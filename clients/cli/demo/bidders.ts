@@ -6,9 +6,9 @@
  */
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { Random } from '../../../lib/runtime/random.ts'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { donate, getGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded, ProblemError } from '../../core/index.ts'
 import { acceptConditions, readDesk } from '../../core/live-sales.ts'

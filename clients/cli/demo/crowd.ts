@@ -7,7 +7,7 @@
 import { randomUUID } from 'node:crypto'
 import { sample } from 'es-toolkit'
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import { ClientError, type HouseHttp, isEnded, ProblemError, type Session } from '../../core/index.ts'
 import type { Target } from '../target.ts'

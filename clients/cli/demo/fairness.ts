@@ -4,7 +4,7 @@
  *
  * It sees only what the bidders' own sessions see. `martillo cluster`, the chaos tests and the simulator all use it.
  */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { BidOutcome, BidRequest, Clock, Session } from '../../core/index.ts'
 
 /** A bid that is sent at least this long before the close must be judged on an open lot. */

@@ -10,7 +10,7 @@
 import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, printJson, printLine } from '../io.ts'

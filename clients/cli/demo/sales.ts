@@ -1,7 +1,7 @@
 /** Creates the demo's three kinds of sale. */
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { incrementsForMode } from '../../../protocol/sale-modes.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { saveAppeal, saveItem, setGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'

@@ -3,7 +3,7 @@
  *
  * A bidder has at most one socket. Above `socketsMax` sockets, the least recently used idle ones are closed.
  */
-import type { BuyerRegisteredBody } from '../../../protocol/http-answers.ts'
+import type { BuyerRegisteredBody } from '../../../protocol/http/http-answers.ts'
 import { nameLengthMax } from '../../../protocol/limits.ts'
 import type { HouseHttp, Session } from '../../core/index.ts'
 import type { Target } from '../target.ts'

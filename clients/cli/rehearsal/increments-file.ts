@@ -2,13 +2,14 @@
  * Reads a table of increments from a file: a workbook or CSV (`from,step` in units), the command line's own form
  * (`0:0.50,100:5`), or JSON as POST /auctions takes it (minor units).
  */
-import { readJson } from '../../../protocol/json.ts'
+
 import {
   type Amount,
   type IncrementBand,
   type IncrementTable,
   incrementTableFault,
 } from '../../../protocol/money.ts'
+import { readJson } from '../../../protocol/socket/json.ts'
 import { AmountReader, findDecimalMarks } from '../../core/catalogue/cell-values.ts'
 import { markedEncoding } from '../../core/tables/decode.ts'
 import { cellError, checkRowLengths, NamedColumns } from '../../core/tables/named-columns.ts'

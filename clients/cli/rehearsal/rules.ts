@@ -3,7 +3,7 @@
  *
  * `--speed` divides auction durations, the soft-close window and bid times by the same factor.
  */
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { usageFailure } from '../failure.ts'
 import { readAmount, readDuration } from '../values.ts'
 import type { RecordedAuction } from './recorded-sale.ts'

@@ -7,8 +7,8 @@
  * docs/reference/spec.md BOOK8, ORDER7.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { BatchedRequest, BookEvent } from '../../../protocol/exchange.ts'
-import type { BatchAnswers } from '../../../protocol/exchange-answers.ts'
+import type { BatchedRequest, BookEvent } from '../../../protocol/exchange/exchange.ts'
+import type { BatchAnswers } from '../../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../../protocol/limits.ts'
 import type { HouseHttp, Session } from '../../core/index.ts'
 import { CliFailure, exitCodes } from '../failure.ts'

@@ -10,7 +10,7 @@
  * Source: Flash One's matching-engine benchmark (MIT); docs/reference/spec.md BOOK8.
  */
 import { createHash } from 'node:crypto'
-import type { BookEvent } from '../../../protocol/exchange.ts'
+import type { BookEvent } from '../../../protocol/exchange/exchange.ts'
 import type { FlowMessage } from './order-flow.ts'
 
 /** An order, identified by its id in the flow. */

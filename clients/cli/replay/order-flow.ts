@@ -10,7 +10,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readBoundedFile } from '../../../lib/runtime/bounded-file.ts'
-import { readJson } from '../../../protocol/json.ts'
+import { readJson } from '../../../protocol/socket/json.ts'
 
 export interface FlowMessage {
   readonly type: 'new' | 'cancel' | 'modify'

@@ -8,17 +8,21 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { type WebSocket, WebSocketServer } from 'ws'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { ClientFrame } from '../../../protocol/client-frames.ts'
-import { decodeClientText } from '../../../protocol/decode.ts'
-import type { BidKind } from '../../../protocol/fields.ts'
-import type { HouseBody } from '../../../protocol/http-answers.ts'
-import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http-bodies.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { HouseBody } from '../../../protocol/http/http-answers.ts'
+import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http/http-bodies.ts'
+import { type ProblemCode, problem } from '../../../protocol/http/problems.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { defaultIncrements, type IncrementTable, incrementAt, nextRung } from '../../../protocol/money.ts'
-import { type ProblemCode, problem } from '../../../protocol/problems.ts'
-import type { PublicEventFrame, ServerFrame, StreamEventBody } from '../../../protocol/server-frames.ts'
-import { readOffer } from '../../../protocol/subprotocols.ts'
+import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
+import { decodeClientText } from '../../../protocol/socket/decode.ts'
+import type {
+  PublicEventFrame,
+  ServerFrame,
+  StreamEventBody,
+} from '../../../protocol/socket/server-frames.ts'
+import { readOffer } from '../../../protocol/socket/subprotocols.ts'
+import type { BidKind } from '../../../protocol/values/fields.ts'
 
 export const operatorToken = 'operator-token'
 

@@ -5,8 +5,8 @@
  * their pages carry no table. The compiler checks both against the same operation.
  */
 import type { z } from 'zod'
-import type { HttpBodyName, HttpRequestOf } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryName, HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpBodyName, HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryName, HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
 import type { HttpRequester, SendOptions } from '../http-requester.ts'

@@ -1,6 +1,6 @@
 /** Calls for the accounts export, a sale's totals and its workbook. Source: docs/reference/billing.md, "Accounts". */
-import type { AccountsFormat, SaleTotalsBody } from '../../../protocol/billing/accounts.ts'
-import type { TaxReportBody } from '../../../protocol/billing/tax-report.ts'
+import type { AccountsFormat, SaleTotalsBody } from '../../../protocol/office/billing/accounts.ts'
+import type { TaxReportBody } from '../../../protocol/office/billing/tax-report.ts'
 import { buildPath, callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

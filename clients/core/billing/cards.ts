@@ -9,8 +9,8 @@ import type {
   CardPageBody,
   ChargeOutcome,
   ChargesBody,
-} from '../../../protocol/billing/cards.ts'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+} from '../../../protocol/office/billing/cards.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

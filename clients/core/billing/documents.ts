@@ -1,5 +1,5 @@
 /** Downloads a file with its name and type. */
-import { missingGlyphsHeader, readMissingGlyphs } from '../../../protocol/billing/documents.ts'
+import { missingGlyphsHeader, readMissingGlyphs } from '../../../protocol/office/billing/documents.ts'
 import type { ReadPath } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 import type { HttpResponse } from '../ports.ts'

@@ -1,4 +1,6 @@
 /** HTTP calls for donations, fund-a-need appeals, fixed-price items, a sale's progress and its printed papers. */
+
+import type { RequestId } from '../../../protocol/ids.ts'
 import type {
   AppealBody,
   AppealRequest,
@@ -14,9 +16,8 @@ import type {
   ProgressBody,
   SaleItemBody,
   SaleItemRequest,
-} from '../../../protocol/billing/giving.ts'
-import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
-import type { RequestId } from '../../../protocol/ids.ts'
+} from '../../../protocol/office/billing/giving.ts'
+import type { PaperKind } from '../../../protocol/office/billing/giving-terms.ts'
 import { buildPath, callRoute, type ReadPath } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

@@ -4,7 +4,9 @@
  * Functions that change something take an optional idempotency key. Pass the same key when the user repeats an
  * action whose outcome is unknown, so that it counts once.
  */
-import type { InvoiceStatus } from '../../../protocol/billing/invoice-terms.ts'
+
+import type { RequestId } from '../../../protocol/ids.ts'
+import type { InvoiceStatus } from '../../../protocol/office/billing/invoice-terms.ts'
 import type {
   AccountPaidBody,
   AccountPaymentRequest,
@@ -25,8 +27,7 @@ import type {
   ReissueRequest,
   TillBody,
   UndoPaymentRequest,
-} from '../../../protocol/billing/invoices.ts'
-import type { RequestId } from '../../../protocol/ids.ts'
+} from '../../../protocol/office/billing/invoices.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

@@ -1,5 +1,5 @@
 /** HTTP calls with which staff move an after-sale order on. */
-import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

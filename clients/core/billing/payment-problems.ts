@@ -1,6 +1,10 @@
 /** HTTP calls that list the payment problems of a sale or of all sales, and settle one by hand. */
-import type { PaymentProblemsBody, ResolutionRequest } from '../../../protocol/billing/payment-problems.ts'
+
 import type { RequestId } from '../../../protocol/ids.ts'
+import type {
+  PaymentProblemsBody,
+  ResolutionRequest,
+} from '../../../protocol/office/billing/payment-problems.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

@@ -1,5 +1,5 @@
 /** HTTP calls that list purchases. `http.purchases` lists those of a sale. */
-import type { PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
+import type { PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

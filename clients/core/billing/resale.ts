@@ -1,4 +1,6 @@
 /** HTTP calls that change who buys a lot after it has ended: corrections, second chances, offers and relisting. */
+
+import type { RequestId } from '../../../protocol/ids.ts'
 import type {
   CorrectionRequest,
   MergeRequest,
@@ -9,8 +11,7 @@ import type {
   RelistedBody,
   RelistRequest,
   SecondChanceBody,
-} from '../../../protocol/billing/resale.ts'
-import type { RequestId } from '../../../protocol/ids.ts'
+} from '../../../protocol/office/billing/resale.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from '../http.ts'
 

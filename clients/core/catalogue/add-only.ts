@@ -1,6 +1,6 @@
 /** Imports into a deployment whose `catalogue` feature is off. Lots are added one at a time, and existing ones cannot change. */
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
-import { lotOfId, placeOfLot } from '../../../protocol/lots.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
+import { lotOfId, placeOfLot } from '../../../protocol/sales/lots.ts'
 import type { HouseHttp } from '../http.ts'
 import type { ImportPlan, PlannedLot, Progress } from './compare-lots.ts'
 import type { Photo } from './photos.ts'

@@ -1,9 +1,9 @@
 /** Reads amounts, lot numbers and lists as people type them in a spreadsheet. */
 
-import { listSigns } from '../../../protocol/currency-signs.ts'
-import { isLotNumber } from '../../../protocol/lots.ts'
 import { type Amount, digitsOf } from '../../../protocol/money.ts'
-import { withoutLayout } from '../../../protocol/visible-text.ts'
+import { isLotNumber } from '../../../protocol/sales/lots.ts'
+import { listSigns } from '../../../protocol/values/currency-signs.ts'
+import { withoutLayout } from '../../../protocol/values/visible-text.ts'
 import { amountText, parseAmount } from '../amounts.ts'
 import { type Cell, type Column, cellAt, type Row } from '../tables/table.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { noCharges } from '../../../protocol/charges.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import { matchClasses } from './charge-classes.ts'
 import type { FileLot } from './lots.ts'
 

@@ -1,5 +1,5 @@
 /** Matches the charge classes that a file names with those of the sale. */
-import { type Charges, foldClassName } from '../../../protocol/charges.ts'
+import { type Charges, foldClassName } from '../../../protocol/sales/charges.ts'
 import { quote } from '../tables/table.ts'
 import { meansNone } from './cell-values.ts'
 import type { FileLot } from './lots.ts'

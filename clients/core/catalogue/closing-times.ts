@@ -1,5 +1,5 @@
 /** Reads a lot's closing time as people type it. A time or a date with two readings is refused. */
-import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
+import { formatLocalTime, parseLocalTime } from '../../../protocol/values/local-time.ts'
 
 export const clockTime =
   /\b(\d\d?)(?::(\d\d)(:\d\d)?|(?:\.(\d\d))?(?= ?[ap]\.? ?m))\s?(?:([ap])\.? ?m\.?|h)?$/i

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { PurchaseBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { PurchaseBody } from '../../../protocol/sales/sale-answers.ts'
 import { writeCsv, writeWorkbook } from '../tables/write.ts'
 import { layOutLots } from './export-lots.ts'
 import type { SaleLot } from './lots.ts'

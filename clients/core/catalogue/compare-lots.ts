@@ -1,10 +1,10 @@
 /** Compares the lots of a file with those of a sale, without asking the server. */
 
-import type { Charges } from '../../../protocol/charges.ts'
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import * as limits from '../../../protocol/limits.ts'
-import { placeOfLot } from '../../../protocol/lots.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { Charges } from '../../../protocol/sales/charges.ts'
+import { placeOfLot } from '../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { quote } from '../tables/table.ts'
 import { AmountReader } from './cell-values.ts'
 import { matchClasses } from './charge-classes.ts'

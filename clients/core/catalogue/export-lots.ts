@@ -1,8 +1,8 @@
 /** Lays out the lots of a sale as a sheet. Importing that sheet into the same sale changes nothing. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { detailsOf, type LotImage } from '../../../protocol/lot-details.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { detailsOf, type LotImage } from '../../../protocol/auctions/lot-details.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import type { PurchaseBody } from '../../../protocol/sale-answers.ts'
+import type { PurchaseBody } from '../../../protocol/sales/sale-answers.ts'
 import { amountText } from '../amounts.ts'
 import type { OutputCell, OutputSheet } from '../tables/table.ts'
 import { splitPictures } from './cell-values.ts'

@@ -4,12 +4,13 @@
  * The plan compares the file with the sale, and asks the server what it would refuse. The run sends only the added and
  * changed lots, in catalogue order, so an interrupted import is finished by planning and running it again.
  */
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+
+import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { durationMsMax } from '../../../protocol/limits.ts'
-import type { LotOutcome } from '../../../protocol/lot-batch.ts'
-import type { LotImage } from '../../../protocol/lot-details.ts'
-import { lotIdOf, lotsPerBatchMax } from '../../../protocol/lots.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { LotOutcome } from '../../../protocol/sales/lot-batch.ts'
+import { lotIdOf, lotsPerBatchMax } from '../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { splitBatches } from '../batches.ts'
 import type { HouseHttp } from '../http.ts'
 import { addOneByOne, planAdditions } from './add-only.ts'

@@ -1,8 +1,8 @@
 /** Reads a JSON catalogue. It is loaded on demand, because it needs the request schemas. */
-import { buyNowFault, ownTermsFault } from '../../../protocol/formats.ts'
-import { readHttpBody } from '../../../protocol/http-bodies.ts'
-import { isTooDeep } from '../../../protocol/json.ts'
+import { buyNowFault, ownTermsFault } from '../../../protocol/auctions/formats.ts'
+import { readHttpBody } from '../../../protocol/http/http-bodies.ts'
 import { depthMax, lotsPerSaleMax } from '../../../protocol/limits.ts'
+import { isTooDeep } from '../../../protocol/socket/json.ts'
 import { type Cell, quote, type Row, SizeLimit, type Table, TableError } from '../tables/table.ts'
 import { type Fields, isObject, toText } from './lots.ts'
 import { mentionsReserve } from './private-data.ts'

@@ -1,6 +1,6 @@
 /** Lots as a catalogue file describes them, and as the sale has them. */
-import type { AuctionStatus } from '../../../protocol/auction-statuses.ts'
-import type { LotImage } from '../../../protocol/lot-details.ts'
+import type { AuctionStatus } from '../../../protocol/auctions/auction-statuses.ts'
+import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import type { Amount, IncrementTable } from '../../../protocol/money.ts'
 import type { Column } from '../tables/table.ts'
 

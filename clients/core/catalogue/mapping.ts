@@ -4,7 +4,7 @@
  * An unknown column is published only if the caller allows it, and neither its heading nor any of its values looks private.
  */
 
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type Column, cellAt, pickSamples, showDate } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { AmountReader, type DecimalMark, meansWithdrawn, readLotNumber } from './cell-values.ts'

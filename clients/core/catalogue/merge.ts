@@ -1,5 +1,5 @@
 /** Applies a row of a catalogue to a lot. Whatever the file has no column for stays as it is. */
-import type { LotImage } from '../../../protocol/lot-details.ts'
+import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import type { AmountReader } from './cell-values.ts'
 import { splitList } from './cell-values.ts'
 import { headingKey } from './fields.ts'

@@ -2,8 +2,9 @@
  * Decides which of a sale's lots each row of a file is. Where a wrong choice would move a bid to another item, or bring a
  * withdrawn lot back, the row becomes a question.
  */
-import { nextLotNumber } from '../../../protocol/lots.ts'
-import { isSimilar } from '../../../protocol/same-title.ts'
+
+import { isSimilar } from '../../../protocol/office/same-title.ts'
+import { nextLotNumber } from '../../../protocol/sales/lots.ts'
 import type { RowFix } from '../tables/fixes.ts'
 import { cellAt, quote, type Table } from '../tables/table.ts'
 import { readLotNumber } from './cell-values.ts'

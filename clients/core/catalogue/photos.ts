@@ -1,7 +1,7 @@
 /** Matches photos to lots by their file names, and works out which pictures a lot has after an import. */
-import type { LotImage } from '../../../protocol/lot-details.ts'
-import { sha256 } from '../../../protocol/sha256.ts'
-import { utf8Length, writeUtf8 } from '../../../protocol/utf8.ts'
+import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
+import { utf8Length, writeUtf8 } from '../../../protocol/socket/utf8.ts'
+import { sha256 } from '../../../protocol/values/sha256.ts'
 import { readLotNumber } from './cell-values.ts'
 import { foldHeading } from './private-data.ts'
 import { isFileName } from './read-lots.ts'

@@ -1,8 +1,8 @@
 /** Reads the lots that a sale has, for comparing a file with them and for exporting them. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { ProblemError } from '../errors.ts'
 import type { HouseHttp } from '../http.ts'
 import type { SaleLot } from './lots.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { SectionBody } from '../../../protocol/sections.ts'
+import type { SectionBody } from '../../../protocol/sales/sections.ts'
 import { readCatalogueFile } from './catalogue-file.ts'
 import { proposeMapping } from './mapping.ts'
 import { readLots } from './read-lots.ts'

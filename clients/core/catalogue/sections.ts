@@ -1,5 +1,5 @@
 /** Finds the section that a cell of a catalogue names. */
-import type { SectionBody } from '../../../protocol/sections.ts'
+import type { SectionBody } from '../../../protocol/sales/sections.ts'
 
 const fold = (text: string): string =>
   text

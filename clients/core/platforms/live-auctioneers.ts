@@ -1,5 +1,5 @@
 /** Lays out a catalogue with the headings that LiveAuctioneers imports. Reserves and consignors stay private. */
-import { detailsOf } from '../../../protocol/lot-details.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { amountText } from '../amounts.ts'
 import { readItem, type SaleLot, toText } from '../catalogue/lots.ts'

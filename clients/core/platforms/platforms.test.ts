@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { isSameTitle } from '../../../protocol/same-title.ts'
+import { isSameTitle } from '../../../protocol/office/same-title.ts'
 import { writeLiveAuctioneers } from './live-auctioneers.ts'
 import { mapResultColumns } from './result-columns.ts'
 import { readResults, readResultsTable } from './results-file.ts'

@@ -1,5 +1,5 @@
 /** The statuses and stand-in buyers of results files. A word that is not certain has no meaning until the user gives it one. */
-import { foldWords, isStandIn } from '../../../protocol/same-guest.ts'
+import { foldWords, isStandIn } from '../../../protocol/office/same-guest.ts'
 
 export type Meaning = 'sold' | 'unsold' | 'person' | 'nobody'
 

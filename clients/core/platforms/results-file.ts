@@ -1,9 +1,9 @@
 /** Reads a platform's results: one row for each lot, with its hammer price and its buyer. The user confirms columns and words. */
 import { groupBy } from 'es-toolkit'
 import { titleLengthMax } from '../../../protocol/limits.ts'
-import { completeBuyers } from '../../../protocol/platform-buyers.ts'
-import type { ListedLot, PlatformResult } from '../../../protocol/platform-results.ts'
-import { foldWords } from '../../../protocol/same-guest.ts'
+import { completeBuyers } from '../../../protocol/office/platform-buyers.ts'
+import type { ListedLot, PlatformResult } from '../../../protocol/office/platform-results.ts'
+import { foldWords } from '../../../protocol/office/same-guest.ts'
 import { AmountReader, findDecimalMarks, readLotNumber } from '../catalogue/cell-values.ts'
 import type { GuestColumn } from '../tables/guest-columns.ts'
 import { readGuests } from '../tables/guest-list.ts'

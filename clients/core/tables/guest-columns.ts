@@ -1,5 +1,5 @@
 /** Recognises the headings of a guest list, in English and Spanish. */
-import { foldWords } from '../../../protocol/same-guest.ts'
+import { foldWords } from '../../../protocol/office/same-guest.ts'
 import { type Column, cellAt, pickSamples, type Table } from './table.ts'
 
 /** Headings are compared without case, accents, spaces or punctuation. Where a list has several, the earlier one here wins. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { Guest } from '../../../protocol/guests.ts'
 import { bodyBytesMax } from '../../../protocol/limits.ts'
+import type { Guest } from '../../../protocol/office/guests.ts'
 import { readGuests, readGuestTable } from './guest-list.ts'
 import { importGuests } from './import-guests.ts'
 

@@ -3,7 +3,7 @@
  *
  * Every filled row becomes a guest, a fault, or a notice that says why it was skipped.
  */
-import type { Guest } from '../../../protocol/guests.ts'
+import type { Guest } from '../../../protocol/office/guests.ts'
 import {
   checkGuest,
   isRepeatedRow,
@@ -11,7 +11,7 @@ import {
   nameKey,
   orderedNameKey,
   seatFields,
-} from '../../../protocol/same-guest.ts'
+} from '../../../protocol/office/same-guest.ts'
 import {
   type GuestColumn,
   type GuestField,

@@ -1,9 +1,10 @@
 /** Sends a guest list to the server in batches. It is safe to repeat after an interruption. */
-import { type GuestResult, guestsPerImportMax } from '../../../protocol/guests.ts'
+
 import type { SaleId } from '../../../protocol/ids.ts'
 import { bodyBytesMax } from '../../../protocol/limits.ts'
-import { orderedNameKey } from '../../../protocol/same-guest.ts'
-import { utf8Length } from '../../../protocol/utf8.ts'
+import { type GuestResult, guestsPerImportMax } from '../../../protocol/office/guests.ts'
+import { orderedNameKey } from '../../../protocol/office/same-guest.ts'
+import { utf8Length } from '../../../protocol/socket/utf8.ts'
 import type { HouseHttp } from '../http.ts'
 import type { GuestRow } from './guest-list.ts'
 

@@ -1,5 +1,5 @@
 /** Finds the columns of a table that has a fixed set of them, and describes its faulty cells. */
-import { foldWords } from '../../../protocol/same-guest.ts'
+import { foldWords } from '../../../protocol/office/same-guest.ts'
 import { type Column, cellAt, columnLetter, quote, type Row, type Table, TableError } from './table.ts'
 
 /** `Tax ID`, `tax_id` and `TaxId` are one heading. */

@@ -1,5 +1,5 @@
 /** Keeps the buyer of a ticket apart from its attendee, so that the buyer's address never signs in as someone else. */
-import { isSamePhone, orderedNameKey } from '../../../protocol/same-guest.ts'
+import { isSamePhone, orderedNameKey } from '../../../protocol/office/same-guest.ts'
 
 /** An unknown detail is empty. */
 export type Holder = Readonly<Record<'name' | 'email' | 'phone', string>>

@@ -2,8 +2,8 @@
  * In-memory sockets for tests. They record what the client sends, and the test plays the server by calling
  * their methods. As `Transport` requires, no handler is called before `open` returns.
  */
-import type { ClientFrame, ClientFrameOf, ClientFrameType } from '../../../protocol/client-frames.ts'
-import type { ServerFrame } from '../../../protocol/server-frames.ts'
+import type { ClientFrame, ClientFrameOf, ClientFrameType } from '../../../protocol/socket/client-frames.ts'
+import type { ServerFrame } from '../../../protocol/socket/server-frames.ts'
 import type { Socket, SocketHandlers, Transport } from '../ports.ts'
 
 export class FakeSocket implements Socket {

@@ -1,7 +1,7 @@
 /** Builds server frames and auction views with fixed default values, for client tests. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
-import type { ServerFrameOf } from '../../../protocol/server-frames.ts'
+import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 
 export const auctionId = 'a1' as AuctionId
 

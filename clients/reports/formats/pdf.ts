@@ -5,8 +5,8 @@
  */
 import { createHash } from 'node:crypto'
 import { renderPdf, type Sheet } from '../../../lib/pdf/index.ts'
-import { writeMissingGlyphs } from '../../../protocol/billing/documents.ts'
-import { formatLocalDate } from '../../../protocol/calendar.ts'
+import { writeMissingGlyphs } from '../../../protocol/office/billing/documents.ts'
+import { formatLocalDate } from '../../../protocol/values/calendar.ts'
 import { decimalOf, scaled, scaleOf } from '../decimals.ts'
 import type { Batch, ReportFormat, Row } from '../report.ts'
 

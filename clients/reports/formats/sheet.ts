@@ -1,5 +1,5 @@
 /** Converts the rows of a report for the CSV and workbook writers. */
-import { toWallClockMs } from '../../../protocol/calendar.ts'
+import { toWallClockMs } from '../../../protocol/values/calendar.ts'
 import type { OutputCell, OutputSheet } from '../../core/tables/write.ts'
 import type { Batch, Cell, Column } from '../report.ts'
 

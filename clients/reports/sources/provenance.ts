@@ -4,8 +4,8 @@
  * A lot that the register does not list gets no status. It must never be reported as clear.
  */
 import { z } from 'zod'
-import { auctionId } from '../../../protocol/fields.ts'
-import { readJson } from '../../../protocol/json.ts'
+import { readJson } from '../../../protocol/socket/json.ts'
+import { auctionId } from '../../../protocol/values/fields.ts'
 import { columnsOf } from '../report.ts'
 import { checked, decodeDocument, type Found, type Source, sourceText } from '../source.ts'
 

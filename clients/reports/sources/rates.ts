@@ -6,8 +6,8 @@
  * the previous seven days, and never a later one.
  */
 import { z } from 'zod'
-import { currency } from '../../../protocol/fields.ts'
-import { readJson } from '../../../protocol/json.ts'
+import { readJson } from '../../../protocol/socket/json.ts'
+import { currency } from '../../../protocol/values/fields.ts'
 import { columnsOf } from '../report.ts'
 import { checked, decodeDocument, type Source } from '../source.ts'
 

@@ -1,8 +1,8 @@
 /** The account page: registration and sign-in for a visitor, and the bids, orders and settings of a signed-in user. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/page-answers.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { type Identity, identityOf, nameOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'

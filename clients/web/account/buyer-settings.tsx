@@ -1,8 +1,8 @@
 /** A buyer's own record: contact details, notifications, export and erasure. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/page-answers.ts'
 import { buyerDataOf } from '../../core/audit.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import type { Identity } from '../base/identity.ts'

@@ -3,7 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'

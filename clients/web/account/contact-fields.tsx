@@ -1,15 +1,15 @@
 /** The name and contact fields that registration and the account page share. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
+import { nameLengthMax } from '../../../protocol/limits.ts'
+import type { ContactField } from '../../../protocol/office/organisation.ts'
 import {
   type Normalised,
   normaliseEmail,
   normalisePhone,
   normalisePostalAddress,
-} from '../../../protocol/contact.ts'
-import { nameLengthMax } from '../../../protocol/limits.ts'
-import type { ContactField } from '../../../protocol/organisation.ts'
-import type { SignInMethodsBody } from '../../../protocol/page-answers.ts'
+} from '../../../protocol/values/contact.ts'
 import { t } from '../base/text.ts'
 import { FieldError, TextField } from '../base/ui/form.tsx'
 

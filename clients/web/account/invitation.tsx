@@ -1,7 +1,7 @@
 /** Greets the reader of an invitation. Only a tap uses it, because mail scanners open links and people forward them. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { InvitationBody } from '../../../protocol/identity.ts'
+import type { InvitationBody } from '../../../protocol/office/identity.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { connectHttp, type HouseHttp, newId, ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'

@@ -1,7 +1,7 @@
 /** The dialog in which a visitor registers, or a bidder accepts a sale's conditions. It is loaded when it is opened. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { AcceptConditions, requireAcceptance } from '../auction/accept-conditions.tsx'
 import type { SaleVisit } from '../auction/sale-visit.ts'
 import { t } from '../base/text.ts'

@@ -5,7 +5,7 @@
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { lacksAcceptance, lacksCard, paddleLine } from '../auction/paddle-words.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
 import { takesCards } from '../base/organisation.ts'

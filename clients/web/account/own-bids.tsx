@@ -5,11 +5,11 @@
  */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
 import { addCapped } from '../../../protocol/money.ts'
-import type { PurchasesBody } from '../../../protocol/sale-answers.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { LotTime } from '../auction/lot-card.tsx'
 import {
   markInWords,

@@ -4,8 +4,9 @@
  * Invariant: the browser asks for permission only after a click; signing out ends the subscription.
  * Source: Push API; docs/reference/spec.md PUSH2.
  */
+
+import { pushAddressOf, type Subscription, subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { pushAddressOf, type Subscription, subscriptionOf } from '../../../protocol/web-push.ts'
 import { newId } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'

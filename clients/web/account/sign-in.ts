@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
  */
 
-import type { OidcStartedBody } from '../../../protocol/page-answers.ts'
+import type { OidcStartedBody } from '../../../protocol/http/page-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { identityOf, usesOffice } from '../base/identity.ts'

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { byRelevance } from '../auction/auction-card.ts'
 import type { OwnResult } from '../auction/own-mark.ts'
 import { sentenceFor, watchForStaleReads } from '../base/app.ts'

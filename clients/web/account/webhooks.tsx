@@ -5,9 +5,9 @@
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { EndpointBody } from '../../../protocol/http-answers.ts'
+import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
+import type { EndpointBody } from '../../../protocol/http/http-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { subscriptionOf } from '../../../protocol/web-push.ts'
 import { newId } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

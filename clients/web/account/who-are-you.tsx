@@ -1,7 +1,7 @@
 /** Asks the owner of an address which of its people they are, and whether another record is theirs too. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AccountChoice } from '../../../protocol/sign-in.ts'
+import type { AccountChoice } from '../../../protocol/office/sign-in.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'

@@ -1,7 +1,7 @@
 /** A sale's conditions and charges inside a form, with the box that accepts them. */
 import type { Signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { InputError } from '../base/errors.ts'
 import { t } from '../base/text.ts'
 import { Checkbox } from '../base/ui/form.tsx'

@@ -1,5 +1,5 @@
 /** The words and the order of auctions on cards and in lists. Pure. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 

@@ -3,8 +3,8 @@
  *
  * A valid amount meets the asking bid. If the reader leads, it must also go beyond their current limit.
  */
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import { isShortOfAskingBid, showsRanks } from '../../../protocol/formats.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import { isShortOfAskingBid, showsRanks } from '../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { money, plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { noCharges } from '../../../protocol/charges.ts'
 import { amountMax } from '../../../protocol/money.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import { billWords, chargesInWords } from './bill-words.ts'
 
 const charges = {

@@ -1,17 +1,18 @@
 /**
  * Describes the charges that are added to a lot's winning bid.
  *
- * The amounts come from `protocol/charges.ts`, which the server also uses.
+ * The amounts come from `protocol/sales/charges.ts`, which the server also uses.
  * Source: spec CHARGE1 to CHARGE3.
  */
+
+import type { Amount } from '../../../protocol/money.ts'
 import {
   billOf,
   type ChargeClass,
   formatPercent,
   type LotCharges,
   type PremiumBand,
-} from '../../../protocol/charges.ts'
-import type { Amount } from '../../../protocol/money.ts'
+} from '../../../protocol/sales/charges.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 

@@ -1,9 +1,9 @@
 /** The picture card of a lot or an auction, and the grid that keeps the cards near the screen up to date. */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { detailsOf } from '../../../protocol/lot-details.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'

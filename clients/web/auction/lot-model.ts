@@ -5,13 +5,13 @@
  * history holds each bid once, ordered by `seq`. The standing comes from the session's watch as it is.
  */
 
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import type { BidKind } from '../../../protocol/fields.ts'
-import type { BidEntry } from '../../../protocol/http-answers.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import { dropRetracted, explainRepricing } from '../../../protocol/auctions/retractions.ts'
+import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import { timelineOf } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { dropRetracted, explainRepricing } from '../../../protocol/retractions.ts'
-import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
+import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
+import type { BidKind } from '../../../protocol/values/fields.ts'
 import { type BidOutcome, isEnded } from '../../core/index.ts'
 
 type BidPlaced = ServerFrameOf<'bid_placed'>

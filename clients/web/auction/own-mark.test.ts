@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { StreamEventBody } from '../../../protocol/server-frames.ts'
+import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { markInWords, markOf, markOn, noteResult, type OwnResult } from './own-mark.ts'
 
 const view = (fields: Partial<AuctionView>) => fields as AuctionView

@@ -1,10 +1,10 @@
 /** Pure functions that give the reader's standing in each auction of a list. */
 
-import type { AuctionView, LotOutcome } from '../../../protocol/auction-view.ts'
+import type { AuctionView, LotOutcome } from '../../../protocol/auctions/auction-view.ts'
+import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { findOutcome } from '../../../protocol/lot-outcome.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import type { StreamEventBody } from '../../../protocol/server-frames.ts'
+import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'

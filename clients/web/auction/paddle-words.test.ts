@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { noCharges } from '../../../protocol/charges.ts'
-import { paddleStatuses } from '../../../protocol/http-bodies.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { paddleStatuses } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { paddleLine, roomFor } from './paddle-words.ts'
 
 const sale: SaleBody = {

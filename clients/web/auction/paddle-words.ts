@@ -3,9 +3,9 @@
  * Invariant: every status of a paddle has a line, and each line that keeps a reader from bidding says what changes that.
  * Source: spec PADDLE1 to PADDLE4, PADDLE7.
  */
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isAwaited, isSecret } from '../base/words.ts'

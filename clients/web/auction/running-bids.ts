@@ -4,10 +4,10 @@
  */
 
 import { signal } from '@preact/signals'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { AuctionsBody } from '../../../protocol/http-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { PrivateEventFrame } from '../../../protocol/server-frames.ts'
+import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
 import { type BidOutcome, isEnded } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
 import { allPages } from '../base/all-pages.ts'

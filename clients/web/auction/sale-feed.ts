@@ -5,7 +5,7 @@
  * Source: docs/reference/protocol.md, "Sales"; spec SALE4, SALE5.
  */
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { SaleLots } from './sale-lots.ts'
 import type { SaleEvent } from './sale-visit.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { view } from '../../core/testing/frames.ts'
 import { type LotChanged, SaleLots } from './sale-lots.ts'

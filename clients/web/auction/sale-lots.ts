@@ -5,10 +5,10 @@
  * If the sale's stream and the catalogue disagree about a lot, the higher `seq` wins.
  * Source: spec SALE2, SALE5, SALE7.
  */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotIdOf, lotOfId, placeOfLot } from '../../../protocol/lots.ts'
 import { type Amount, addCapped } from '../../../protocol/money.ts'
+import { lotIdOf, lotOfId, placeOfLot } from '../../../protocol/sales/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import type { SaleEvent } from './sale-visit.ts'
 

@@ -7,9 +7,9 @@
 
 import { signal } from '@preact/signals'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
-import type { StreamEventBody } from '../../../protocol/server-frames.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { type BidOutcome, ProblemError } from '../../core/index.ts'
 import { acceptConditions } from '../../core/live-sales.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'

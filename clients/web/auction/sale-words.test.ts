@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { view } from '../../core/testing/frames.ts'
 import { describeSchedule, isSilent } from './sale-words.ts'
 

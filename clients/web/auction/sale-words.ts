@@ -1,7 +1,7 @@
 /** The words that describe a sale as a whole: its kind, its schedule and its terms. Pure. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import type { SectionBody } from '../../../protocol/sections.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { SectionBody } from '../../../protocol/sales/sections.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
 

@@ -4,8 +4,8 @@
  * The line is a pure function of the state. The session's watch decides the standing and the outcome, and this
  * file only puts them into words.
  */
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { aliasInWords, isAwaited, isHidden, isSecret, momentInWords, wayInWords } from '../base/words.ts'

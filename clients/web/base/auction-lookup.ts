@@ -2,7 +2,7 @@
  * Fetches auctions for lists that have only their ids. Each is fetched once, and a removed auction gives
  * `undefined`.
  */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type LotApp, sentenceFor } from './app.ts'
 

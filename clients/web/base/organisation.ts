@@ -1,6 +1,6 @@
 /** What every visitor may know about the organisation, and the title of the page that is shown. */
 import { signal } from '@preact/signals'
-import type { SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { sentenceFor } from './app.ts'
 

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { pictureWidths } from '../../../protocol/picture-widths.ts'
+import { pictureWidths } from '../../../protocol/http/picture-widths.ts'
 
 /** The server that pictures come from. Until the session moves, it is relative to the page, which may be behind a path prefix. */
 export const pictureBase = signal('.')

@@ -1,5 +1,5 @@
 /** Keeps a practice sale out of the reader's own pages, except in a tab that came to them from that sale. */
-import { isPractice } from '../../../protocol/practice.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { Route } from './route.ts'
 import { sessionStore } from './storage.ts'
 

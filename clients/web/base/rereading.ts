@@ -1,5 +1,5 @@
 /** Reads data again when the server says that it has changed. */
-import type { TopicKind } from '../../../protocol/topics.ts'
+import type { TopicKind } from '../../../protocol/socket/topics.ts'
 import { ProblemError, type Session } from '../../core/index.ts'
 import { sentenceFor, watchForStaleReads } from './app.ts'
 

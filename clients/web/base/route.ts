@@ -18,7 +18,7 @@
  *   #/watching                  the watch list     #/edit/ID      edits a lot or an auction
  */
 
-import { type AuctionStatus, auctionStatuses } from '../../../protocol/auction-statuses.ts'
+import { type AuctionStatus, auctionStatuses } from '../../../protocol/auctions/auction-statuses.ts'
 import { isId } from '../../../protocol/ids.ts'
 import { searchLengthMax } from '../../../protocol/limits.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { frameErrors } from '../../../protocol/frame-errors.ts'
-import { problems } from '../../../protocol/problems.ts'
+import { problems } from '../../../protocol/http/problems.ts'
+import { frameErrors } from '../../../protocol/socket/frame-errors.ts'
 import { aliasInWords, bidsInWords, sentenceOf } from './words.ts'
 
 describe('the codes of the house, in sentences', () => {

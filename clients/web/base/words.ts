@@ -3,12 +3,12 @@
  * Invariant: every code of a rejection, a problem or a refused frame has a sentence (a missing one does not compile).
  */
 
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { readBidderName } from '../../../protocol/bidder-names.ts'
-import { areBidsSealed, factsOfFormat } from '../../../protocol/formats.ts'
-import type { FrameErrorCode } from '../../../protocol/frame-errors.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import type { ProblemCode } from '../../../protocol/problems.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { readBidderName } from '../../../protocol/auctions/bidder-names.ts'
+import { areBidsSealed, factsOfFormat } from '../../../protocol/auctions/formats.ts'
+import type { ProblemCode } from '../../../protocol/http/problems.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import type { FrameErrorCode } from '../../../protocol/socket/frame-errors.ts'
 import { locale, plural, t } from './text.ts'
 
 const noCard = t`This cannot be done by card at the moment.`

@@ -1,6 +1,6 @@
 /** The filters of the auction list: status, search words, tag and currency. Choosing a filter navigates to its URL. */
 import type { JSX } from 'preact'
-import type { AuctionStatus } from '../../../protocol/auction-statuses.ts'
+import type { AuctionStatus } from '../../../protocol/auctions/auction-statuses.ts'
 import { statusInWords } from '../auction/auction-card.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'

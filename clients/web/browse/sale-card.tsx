@@ -1,7 +1,7 @@
 /** The picture card of a sale, and the read that lists sales. */
 import type { JSX } from 'preact'
-import { detailsOf } from '../../../protocol/lot-details.ts'
-import type { SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import { describeKind, describeSchedule } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'

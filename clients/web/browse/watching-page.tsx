@@ -1,6 +1,6 @@
 /** The watch list. An auction is dropped automatically only when the server reports that it no longer exists. */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { ProblemError } from '../../core/index.ts'
 import { changeWatchList, readWatchList } from '../auction/account-watch-list.ts'
 import { byRelevance } from '../auction/auction-card.ts'

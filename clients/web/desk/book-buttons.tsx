@@ -1,8 +1,8 @@
 /** Bids for a paddle from the book, on the lot at the rostrum. Source: docs/reference/spec.md LIVE14. */
 
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { DeskBody, WrittenBid } from '../../../protocol/live-sales.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { DeskBody, WrittenBid } from '../../../protocol/sales/live-sales.ts'
 import { executeWrittenBid } from '../../core/live-sales.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md CLERK10, CLERK11.
  */
 import { signal } from '@preact/signals'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'

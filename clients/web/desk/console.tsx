@@ -6,7 +6,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
 import { restartLot } from '../../core/live-sales.ts'
 import { Announcements } from '../auction/announcements.tsx'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
 import { apiOf } from '../../core/api/index.ts'

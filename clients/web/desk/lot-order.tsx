@@ -1,6 +1,6 @@
 /** The lots around the current one, and a field for going to any lot. */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { shortMoney } from '../base/money-text.ts'

@@ -1,6 +1,6 @@
 /** Enters the results that were written on paper while the network was down. */
 import type { JSX } from 'preact'
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { enterPaperResult } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { shortMoney } from '../base/money-text.ts'

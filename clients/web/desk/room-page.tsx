@@ -5,9 +5,9 @@
  * Source: docs/reference/spec.md SALE5, SALE7, PADDLE9.
  */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { detailsOf } from '../../../protocol/lot-details.ts'
 import { digitsOf } from '../../../protocol/money.ts'
 import { isEnded } from '../../core/index.ts'
 import { Announcements } from '../auction/announcements.tsx'

@@ -2,9 +2,9 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { UnderbidsBody } from '../../../protocol/copies.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { UnderbidsBody } from '../../../protocol/office/copies.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

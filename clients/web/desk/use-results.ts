@@ -2,8 +2,8 @@
  * The present result of each lot. A lot's view keeps what happened at the hammer. A correction, an after-sale or a late
  * paper result changes only its purchases.
  */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { useApp } from '../base/ui/app-context.ts'

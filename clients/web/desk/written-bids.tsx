@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { WrittenBid, WrittenBidsBody } from '../../../protocol/live-sales.ts'
+import type { WrittenBid, WrittenBidsBody } from '../../../protocol/sales/live-sales.ts'
 import { isEnded } from '../../core/index.ts'
 import { enterWrittenBid, listWrittenBids, withdrawWrittenBid } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'

@@ -1,8 +1,8 @@
 /** Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited. */
 import { useSignal } from '@preact/signals'
 import { type JSX, render } from 'preact'
-import type { EveningBody } from '../../../protocol/evening.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { EveningBody } from '../../../protocol/office/evening.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { lastNoteShown } from '../auction/announcements.tsx'
 import type { App } from '../base/app.ts'
 import type { Route } from '../base/route.ts'

@@ -1,7 +1,7 @@
 /** A sale's sections with their times: as a filter for guests, and as the next close on the projector. */
 import type { JSX } from 'preact'
-import type { SectionSummary } from '../../../protocol/browsing.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SectionSummary } from '../../../protocol/sales/browsing.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findSection } from '../auction/sale-words.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

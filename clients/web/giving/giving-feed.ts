@@ -1,6 +1,6 @@
 /** What a sale asks for, what it has raised, and the guest's own pledges. The server pushes the changes. */
 import { signal } from '@preact/signals'
-import type { GivingBody, PledgeBody } from '../../../protocol/billing/giving.ts'
+import type { GivingBody, PledgeBody } from '../../../protocol/office/billing/giving.ts'
 import { getGiving, listDonations, listItemOrders } from '../../core/billing/giving.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
 import { onChange, Rereading } from '../base/rereading.ts'

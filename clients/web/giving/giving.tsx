@@ -1,8 +1,8 @@
 /** Donations, appeals and fixed-price items on a sale's page. Load it with `import()`. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { AppealBody, PledgeBody, SaleItemBody } from '../../../protocol/billing/giving.ts'
 import { digitsOf } from '../../../protocol/money.ts'
+import type { AppealBody, PledgeBody, SaleItemBody } from '../../../protocol/office/billing/giving.ts'
 import { cancelPledge } from '../../core/billing/giving.ts'
 import { money, shortMoney } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'

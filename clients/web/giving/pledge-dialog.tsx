@@ -1,9 +1,9 @@
 /** Lets a guest confirm a donation or an order. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AppealBody, GivingBody, PledgeMadeBody } from '../../../protocol/billing/giving.ts'
-import { billOf, noCharges } from '../../../protocol/charges.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
+import type { AppealBody, GivingBody, PledgeMadeBody } from '../../../protocol/office/billing/giving.ts'
+import { billOf, noCharges } from '../../../protocol/sales/charges.ts'
 import { donate, orderItem } from '../../core/billing/giving.ts'
 import { InputError } from '../base/errors.ts'
 import { money, plainAmount, shortMoney, typedAmount } from '../base/money-text.ts'

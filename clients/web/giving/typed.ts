@@ -1,5 +1,5 @@
 /** Reads the numbers in the forms for pledges. Each function throws `FieldError` for the field `name`. */
-import { itemUnitsMax } from '../../../protocol/billing/giving-terms.ts'
+import { itemUnitsMax } from '../../../protocol/office/billing/giving-terms.ts'
 import { t } from '../base/text.ts'
 import { FieldError } from '../base/ui/form.tsx'
 import { readAmountField } from '../staff/typed-values.ts'

@@ -1,9 +1,9 @@
 /** The invoices and the open offers on a buyer's account page. Each panel is hidden while it is empty. */
 
 import type { JSX } from 'preact'
-import { ignoreWriteOff } from '../../../protocol/billing/ignore-write-off.ts'
-import type { InvoiceBody, InvoicesBody } from '../../../protocol/billing/invoices.ts'
-import type { PurchaseOffer } from '../../../protocol/billing/resale.ts'
+import { ignoreWriteOff } from '../../../protocol/office/billing/ignore-write-off.ts'
+import type { InvoiceBody, InvoicesBody } from '../../../protocol/office/billing/invoices.ts'
+import type { PurchaseOffer } from '../../../protocol/office/billing/resale.ts'
 import { listBuyerInvoices } from '../../core/billing/invoices.ts'
 import { answerOffer, listBuyerOffers } from '../../core/billing/resale.ts'
 import { allPages } from '../base/all-pages.ts'

@@ -1,6 +1,6 @@
 /** Offers a guest to leave a card for a sale, and so skip its checkout. Source: docs/reference/spec.md GUEST10. */
 import type { JSX } from 'preact'
-import type { CardSaleBody } from '../../../protocol/door.ts'
+import type { CardSaleBody } from '../../../protocol/office/door.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { describeSavedCard } from './words.ts'

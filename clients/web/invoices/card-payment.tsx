@@ -1,8 +1,8 @@
 /** Paying an invoice by card, as the buyer sees it. Nothing here says "paid": only the invoice's recorded balance does. */
 import type { JSX } from 'preact'
-import type { CardStatus } from '../../../protocol/billing/card-terms.ts'
-import type { CardPageBody } from '../../../protocol/billing/cards.ts'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { CardStatus } from '../../../protocol/office/billing/card-terms.ts'
+import type { CardPageBody } from '../../../protocol/office/billing/cards.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { openCardCheckout } from '../../core/billing/cards.ts'
 import { ProblemError } from '../../core/index.ts'
 import { InputError } from '../base/errors.ts'

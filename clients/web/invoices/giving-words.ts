@@ -1,5 +1,5 @@
 /** Describes pledges, and explains why one was refused. */
-import type { PledgeBody, SaleItemBody } from '../../../protocol/billing/giving.ts'
+import type { PledgeBody, SaleItemBody } from '../../../protocol/office/billing/giving.ts'
 import { ProblemError } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 

@@ -1,8 +1,8 @@
 /** A buyer's invoice: what is still owed, how to pay, and the documents. */
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import { ignoreWriteOff } from '../../../protocol/billing/ignore-write-off.ts'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import { ignoreWriteOff } from '../../../protocol/office/billing/ignore-write-off.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { checkCardPayment } from '../../core/billing/cards.ts'
 import { getInvoice } from '../../core/billing/invoices.ts'
 import { ifMissing } from '../base/buyer-panels.ts'

@@ -6,8 +6,8 @@ import type {
   InvoiceBody,
   InvoiceLineBody,
   PaymentBody,
-} from '../../../protocol/billing/invoices.ts'
-import { netPosition, type Position } from '../../../protocol/billing/position-terms.ts'
+} from '../../../protocol/office/billing/invoices.ts'
+import { netPosition, type Position } from '../../../protocol/office/billing/position-terms.ts'
 import { buildPath } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

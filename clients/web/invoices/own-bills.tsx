@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { netPosition, toPayerView } from '../../../protocol/billing/position-terms.ts'
-import type { BillBody } from '../../../protocol/door.ts'
+import { netPosition, toPayerView } from '../../../protocol/office/billing/position-terms.ts'
+import type { BillBody } from '../../../protocol/office/door.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { openCardCheckout } from '../../core/billing/cards.ts'
 import { InputError } from '../base/errors.ts'

@@ -1,9 +1,9 @@
 /** Reads the signed-in buyer's purchases, and tells them apart from the results of auctions, which corrections leave alone. */
 
 import { groupBy } from 'es-toolkit'
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { OwnResult } from '../auction/own-mark.ts'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { checkSavedCard, openCardSetup } from '../../core/billing/cards.ts'
 import { ProblemError } from '../../core/index.ts'
 import { paddleLine } from '../auction/paddle-words.ts'

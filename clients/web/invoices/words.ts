@@ -4,10 +4,10 @@ import type {
   ExtraLineKind,
   InvoiceStatus,
   SettlementMethod,
-} from '../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
-import { feeCoverDescription } from '../../../protocol/guest-terms.ts'
-import type { PaddleBody } from '../../../protocol/sale-answers.ts'
+} from '../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protocol/office/billing/invoices.ts'
+import { feeCoverDescription } from '../../../protocol/sales/guest-terms.ts'
+import type { PaddleBody } from '../../../protocol/sales/sale-answers.ts'
 import { money } from '../base/money-text.ts'
 import { locale, t } from '../base/text.ts'
 

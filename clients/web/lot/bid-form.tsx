@@ -7,10 +7,10 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { BidKind } from '../../../protocol/fields.ts'
-import { showsRanks } from '../../../protocol/formats.ts'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { BidKind } from '../../../protocol/values/fields.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import {
   acceptedWords,

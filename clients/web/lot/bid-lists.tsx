@@ -1,8 +1,8 @@
 /** Lists of bids that no public event carries: the reader's own, and a ranking that is read over HTTP. */
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { showsRanks } from '../../../protocol/formats.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { showsRanks } from '../../../protocol/auctions/formats.ts'
 import type { Identity } from '../base/identity.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

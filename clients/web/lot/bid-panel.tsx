@@ -4,7 +4,7 @@
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { type Announced, Announcements } from '../auction/announcements.tsx'
 import { headline } from '../auction/auction-card.ts'
 import { Banner } from '../auction/banner.tsx'

@@ -1,8 +1,8 @@
 /** The dated corrections of a lot, and the earlier bidder's way out. It is loaded only for a lot or sale that was edited. */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { VersionsBody } from '../../../protocol/ledger/answers.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'

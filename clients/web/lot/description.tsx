@@ -5,7 +5,7 @@
  * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10, SALE11.
  */
 import type { ComponentChildren, JSX } from 'preact'
-import { detailsOf, type LotDetails } from '../../../protocol/lot-details.ts'
+import { detailsOf, type LotDetails } from '../../../protocol/auctions/lot-details.ts'
 import { type Block, markdownOf, type Span } from '../base/markdown.ts'
 import { locale, t } from '../base/text.ts'
 import { Terms } from '../base/ui/terms.tsx'

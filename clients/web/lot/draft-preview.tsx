@@ -1,7 +1,7 @@
 /** The page of a draft's lot, for staff. It is read once over HTTP, because a draft has no events and takes no bids. */
 import type { JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'

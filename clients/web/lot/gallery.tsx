@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { LotImage } from '../../../protocol/lot-details.ts'
+import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
 import { t } from '../base/text.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { pictureAddress } from '../base/ui/picture.tsx'

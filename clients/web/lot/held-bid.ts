@@ -2,8 +2,9 @@
  * Keeps a guest's first bid while they register. Signing in rebuilds the page, so the bid cannot live in a component.
  * It is dropped if the guest goes to another page, so that it is never placed by surprise.
  */
-import type { BidKind } from '../../../protocol/fields.ts'
+
 import type { AuctionId } from '../../../protocol/ids.ts'
+import type { BidKind } from '../../../protocol/values/fields.ts'
 
 export interface HeldBid {
   readonly auctionId: AuctionId

@@ -4,8 +4,8 @@
  * A malformed detail is shown as a plain fact or left out.
  * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10, SALE11.
  */
-import { detailsOf } from '../../../protocol/lot-details.ts'
-import { withHiddenReplaced } from '../../../protocol/visible-text.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import { withHiddenReplaced } from '../../../protocol/values/visible-text.ts'
 import { parseAmount } from '../../core/amounts.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -1,7 +1,7 @@
 /** The way back from a lot to its sale, and to the previous and the next lot. */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

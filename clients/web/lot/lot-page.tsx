@@ -5,7 +5,7 @@
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
 import { JoinSale } from '../account/join-sale.tsx'

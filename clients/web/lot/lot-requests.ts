@@ -4,12 +4,12 @@
  * Every bid ends in exactly one action: answered or failed. A failure is shown to the reader, unless they
  * have left the page or the auction does not exist, which the page reports itself.
  */
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import { chargesOn } from '../../../protocol/charges.ts'
-import type { BidKind } from '../../../protocol/fields.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { chargesOn } from '../../../protocol/sales/charges.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { BidKind } from '../../../protocol/values/fields.ts'
 import { type BidOutcome, type BidRequest, ProblemError } from '../../core/index.ts'
 import { weakensBid } from '../auction/bid-words.ts'
 import { billWords } from '../auction/bill-words.ts'

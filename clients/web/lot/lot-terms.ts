@@ -1,6 +1,6 @@
 /** Lists the terms of an auction as names and values. A term that does not apply has no row. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { showsRanks } from '../../../protocol/formats.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { showsRanks } from '../../../protocol/auctions/formats.ts'
 import { isEnded } from '../../core/index.ts'
 import { countdown } from '../base/countdown.ts'
 import { money } from '../base/money-text.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { placeOfLot } from '../../../protocol/lots.ts'
+import { placeOfLot } from '../../../protocol/sales/lots.ts'
 import { findNeighbours } from './neighbours.ts'
 
 const numbers = ['3', '4', '12', '12A', '12B', '12C', '12D', '12E', '13', '14', '15', '5000', '999999']

@@ -1,6 +1,6 @@
 /** Finds the lots before and after a lot, without reading the whole catalogue. */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId, placeOfLot, splitLotNumber } from '../../../protocol/lots.ts'
+import { lotOfId, placeOfLot, splitLotNumber } from '../../../protocol/sales/lots.ts'
 import type { HouseHttp, Session } from '../../core/index.ts'
 import { findShared } from '../base/shared.ts'
 

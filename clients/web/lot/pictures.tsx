@@ -1,7 +1,7 @@
 /** A lot's pictures: the first is large and the others are thumbnails. Each opens the gallery. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { detailsOf } from '../../../protocol/lot-details.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { t } from '../base/text.ts'
 import { Picture, pictureAddress } from '../base/ui/picture.tsx'
 import { useModule } from '../base/ui/use-module.ts'

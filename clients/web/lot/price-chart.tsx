@@ -2,7 +2,7 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import uPlot from 'uplot'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
 import { type LotState, retractedBids } from '../auction/lot-model.ts'
 import { shortMoney } from '../base/money-text.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { PrivateEventFrame } from '../../../protocol/server-frames.ts'
+import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
 import type { SealedBids } from '../../core/index.ts'
 import { revealElsewhere } from './reveal-elsewhere.ts'
 

@@ -2,9 +2,9 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
 import { messageOf } from '../base/errors.ts'

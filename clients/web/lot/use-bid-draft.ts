@@ -7,7 +7,7 @@
  */
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
-import { isShortOfAskingBid } from '../../../protocol/formats.ts'
+import { isShortOfAskingBid } from '../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import { type BidContext, hasStandingBid } from '../auction/bid-words.ts'

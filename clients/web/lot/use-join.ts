@@ -1,8 +1,8 @@
 /** Lets a guest bid before registering: the bid is held while they register and get a paddle, and is then placed. */
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { useJoinDialog } from '../account/join-sale.tsx'
 import { takesBids } from '../auction/bid-words.ts'
 import { lacksAcceptance } from '../auction/paddle-words.ts'

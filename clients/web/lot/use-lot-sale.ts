@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { Announced } from '../auction/announcements.tsx'
 import { type SaleEvent, type SaleVisit, shareVisit } from '../auction/sale-visit.ts'
 import { useLotApp } from '../base/ui/app-context.ts'

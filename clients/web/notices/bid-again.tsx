@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { acceptedWords, rejectedWords } from '../auction/bid-words.ts'
 import { sentenceFor } from '../base/app.ts'
 import { money } from '../base/money-text.ts'

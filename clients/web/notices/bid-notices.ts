@@ -5,9 +5,9 @@
  */
 
 import { signal } from '@preact/signals'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { ProblemError } from '../../core/index.ts'
 import { readAccountStart } from '../auction/account-start.ts'
 import { type RunningBids, shareRunningBids } from '../auction/running-bids.ts'

@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { winInWords } from '../auction/own-mark.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'

@@ -5,7 +5,7 @@
  * again, because the bidder may no longer want it. Source: docs/reference/spec.md ROOM7.
  */
 import { signal } from '@preact/signals'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { ClientError, ProblemError } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'

@@ -1,6 +1,6 @@
 /** Shows the open incidents above every office page, and lets staff resume or close them. */
 import type { JSX } from 'preact'
-import type { IncidentBody } from '../../../protocol/incidents.ts'
+import type { IncidentBody } from '../../../protocol/operating/incidents.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

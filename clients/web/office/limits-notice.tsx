@@ -1,6 +1,6 @@
 /** Warns above every office page while a limit of the server is turning guests away. */
 import type { JSX } from 'preact'
-import type { ReachedLimit } from '../../../protocol/reached-limits.ts'
+import type { ReachedLimit } from '../../../protocol/http/reached-limits.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

@@ -7,7 +7,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { LogLinesBody } from '../../../protocol/reports.ts'
+import type { LogLinesBody } from '../../../protocol/operating/reports.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, TextField } from '../base/ui/form.tsx'

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { MailRetry, MailStatus } from '../../../protocol/mail.ts'
+import type { MailRetry, MailStatus } from '../../../protocol/office/mail.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { InputError } from '../base/errors.ts'
 import { language, t } from '../base/text.ts'

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { usesOffice } from '../base/identity.ts'
 import type { Route, SaleSection } from '../base/route.ts'
 import { t } from '../base/text.ts'

@@ -1,8 +1,8 @@
 /** The Organisation page: name and look, time zone, invoice details, required contact details, and the state of e-mail. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { HouseSettings } from '../../../protocol/http-answers.ts'
-import type { ContactField } from '../../../protocol/organisation.ts'
+import type { HouseSettings } from '../../../protocol/http/http-answers.ts'
+import type { ContactField } from '../../../protocol/office/organisation.ts'
 import { isCharity } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'

@@ -1,5 +1,5 @@
 /** Paddle statuses in words, and the request that changes a paddle. */
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 

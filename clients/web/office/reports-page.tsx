@@ -1,6 +1,6 @@
 /** The progress of report runs, as their runners publish it. A run that has been silent for a while is not shown as running. */
 import type { JSX } from 'preact'
-import type { ReportRunsBody } from '../../../protocol/reports.ts'
+import type { ReportRunsBody } from '../../../protocol/operating/reports.ts'
 import { locale, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTitle } from '../base/ui/use-title.ts'

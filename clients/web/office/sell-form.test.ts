@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readHttpBody } from '../../../protocol/http-bodies.ts'
+import { readHttpBody } from '../../../protocol/http/http-bodies.ts'
 import type { LocalMoment } from '../base/local-moment.ts'
 import { tagsOf } from '../base/words.ts'
 import { freshFields, readSellForm, type SellFields } from './sell-form.ts'

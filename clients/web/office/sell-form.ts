@@ -5,8 +5,8 @@
  * pure, and take the time as an argument.
  */
 
-import { type FormatName, factsOfFormat } from '../../../protocol/formats.ts'
-import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import { type FormatName, factsOfFormat } from '../../../protocol/auctions/formats.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import {
   durationMsMax,
   itemLengthMax,

@@ -1,4 +1,4 @@
-/** Spanish for the picture of the cluster. Most of its texts are in protocol/cluster-picture.ts. */
+/** Spanish for the picture of the cluster. Most of its texts are in protocol/operating/cluster-picture.ts. */
 export const spanish: Readonly<Record<string, string>> = {
   Cluster: 'Clúster',
   'This view is not current.': 'Esta vista no está al día.',

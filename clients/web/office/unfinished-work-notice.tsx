@@ -1,6 +1,6 @@
 /** Shows operators the work across sales that has not finished, and lets them abandon it. */
 import type { JSX } from 'preact'
-import type { UnfinishedWork } from '../../../protocol/incidents.ts'
+import type { UnfinishedWork } from '../../../protocol/operating/incidents.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

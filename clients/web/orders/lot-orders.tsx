@@ -4,7 +4,7 @@
  * Other readers send no request. The panel is hidden if the deployment has no after-sale services.
  */
 import type { JSX } from 'preact'
-import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { Identity } from '../base/identity.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'

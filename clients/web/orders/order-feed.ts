@@ -4,7 +4,7 @@
  * One request is in flight at a time, and none while the page is hidden. Polling slows down while nothing
  * changes. A deployment without after-sale services is asked only once.
  */
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type HouseHttp, ProblemError } from '../../core/index.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
 

@@ -1,9 +1,9 @@
 /** The buttons with which operators and the seller move an order on, if its next step has no provider. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/after-sale.ts'
-import { type PaymentMethod, paymentMethods } from '../../../protocol/billing/invoice-terms.ts'
-import { type AwaitedMark, findAwaitedMark } from '../../../protocol/order-marks.ts'
+import type { OrderMarkRequest, SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { type PaymentMethod, paymentMethods } from '../../../protocol/office/billing/invoice-terms.ts'
+import { type AwaitedMark, findAwaitedMark } from '../../../protocol/office/order-marks.ts'
 import { markOrder } from '../../core/billing/orders.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { orderLine, orderTerms, paymentInWords, stepsOf } from './order-steps.ts'
 
 function orderIn(

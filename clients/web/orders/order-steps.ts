@@ -5,8 +5,8 @@
  * Invariant: a step that happened has its time; those to come follow from the state alone.
  * Source: docs/guides/after-sale.md, "The way of an order".
  */
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
-import { hasEvent, type OrderStepName, orderSteps } from '../../../protocol/order-marks.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { hasEvent, type OrderStepName, orderSteps } from '../../../protocol/office/order-marks.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -1,6 +1,6 @@
 /** Shows one order: its status, past and remaining steps, and charges. The wording is in `order-steps.ts`. */
 import type { JSX } from 'preact'
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { Banner } from '../auction/banner.tsx'
 import { t } from '../base/text.ts'
 import { Terms } from '../base/ui/terms.tsx'

@@ -1,7 +1,7 @@
 /** Shared by the proof pages: browser cryptography, trusted keys and files. Source: docs/reference/spec.md AUDIT3. */
 
 import { invalid, type Primitives, ProofError } from '../../../protocol/ledger/primitives.ts'
-import { sha256Bytes } from '../../../protocol/sha256.ts'
+import { sha256Bytes } from '../../../protocol/values/sha256.ts'
 import { sentenceFor } from '../base/app.ts'
 import { houseUrlOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'

@@ -1,7 +1,7 @@
 /** Shows a consignor's statement after the browser has verified it. */
 import type { JSX } from 'preact'
 import type { VerifiedStatement } from '../../../protocol/ledger/statement.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { utc } from './parts.ts'

@@ -1,7 +1,7 @@
 /** A sale's conditions and terms, folded away, and the dated changes to the conditions. */
 import { Fragment, type JSX } from 'preact'
 import type { ConditionsBody } from '../../../protocol/ledger/answers.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { chargesInWords } from '../auction/bill-words.ts'
 import { allPages } from '../base/all-pages.ts'

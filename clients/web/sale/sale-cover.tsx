@@ -1,7 +1,7 @@
 /** The top of a sale's page: its picture, title, date and description, with the terms and conditions folded away. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { describeKind, describeSchedule, isSilent } from '../auction/sale-words.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'

@@ -5,11 +5,11 @@
  * Source: docs/reference/protocol.md, "Browsing a catalogue".
  */
 import { signal } from '@preact/signals'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { CatalogueSummary } from '../../../protocol/browsing.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { cardsMax, readLotRanges, writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { cardsMax, readLotRanges, writeLotRanges } from '../../../protocol/lot-ranges.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
+import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
 import { SaleLots, type SaleTotals } from '../auction/sale-lots.ts'

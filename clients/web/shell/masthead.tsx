@@ -1,7 +1,7 @@
 /** The bar at the top of every page: the organisation's logo and name, and the links that this visitor can use. */
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import type { IconName } from '../base/icons.ts'
 import { nameOf, usesOffice } from '../base/identity.ts'

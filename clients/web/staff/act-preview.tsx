@@ -1,6 +1,6 @@
 /** Lists what an act on a person moves, restores and leaves. Source: docs/reference/spec.md GUEST12. */
 import type { JSX } from 'preact'
-import type { PreviewBody, PreviewItem } from '../../../protocol/billing/previews.ts'
+import type { PreviewBody, PreviewItem } from '../../../protocol/office/billing/previews.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { methodWords } from '../invoices/words.ts'

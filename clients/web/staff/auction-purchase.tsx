@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PurchaseRecord } from '../../../protocol/billing/purchases.ts'
+import type { PurchaseRecord } from '../../../protocol/office/billing/purchases.ts'
 import { correctPurchase, voidPurchase } from '../../core/billing/resale.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -1,9 +1,9 @@
 /** Loads a sale with all its lots, as its staff see them. */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { CatalogueBody, CatalogueEntry } from '../../../protocol/catalogue-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { LotsBody, SaleBody } from '../../../protocol/sale-answers.ts'
-import { otherLots } from '../../../protocol/sale-modes.ts'
+import type { CatalogueBody, CatalogueEntry } from '../../../protocol/sales/catalogue-answers.ts'
+import type { LotsBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'

@@ -1,8 +1,8 @@
 /** Tells staff that a person owes money outside the record that they are looking at. */
 
 import type { JSX } from 'preact'
-import type { OtherDebts } from '../../../protocol/billing/other-debts.ts'
-import { measureUnmet } from '../../../protocol/billing/position-terms.ts'
+import type { OtherDebts } from '../../../protocol/office/billing/other-debts.ts'
+import { measureUnmet } from '../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'

@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/spec.md CLERK1 to CLERK11.
  */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type Amount, digitsOf, stepDown } from '../../../protocol/money.ts'
 import { isEnded } from '../../core/index.ts'

@@ -1,10 +1,10 @@
 /** The desk's labels and messages. The site's usual error texts address a bidder, so the desk has its own. */
 
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { readBidderName } from '../../../protocol/bidder-names.ts'
-import { detailsOf } from '../../../protocol/lot-details.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import type { BidSource } from '../../../protocol/sale-modes.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { readBidderName } from '../../../protocol/auctions/bidder-names.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import type { BidSource } from '../../../protocol/sales/sale-modes.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { InputError, messageOf } from '../base/errors.ts'

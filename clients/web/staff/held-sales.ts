@@ -1,5 +1,5 @@
 /** Lists the sales on which a member of staff may work. */
-import type { SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
+import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'

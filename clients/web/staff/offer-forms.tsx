@@ -1,7 +1,7 @@
 /** The forms that find a new buyer for a lot: the underbidder, anyone after the sale, or a new auction. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { NoSecondChance, OfferRequest } from '../../../protocol/billing/resale.ts'
+import type { NoSecondChance, OfferRequest } from '../../../protocol/office/billing/resale.ts'
 import { findSecondChance, makeOffer, relistAuction } from '../../core/billing/resale.ts'
 import { money, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'

@@ -1,6 +1,6 @@
 /** The page frame and small components that the office pages share. */
 import type { ComponentChildren, JSX } from 'preact'
-import type { SignInLinkBody } from '../../../protocol/sign-in.ts'
+import type { SignInLinkBody } from '../../../protocol/office/sign-in.ts'
 import { hashOf, type Route } from '../base/route.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

@@ -1,7 +1,7 @@
 /** The reader's permissions in the sale on screen. Pages hide what they do not cover; the server decides what is allowed. */
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import { bookkeeperPermissions, type Permission } from '../../../protocol/permissions.ts'
+import { bookkeeperPermissions, type Permission } from '../../../protocol/http/permissions.ts'
 import { mayCreateSales, maySell } from '../base/identity.ts'
 import { useApp } from '../base/ui/app-context.ts'
 

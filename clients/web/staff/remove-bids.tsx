@@ -1,7 +1,7 @@
 /** Removes one person's bids from a lot or from a whole sale. Source: docs/reference/spec.md UNDO2 to UNDO5. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { reasonLengthMax } from '../../../protocol/limits.ts'
 import { removeBids, removeSaleBids } from '../../core/live-sales.ts'

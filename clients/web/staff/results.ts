@@ -1,7 +1,8 @@
 /** Loads a sale's purchases, each with its invoice. */
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { PurchaseBody, PurchasesBody } from '../../../protocol/sale-answers.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
+import type { PurchaseBody, PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { listAllInvoices } from '../../core/billing/invoices.ts'
 import { allPages } from '../base/all-pages.ts'

@@ -6,10 +6,10 @@
  */
 import { signal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import type { Announced } from '../auction/announcements.tsx'
 import { SaleFeed } from '../auction/sale-feed.ts'

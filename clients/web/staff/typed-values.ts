@@ -1,6 +1,6 @@
 /** Converts amounts and times to and from the text of a field. Readers throw a `FieldError` for the named field. */
-import { basisPointsMax, parsePercent } from '../../../protocol/charges.ts'
-import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
+import { basisPointsMax, parsePercent } from '../../../protocol/sales/charges.ts'
+import { formatLocalTime, parseLocalTime } from '../../../protocol/values/local-time.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { FieldError } from '../base/ui/form.tsx'

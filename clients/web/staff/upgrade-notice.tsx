@@ -1,7 +1,7 @@
 /** Tells staff which features are still off after an upgrade, and lets an operator switch them on. */
 import { createContext, type JSX } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'

@@ -1,9 +1,9 @@
 /** Reads what the public view of a lot lacks: the reserve, who is bidding, and the latest bids. */
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { DeskBody } from '../../../protocol/live-sales.ts'
-import type { PaddlesBody } from '../../../protocol/sale-answers.ts'
+import type { DeskBody } from '../../../protocol/sales/live-sales.ts'
+import type { PaddlesBody } from '../../../protocol/sales/sale-answers.ts'
 import { type HistoryLine, listHistory } from '../../core/bid-history.ts'
 import { ProblemError } from '../../core/index.ts'
 import { readDesk } from '../../core/live-sales.ts'

@@ -5,7 +5,7 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import uPlot from 'uplot'
-import type { Candle } from '../../../protocol/candles.ts'
+import type { Candle } from '../../../protocol/exchange/candles.ts'
 import { locale } from '../base/text.ts'
 import { Chart, roomAround } from '../base/ui/chart.tsx'
 import type { BookLevels } from './book-feed.ts'

@@ -1,9 +1,9 @@
 /** Follows one order book. However many events arrive, its signals change at most once per frame. */
 import { batch, signal } from '@preact/signals'
-import { addTrade, type Candle } from '../../../protocol/candles.ts'
-import type { Side } from '../../../protocol/exchange.ts'
-import type { BookBody } from '../../../protocol/exchange-answers.ts'
-import type { LevelBook } from '../../../protocol/order-book.ts'
+import { addTrade, type Candle } from '../../../protocol/exchange/candles.ts'
+import type { Side } from '../../../protocol/exchange/exchange.ts'
+import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
+import type { LevelBook } from '../../../protocol/exchange/order-book.ts'
 import type { BookWatchEvent } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { staleMark } from '../base/stale-mark.ts'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
-import type { Side } from '../../../protocol/exchange.ts'
+import type { Side } from '../../../protocol/exchange/exchange.ts'
 import { locale } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
 import type { BookFeed } from './book-feed.ts'

@@ -1,6 +1,6 @@
 /** Lists the order books of all markets, each with its phase and last price. */
 import type { JSX } from 'preact'
-import type { MarketBody } from '../../../protocol/exchange-answers.ts'
+import type { MarketBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { hashOf } from '../base/route.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'

@@ -1,8 +1,8 @@
 /** The order form. It sends exactly what it shows, and an order in flight cannot be submitted again. */
 import { type Signal, useSignal } from '@preact/signals'
 import { Fragment, type JSX } from 'preact'
-import type { Side, TimeInForce } from '../../../protocol/exchange.ts'
-import type { BookBody } from '../../../protocol/exchange-answers.ts'
+import type { Side, TimeInForce } from '../../../protocol/exchange/exchange.ts'
+import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { InputError } from '../base/errors.ts'
 import { locale } from '../base/text.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'

@@ -1,6 +1,6 @@
 /** Shows a trader's resting orders in a book and their balances, exactly as the server last reported them. */
 import type { JSX } from 'preact'
-import type { AccountBody, BookBody } from '../../../protocol/exchange-answers.ts'
+import type { AccountBody, BookBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { InputError } from '../base/errors.ts'
 import { locale } from '../base/text.ts'
 import { ActionButton } from '../base/ui/form.tsx'

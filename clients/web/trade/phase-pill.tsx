@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { BookPhase } from '../../../protocol/exchange.ts'
+import type { BookPhase } from '../../../protocol/exchange/exchange.ts'
 import { words } from './trade-words.ts'
 
 export function PhasePill({ phase }: { readonly phase: BookPhase }): JSX.Element {

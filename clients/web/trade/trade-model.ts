@@ -5,8 +5,8 @@
  * Source: docs/guides/exchange.md.
  */
 
-import type { Levels, Side, TimeInForce } from '../../../protocol/exchange.ts'
-import type { BookBody } from '../../../protocol/exchange-answers.ts'
+import type { Levels, Side, TimeInForce } from '../../../protocol/exchange/exchange.ts'
+import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { amountText } from '../../core/index.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
-import type { BookBody } from '../../../protocol/exchange-answers.ts'
+import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { InputError } from '../base/errors.ts'
 import { hashOf } from '../base/route.ts'
 import { locale } from '../base/text.ts'

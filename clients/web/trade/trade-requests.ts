@@ -4,7 +4,7 @@
  * An order without a response is retried for a while under the same number, so it is placed only once. The
  * account is reloaded after every change.
  */
-import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange-answers.ts'
+import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ClientError, placeOrder } from '../../core/index.ts'
 import type { App } from '../base/app.ts'

@@ -2,7 +2,7 @@
  * The texts of the exchange pages. Amounts and times use the reader's regional format if it matches the
  * page's language.
  */
-import type { BookPhase, Side } from '../../../protocol/exchange.ts'
+import type { BookPhase, Side } from '../../../protocol/exchange/exchange.ts'
 import { sentenceFor } from '../base/app.ts'
 import { locale, plural, t } from '../base/text.ts'
 import { figure } from './trade-model.ts'

@@ -1,7 +1,7 @@
 /** Keeps a trader's account in one market up to date. */
 import { type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
-import type { AccountBody } from '../../../protocol/exchange-answers.ts'
+import type { AccountBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { TradeRequests } from './trade-requests.ts'

@@ -4,10 +4,10 @@
  * A draft does not exist for anybody but its staff. Features supply the guards of their own resources.
  */
 
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { type AuctionId, isId, type SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
 import type { Operation, ResourceKind } from '../../../protocol/operations/operation.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { reads } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call, Resources } from '../http/route.ts'

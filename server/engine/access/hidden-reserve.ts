@@ -7,7 +7,7 @@
 import { isEqual } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { reads, type StaffTerms } from '../../../state-cluster/engine.ts'
 import type { Call } from '../http/route.ts'
 import { may } from './policy.ts'

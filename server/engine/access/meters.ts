@@ -4,8 +4,8 @@
  * Source: docs/reference/spec.md PERMIT9.
  */
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { HistoryEntry } from '../../../protocol/office/sale-staff.ts'
 import type { AmountsKind, Effects } from '../../../protocol/operations/effects.ts'
-import type { HistoryEntry } from '../../../protocol/sale-staff.ts'
 import { reads, type SaleView } from '../../../state-cluster/engine.ts'
 import type { Call } from '../http/route.ts'
 import type { Fields } from './fields.ts'

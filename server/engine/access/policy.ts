@@ -5,7 +5,7 @@
  * A handler asks it only to choose the rows and fields of a response.
  * Source: docs/reference/permissions.md.
  */
-import type { SubjectId } from '../../../protocol/ids.ts'
+
 import {
   bookkeeperPermissions,
   type Permission,
@@ -13,9 +13,10 @@ import {
   type SaleJob,
   type SalePermission,
   salePermissions,
-} from '../../../protocol/permissions.ts'
-import type { Role } from '../../../protocol/server-frames.ts'
-import type { StreamName } from '../../../protocol/streams.ts'
+} from '../../../protocol/http/permissions.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { Role } from '../../../protocol/socket/server-frames.ts'
+import type { StreamName } from '../../../protocol/socket/streams.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 

@@ -8,7 +8,7 @@
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Effects } from '../../../protocol/operations/effects.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
-import { readStreamName } from '../../../protocol/streams.ts'
+import { readStreamName } from '../../../protocol/socket/streams.ts'
 import type { Admission } from '../auth/admission.ts'
 import { isOutside } from '../auth/outside.ts'
 import { problemAnswer } from '../http/answers.ts'

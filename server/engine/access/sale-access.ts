@@ -1,8 +1,8 @@
 /** Reads a sale and its lots as one caller may see them. A draft does not exist for anybody but its staff. */
 
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads, type SaleView, termsOfSection } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { wireView } from '../frames/frames.ts'

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import { commitmentOf, type SealedBid } from '../../../protocol/commitments.ts'
+import { commitmentOf, type SealedBid } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { sinkInto } from '../../testing/sink.ts'
 import { type Frame, type TestClient, TestHouse } from '../../testing/test-server.ts'

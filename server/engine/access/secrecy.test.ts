@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest'
 import { Random } from '../../../lib/runtime/random.ts'
-import { httpBodies } from '../../../protocol/http-bodies.ts'
-import { httpQueries } from '../../../protocol/http-queries.ts'
+import { httpBodies } from '../../../protocol/http/http-bodies.ts'
+import { httpQueries } from '../../../protocol/http/http-queries.ts'
 import { operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { observers, type Received, SecrecyRun, type Subject } from '../../testing/secrecy-run.ts'

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import type { HistoryEntry } from '../../../protocol/sale-staff.ts'
+import type { HistoryEntry } from '../../../protocol/office/sale-staff.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 

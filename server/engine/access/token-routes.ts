@@ -1,8 +1,8 @@
 /** HTTP handlers that issue, renew and revoke tokens. See revoked.ts for how they avoid racing with a revocation. */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http-answers.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http/http-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import type { Tokens } from '../auth/auth.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'

@@ -6,13 +6,13 @@
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
-import type { AuctionsBody } from '../../../protocol/http-answers.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { detailsOf, thumbnailOf } from '../../../protocol/auctions/lot-details.ts'
+import { hasWords, searchTextOf } from '../../../protocol/auctions/search.ts'
+import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { pageBytesMax } from '../../../protocol/limits.ts'
-import { detailsOf, thumbnailOf } from '../../../protocol/lot-details.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import { isPractice } from '../../../protocol/practice.ts'
-import { hasWords, searchTextOf } from '../../../protocol/search.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { wireView } from '../frames/frames.ts'

@@ -3,7 +3,7 @@
  *
  * A field that has the same name and value in both needs no code here.
  */
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { defaultIncrements } from '../../../protocol/money.ts'
 import {
   type AuctionTerms,

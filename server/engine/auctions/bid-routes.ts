@@ -1,6 +1,6 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import { isShortOfAskingBid } from '../../../protocol/formats.ts'
+import { isShortOfAskingBid } from '../../../protocol/auctions/formats.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import { reads } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'

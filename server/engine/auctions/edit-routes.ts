@@ -5,9 +5,9 @@
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { Cluster, Command } from '../../../state-cluster/engine.ts'
 import { readChanged } from '../access/sale-access.ts'
 import type { ServerConfig } from '../config.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { commitmentOf } from '../../../protocol/commitments.ts'
+import { commitmentOf } from '../../../protocol/auctions/commitments.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()

@@ -1,12 +1,16 @@
 import { assert } from '../../../lib/runtime/assert.ts'
-import { showsRanks } from '../../../protocol/formats.ts'
-import type { BidsBody } from '../../../protocol/http-answers.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { showsRanks } from '../../../protocol/auctions/formats.ts'
+import {
+  correctedEventsMax,
+  dropRetracted,
+  explainRepricing,
+} from '../../../protocol/auctions/retractions.ts'
+import type { BidsBody } from '../../../protocol/http/http-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import { correctedEventsMax, dropRetracted, explainRepricing } from '../../../protocol/retractions.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type {
   AuctionView,
   BidPlaced,

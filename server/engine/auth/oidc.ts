@@ -7,8 +7,8 @@
  */
 import * as client from 'openid-client'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { OidcStartedBody } from '../../../protocol/page-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { OidcStartedBody } from '../../../protocol/http/page-answers.ts'
 import type { ServerConfig } from '../config.ts'
 import { createAccessTokenVerifier, peekClaims } from './auth.ts'
 import { claimOf } from './outside.ts'

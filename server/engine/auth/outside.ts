@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto'
 import { idLengthMax, type SubjectId } from '../../../protocol/ids.ts'
-import { type Role, roles } from '../../../protocol/server-frames.ts'
+import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
 
 /*
  * An external subject's id has one of two forms:

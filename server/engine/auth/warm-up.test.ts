@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { clientFrames, readClientFrame } from '../../../protocol/client-frames.ts'
+import { clientFrames, readClientFrame } from '../../../protocol/socket/client-frames.ts'
 import { sampleFrames } from './warm-up.ts'
 
 const numbers = [0, -0, 1, -1, 1.5, 2 ** 53 - 1, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY]

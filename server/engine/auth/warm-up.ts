@@ -6,11 +6,12 @@
  * first of them must not wait for this work. It has no effect that a client can see.
  * Source: docs/reference/spec.md FLOW12.
  */
-import type { ClientFrame } from '../../../protocol/client-frames.ts'
-import { decodeClientBinary, decodeClientText } from '../../../protocol/decode.ts'
+
 import type { AuctionId, RequestId, SubjectId } from '../../../protocol/ids.ts'
-import { writeJson } from '../../../protocol/json.ts'
-import { writeMsgpack } from '../../../protocol/msgpack.ts'
+import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
+import { decodeClientBinary, decodeClientText } from '../../../protocol/socket/decode.ts'
+import { writeJson } from '../../../protocol/socket/json.ts'
+import { writeMsgpack } from '../../../protocol/socket/msgpack.ts'
 import type { Tokens } from './auth.ts'
 
 const auctionId = 'warm-up' as AuctionId

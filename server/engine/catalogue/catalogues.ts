@@ -1,7 +1,7 @@
 /** Keeps the indexes of the sales that guests are browsing. Source: docs/reference/spec.md ROOM1. */
 import { LRUCache } from 'lru-cache'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotIdOf, lotOfId } from '../../../protocol/lots.ts'
+import { lotIdOf, lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type Cluster,
   type FeedBatch,

@@ -1,7 +1,7 @@
 /** What a room full of phones uses: the shared catalogue, topics, brief streams and `resume`. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { CatalogueIndex } from '../../../protocol/browsing.ts'
-import { readLotRanges, writeLotRanges } from '../../../protocol/lot-ranges.ts'
+import { readLotRanges, writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
+import type { CatalogueIndex } from '../../../protocol/sales/browsing.ts'
 import { openSingleNode } from '../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
 import { type TestClient, TestHouse } from '../../testing/test-server.ts'

@@ -1,8 +1,8 @@
 /** Handlers that serve parts of a catalogue from its shared index. Source: docs/reference/spec.md ROOM1, ROOM2. */
 import { gzipSync } from 'node:zlib'
 import { LRUCache } from 'lru-cache'
-import type { CardPrices, CardTexts, CatalogueIndex } from '../../../protocol/browsing.ts'
-import { cardsMax, readLotRanges } from '../../../protocol/lot-ranges.ts'
+import { cardsMax, readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
+import type { CardPrices, CardTexts, CatalogueIndex } from '../../../protocol/sales/browsing.ts'
 import { jsonAnswer } from '../http/answers.ts'
 import { acceptsGzip } from '../http/compression.ts'
 import type { Handlers } from '../http/route.ts'

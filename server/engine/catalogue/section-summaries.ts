@@ -1,6 +1,6 @@
 /** The progress of each section of a sale, for the catalogue's summary. Source: docs/reference/spec.md SECTION8. */
-import type { CardPrices, SectionSummary } from '../../../protocol/browsing.ts'
-import { otherLots } from '../../../protocol/sale-modes.ts'
+import type { CardPrices, SectionSummary } from '../../../protocol/sales/browsing.ts'
+import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import type { SaleView } from '../../../state-cluster/engine.ts'
 
 type Lot = CardPrices['lots'][number]

@@ -9,12 +9,17 @@
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'
-import type { HouseBody, HouseGroup } from '../../../protocol/http-answers.ts'
-import { forEver, type HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HouseBody, HouseGroup } from '../../../protocol/http/http-answers.ts'
+import { forEver, type HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
-import { isTimeZone } from '../../../protocol/local-time.ts'
 import type { IncrementTable } from '../../../protocol/money.ts'
-import { contactFields, issuerFields, siteFields, timeZoneError } from '../../../protocol/organisation.ts'
+import {
+  contactFields,
+  issuerFields,
+  siteFields,
+  timeZoneError,
+} from '../../../protocol/office/organisation.ts'
+import { isTimeZone } from '../../../protocol/values/local-time.ts'
 import {
   archiveAfterMsDefault,
   type Cluster,

@@ -1,6 +1,6 @@
 /** HTTP handlers that list, resume and close incidents. Source: docs/reference/spec.md INCIDENT6. */
 import type { GroupId } from '../../../protocol/ids.ts'
-import type { IncidentBody, IncidentsBody } from '../../../protocol/incidents.ts'
+import type { IncidentBody, IncidentsBody } from '../../../protocol/operating/incidents.ts'
 import { compact, reads } from '../../../state-cluster/engine.ts'
 import { type FindStaffed, may } from '../access/policy.ts'
 import { hasRole } from '../auth/auth.ts'

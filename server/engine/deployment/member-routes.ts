@@ -1,6 +1,6 @@
 /** Lists, invites and removes the members of a cluster. The process that runs the server does the work. */
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { InvitationBody, MembersBody } from '../../../protocol/members.ts'
+import type { InvitationBody, MembersBody } from '../../../protocol/operating/members.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'

@@ -7,8 +7,8 @@
 
 import { snakeCase } from 'es-toolkit'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { salePermissions } from '../../../protocol/http/permissions.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import { salePermissions } from '../../../protocol/permissions.ts'
 import type { Command } from '../../../state-cluster/index.ts'
 import { AccessServer, type Caller, callers, isStaffCaller, type Sent } from './testing/access-server.ts'
 import { type Row, rows } from './testing/requests.ts'

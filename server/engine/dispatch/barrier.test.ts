@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import { staleHeader } from '../../../protocol/consistency.ts'
+import { staleHeader } from '../../../protocol/http/consistency.ts'
 import { openMarket } from '../../testing/market.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { TestHouse } from '../../testing/test-server.ts'

@@ -1,5 +1,5 @@
 /** Passes the read barrier before an operation, so that no handler needs one. Source: docs/internals/design.md. */
-import { staleHeader } from '../../../protocol/consistency.ts'
+import { staleHeader } from '../../../protocol/http/consistency.ts'
 import { isLaterPage } from '../../../protocol/operations/effects.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { ClusterError } from '../../../state-cluster/engine.ts'

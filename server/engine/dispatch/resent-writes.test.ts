@@ -1,7 +1,7 @@
 /** Sends every write twice under one key, as a client does when the first response is lost. */
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { unkeyedWrites } from '../../../protocol/unkeyed-writes.ts'
+import { unkeyedWrites } from '../../../protocol/http/unkeyed-writes.ts'
 import { AccessServer, type Caller } from './testing/access-server.ts'
 import { rows } from './testing/requests.ts'
 import { Scene } from './testing/scene.ts'

@@ -5,7 +5,7 @@
  * event is read once. Concurrent requests share one read. A minute whose start was not read is left out.
  * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER5.
  */
-import { addTrade, type Candle } from '../../../protocol/candles.ts'
+import { addTrade, type Candle } from '../../../protocol/exchange/candles.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { type Cluster, reads } from '../../../state-cluster/engine.ts'

@@ -1,9 +1,9 @@
 /** The exchange as traders have it: over HTTP and WebSockets, with market data, accounts, and what ends with a socket. */
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../../lib/runtime/random.ts'
-import type { BookEvent } from '../../../protocol/exchange.ts'
-import type { OrdersBody, RestingOrder } from '../../../protocol/exchange-answers.ts'
-import { LevelBook, OrderBook } from '../../../protocol/order-book.ts'
+import type { BookEvent } from '../../../protocol/exchange/exchange.ts'
+import type { OrdersBody, RestingOrder } from '../../../protocol/exchange/exchange-answers.ts'
+import { LevelBook, OrderBook } from '../../../protocol/exchange/order-book.ts'
 import { openMarket } from '../../testing/market.ts'
 import { ann, bob, client, house, openOneHouse } from '../../testing/one-house.ts'
 import { eventually, type Frame, type TestClient } from '../../testing/test-server.ts'

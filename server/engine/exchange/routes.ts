@@ -13,10 +13,10 @@ import type {
   CandlesBody,
   MarketsBody,
   OrdersBody,
-} from '../../../protocol/exchange-answers.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+} from '../../../protocol/exchange/exchange-answers.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
-import { writeCursor } from '../../../protocol/streams.ts'
+import { writeCursor } from '../../../protocol/socket/streams.ts'
 import {
   type Cluster,
   type Command,

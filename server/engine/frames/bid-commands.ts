@@ -1,6 +1,7 @@
 /** Builds the state machine commands for the five kinds of bid. HTTP routes and WebSocket frames both use it. */
-import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
+
 import type { SubjectId } from '../../../protocol/ids.ts'
+import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import type { Command, PlaceBid } from '../../../state-cluster/engine.ts'
 import type { Arrivals } from '../arrivals.ts'
 import { unitsOf } from './frames.ts'

@@ -7,8 +7,7 @@
  */
 
 import { InvariantError } from '../../../lib/runtime/assert.ts'
-import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
-import type { BookEvent, Side } from '../../../protocol/exchange.ts'
+import type { BookEvent, Side } from '../../../protocol/exchange/exchange.ts'
 import type {
   AccountBody,
   BatchAnswers,
@@ -17,9 +16,10 @@ import type {
   OrderAnswer,
   OwnOrderBody,
   RestingOrder,
-} from '../../../protocol/exchange-answers.ts'
+} from '../../../protocol/exchange/exchange-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { StreamEventBody } from '../../../protocol/server-frames.ts'
+import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
+import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import {
   type AccountView,
   type BookView,

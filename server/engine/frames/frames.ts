@@ -13,18 +13,18 @@ import type {
   Correction,
   Standing as WireStanding,
   AuctionView as WireView,
-} from '../../../protocol/auction-view.ts'
-import type { FrameId } from '../../../protocol/client-frames.ts'
-import type { BidEntry } from '../../../protocol/http-answers.ts'
+} from '../../../protocol/auctions/auction-view.ts'
+import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
+import type { PriceSchedule } from '../../../protocol/auctions/price-schedule.ts'
+import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import type { AuctionId, RequestId, SubjectId } from '../../../protocol/ids.ts'
-import { findOutcome } from '../../../protocol/lot-outcome.ts'
-import type { PriceSchedule } from '../../../protocol/price-schedule.ts'
+import type { FrameId } from '../../../protocol/socket/client-frames.ts'
 import type {
   PrivateEventFrame,
   PublicEventFrame,
   ServerFrame,
   StreamEventBody,
-} from '../../../protocol/server-frames.ts'
+} from '../../../protocol/socket/server-frames.ts'
 import {
   type AuctionView,
   type BidAccepted,

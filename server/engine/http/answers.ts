@@ -5,16 +5,16 @@
  * Source: docs/reference/protocol.md, "Problems".
  */
 
-import { frameErrors } from '../../../protocol/frame-errors.ts'
-import { ignoredFieldsHeader, writeIgnoredFields } from '../../../protocol/ignored-fields.ts'
+import { ignoredFieldsHeader, writeIgnoredFields } from '../../../protocol/http/ignored-fields.ts'
 import {
   type ProblemCode,
   type ProblemFacts,
   problem,
   problemContentType,
   problems,
-} from '../../../protocol/problems.ts'
+} from '../../../protocol/http/problems.ts'
 import { statusOfRejection } from '../../../protocol/rejection-codes.ts'
+import { frameErrors } from '../../../protocol/socket/frame-errors.ts'
 import {
   ClusterError,
   type ClusterErrorCode,

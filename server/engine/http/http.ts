@@ -8,11 +8,11 @@
 
 import { groupBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { ProblemCode } from '../../../protocol/http/problems.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../../protocol/limits.ts'
 import { listRoles } from '../../../protocol/operations/operation.ts'
-import type { ProblemCode } from '../../../protocol/problems.ts'
-import type { Role } from '../../../protocol/server-frames.ts'
+import type { Role } from '../../../protocol/socket/server-frames.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { Target } from '../../../clients/cli/target.ts'
-import { readHttpBody } from '../../../protocol/http-bodies.ts'
+import { readHttpBody } from '../../../protocol/http/http-bodies.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 
 const terms = { title: 'Clock', openingBid: 100, durationMs: 600_000 }

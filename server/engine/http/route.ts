@@ -7,8 +7,8 @@
  */
 
 import type { Span } from '../../../lib/runtime/traces.ts'
-import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http-bodies.ts'
-import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../../protocol/http-queries.ts'
+import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http/http-bodies.ts'
+import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../../protocol/http/http-queries.ts'
 import type { RequestId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'

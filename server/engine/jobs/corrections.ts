@@ -8,7 +8,7 @@
  * Source: docs/reference/spec.md PROOF5.
  */
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import type { PrivateEventFrame } from '../../../protocol/server-frames.ts'
+import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
 import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/engine.ts'
 
 const biddersPerRead = 256

@@ -7,7 +7,7 @@
 import type { MailRefusals } from '../../../lib/mail/refusal-record.ts'
 import type { MailPause } from '../../../lib/mail/send-queue.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
-import type { DeadLetterSettledBody, DeadLettersBody } from '../../../protocol/page-answers.ts'
+import type { DeadLetterSettledBody, DeadLettersBody } from '../../../protocol/http/page-answers.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import type { Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'

@@ -6,7 +6,7 @@
  * PUBLISH.
  */
 
-import type { AuctionView as WireView } from '../../../protocol/auction-view.ts'
+import type { AuctionView as WireView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { BuyerView, Cluster, OutboxEntry, PersonView } from '../../../state-cluster/engine.ts'
 import { reads } from '../../../state-cluster/engine.ts'

@@ -14,10 +14,7 @@
 import { uniqBy } from 'es-toolkit'
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { type CancelTimer, sleep } from '../../../lib/runtime/clock.ts'
-import type { AuctionView as WireView } from '../../../protocol/auction-view.ts'
-import { type AuctionId, type SubjectId, timelineOf } from '../../../protocol/ids.ts'
-import { type MailMessage, mailEndpoint } from '../../../protocol/mail.ts'
-import { type MailKind, mailKinds } from '../../../protocol/mail-kinds.ts'
+import type { AuctionView as WireView } from '../../../protocol/auctions/auction-view.ts'
 import {
   lineOf,
   matchingAuctionsMax,
@@ -26,8 +23,11 @@ import {
   notificationKinds,
   notificationMessage,
   signerOf,
-} from '../../../protocol/notifications.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+} from '../../../protocol/auctions/notifications.ts'
+import { type AuctionId, type SubjectId, timelineOf } from '../../../protocol/ids.ts'
+import { type MailMessage, mailEndpoint } from '../../../protocol/office/mail.ts'
+import { type MailKind, mailKinds } from '../../../protocol/office/mail-kinds.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/engine.ts'
 import { wireView } from '../frames/frames.ts'
 import type { ServerMetrics } from '../metrics.ts'

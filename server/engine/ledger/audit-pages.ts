@@ -6,7 +6,7 @@
  */
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody } from '../../../protocol/ledger/answers.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type Cluster,
   featureNumberOf,

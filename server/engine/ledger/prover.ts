@@ -1,6 +1,6 @@
 /** Gets signed checkpoints and inclusion proofs for the routes that return them, at a pace that leaves time for bids. */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { Entry } from '../../../protocol/ledger/entry.ts'
 import {

@@ -6,7 +6,7 @@
  * AUDIT2.
  */
 
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, type GroupId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
 import { type EarlierSigners, writePolicy } from '../../../protocol/ledger/checkpoint.ts'

@@ -2,7 +2,7 @@
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { ConditionsBody, VersionsBody } from '../../../protocol/ledger/answers.ts'
 import { readBinding } from '../../../protocol/ledger/promised.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/engine.ts'
 import { readUnlessUnsupported } from '../access/features.ts'
 

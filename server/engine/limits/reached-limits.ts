@@ -1,6 +1,6 @@
 /** Remembers which limits have recently refused clients, so that the office can show them. */
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { ReachedLimit } from '../../../protocol/reached-limits.ts'
+import type { ReachedLimit } from '../../../protocol/http/reached-limits.ts'
 
 const rememberedMs = 15 * 60_000
 

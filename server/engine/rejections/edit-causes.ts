@@ -3,7 +3,7 @@
  */
 
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   bySchedule,
   type Cluster,

@@ -6,9 +6,9 @@
  */
 
 import type { GroupId } from '../../../protocol/ids.ts'
-import { formatMoney } from '../../../protocol/local-formats.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
 import { isAmount } from '../../../protocol/money.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import {
   type Cluster,
   ClusterError,

@@ -11,7 +11,7 @@
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { firstCursor, type Place, readCursor, type StreamName } from '../../../protocol/streams.ts'
+import { firstCursor, type Place, readCursor, type StreamName } from '../../../protocol/socket/streams.ts'
 import { type Cluster, reads, type StreamEvent } from '../../../state-cluster/engine.ts'
 import { type Missing, missingAuction } from '../access/missing-auction.ts'
 import { may } from '../access/policy.ts'

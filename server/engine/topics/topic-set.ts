@@ -8,7 +8,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import { listRoles } from '../../../protocol/operations/operation.ts'
-import type { TopicKind, TopicValues } from '../../../protocol/topics.ts'
+import type { TopicKind, TopicValues } from '../../../protocol/socket/topics.ts'
 import { type Cluster, ClusterError, type StreamEvent } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { newRequestId } from '../http/derived-ids.ts'

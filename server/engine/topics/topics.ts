@@ -5,9 +5,9 @@
  * fewer updates, and a new socket needs no cursor. Source: docs/reference/spec.md ROOM3, ROOM4.
  */
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
-import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
 import { topicsPerSocketMax } from '../../../protocol/limits.ts'
+import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { Cluster, FeedBatch } from '../../../state-cluster/engine.ts'
 import { clusterFault } from '../http/answers.ts'
 import { refuse } from '../ws/refuse.ts'

@@ -10,7 +10,7 @@ import {
   problem,
   problemContentType,
   problems,
-} from '../../../protocol/problems.ts'
+} from '../../../protocol/http/problems.ts'
 import type { HttpAnswer } from './socket.ts'
 
 const codeOf = {

@@ -6,8 +6,8 @@
  */
 
 import { assert } from '../../../lib/runtime/assert.ts'
-import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
-import { encodeServerFrame } from '../../../protocol/encode.ts'
+import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
+import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { BidType } from '../frames/bid-commands.ts'
 import { acceptedFrame, isSealedBid, rejectedFrame } from '../frames/frames.ts'
 import { faultMessage, faultOf, forgotten } from '../http/answers.ts'

@@ -14,11 +14,11 @@
  * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER4, FLOW14.
  */
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
-import type { FrameId } from '../../../protocol/client-frames.ts'
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
-import type { BookEvent, Levels, Side } from '../../../protocol/exchange.ts'
+import type { BookEvent, Levels, Side } from '../../../protocol/exchange/exchange.ts'
+import { changesOf, checksumOf, OrderBook } from '../../../protocol/exchange/order-book.ts'
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
-import { changesOf, checksumOf, OrderBook } from '../../../protocol/order-book.ts'
+import type { FrameId } from '../../../protocol/socket/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import {
   type Cluster,
   ClusterError,

@@ -9,7 +9,7 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { ClientFrame } from '../../../protocol/client-frames.ts'
+import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
 import {
   type Added,
   type Batch,

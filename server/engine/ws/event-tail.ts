@@ -8,7 +8,7 @@
  *
  *   base ── event ── event ── … ── newest        at most `eventsMax` events; the oldest becomes the base
  */
-import type { EncodedFrame } from '../../../protocol/encode.ts'
+import type { EncodedFrame } from '../../../protocol/socket/encode.ts'
 import type { Position } from '../../../state-cluster/engine.ts'
 
 export interface TailEvent extends Position {

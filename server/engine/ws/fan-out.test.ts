@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
-import { encodeServerFrame } from '../../../protocol/encode.ts'
 import {
   type AuctionId,
   epochsPerTimeline,
@@ -9,6 +8,7 @@ import {
   type RequestId,
   type SubjectId,
 } from '../../../protocol/ids.ts'
+import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import { ClusterError, reads } from '../../../state-cluster/index.ts'
 import { FakeCarrier, type FakeSocket } from '../../testing/fake-carrier.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'

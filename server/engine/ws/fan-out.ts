@@ -12,12 +12,12 @@
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
-import type { FrameId } from '../../../protocol/client-frames.ts'
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { resumedEventsMax } from '../../../protocol/limits.ts'
-import type { PrivateEventFrame } from '../../../protocol/server-frames.ts'
-import { jsonSubprotocol } from '../../../protocol/subprotocols.ts'
+import type { FrameId } from '../../../protocol/socket/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
+import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
+import { jsonSubprotocol } from '../../../protocol/socket/subprotocols.ts'
 import {
   type AuctionView,
   type Cluster,

@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { createMetrics } from '../../../lib/runtime/metrics.ts'
-import { readMsgpack, writeMsgpack } from '../../../protocol/msgpack.ts'
-import { jsonSubprotocol, msgpackSubprotocol, type Subprotocol } from '../../../protocol/subprotocols.ts'
+import { readMsgpack, writeMsgpack } from '../../../protocol/socket/msgpack.ts'
+import {
+  jsonSubprotocol,
+  msgpackSubprotocol,
+  type Subprotocol,
+} from '../../../protocol/socket/subprotocols.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { Socket } from '../transport/socket.ts'
 import { LoadShedder } from './load-shedder.ts'

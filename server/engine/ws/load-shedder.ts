@@ -12,11 +12,11 @@
  */
 
 import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
-import { type FrameId, idOfBid, leadingIdOfBid } from '../../../protocol/client-frames.ts'
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
-import { readJson } from '../../../protocol/json.ts'
-import { readMsgpack } from '../../../protocol/msgpack.ts'
-import { msgpackSubprotocol } from '../../../protocol/subprotocols.ts'
+import { type FrameId, idOfBid, leadingIdOfBid } from '../../../protocol/socket/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
+import { readJson } from '../../../protocol/socket/json.ts'
+import { readMsgpack } from '../../../protocol/socket/msgpack.ts'
+import { msgpackSubprotocol } from '../../../protocol/socket/subprotocols.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { tooBusy } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'

@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/spec.md EDIT9.
  */
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import type { PublicEvent } from '../../../state-cluster/engine.ts'
 
 /** The frame to send after this event, if it needs one. */

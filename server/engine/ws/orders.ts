@@ -9,9 +9,9 @@
 
 import { InvariantError } from '../../../lib/runtime/assert.ts'
 import { sleep } from '../../../lib/runtime/clock.ts'
-import type { ClientFrameOf } from '../../../protocol/client-frames.ts'
-import { encodeServerFrame } from '../../../protocol/encode.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
+import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import {
   type Cluster,
   ClusterError,

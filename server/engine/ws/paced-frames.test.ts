@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ClientFrame } from '../../../protocol/client-frames.ts'
+import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
 import { ownPacedFramesMax, PacedFrames, pacedFramesMax } from './paced-frames.ts'
 import type { SocketSession } from './socket-session.ts'
 import { TaskScheduler } from './task-scheduler.ts'

@@ -9,7 +9,7 @@
  * Source: docs/reference/spec.md LOAD7.
  */
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
-import type { ClientFrame } from '../../../protocol/client-frames.ts'
+import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
 import { refuse } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { IncrementalTask, TaskScheduler } from './task-scheduler.ts'

@@ -4,9 +4,10 @@
  * A public event does not say whose bid it is, a sealed bid or a raised maximum has none, and nor has a corrected purchase.
  * A frame about a bid goes only to that bidder's own sockets. Source: docs/reference/websocket.md, "Standing"; spec CLIENT51.
  */
-import { encodeServerFrame } from '../../../protocol/encode.ts'
+
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import { type Cluster, type FeedBatch, isPublic, reads } from '../../../state-cluster/engine.ts'
 import type { SocketSession } from './socket-session.ts'
 

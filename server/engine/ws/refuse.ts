@@ -3,9 +3,9 @@
  *
  * Invariant: the answer repeats the id of the frame, where it has one. Source: docs/reference/websocket.md.
  */
-import type { ClientFrame, FrameId } from '../../../protocol/client-frames.ts'
-import { encodeServerFrame } from '../../../protocol/encode.ts'
-import { type FrameErrorCode, frameErrors } from '../../../protocol/frame-errors.ts'
+import type { ClientFrame, FrameId } from '../../../protocol/socket/client-frames.ts'
+import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
+import { type FrameErrorCode, frameErrors } from '../../../protocol/socket/frame-errors.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { SocketSession } from './socket-session.ts'
 

@@ -10,12 +10,12 @@
  */
 
 import type { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
-import type { FrameId } from '../../../protocol/client-frames.ts'
-import { type CloseCode, closeCodes } from '../../../protocol/close-codes.ts'
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { type ServerFrame, serverFrames } from '../../../protocol/server-frames.ts'
-import { jsonSubprotocol, type Subprotocol } from '../../../protocol/subprotocols.ts'
+import type { FrameId } from '../../../protocol/socket/client-frames.ts'
+import { type CloseCode, closeCodes } from '../../../protocol/socket/close-codes.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
+import { type ServerFrame, serverFrames } from '../../../protocol/socket/server-frames.ts'
+import { jsonSubprotocol, type Subprotocol } from '../../../protocol/socket/subprotocols.ts'
 import type { Identity, TokenCheck } from '../auth/auth.ts'
 import type { Holder } from '../limits/budget.ts'
 import type { Socket } from '../transport/socket.ts'

@@ -11,10 +11,11 @@
  * live only when its last page plus recent-feed.ts reach the feed's current position.
  * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM5, STREAM7, FLOW14.
  */
-import type { FrameId } from '../../../protocol/client-frames.ts'
-import { type EncodedFrame, encodeServerFrame } from '../../../protocol/encode.ts'
+
 import type { GroupId } from '../../../protocol/ids.ts'
-import { type Place, writeCursor } from '../../../protocol/streams.ts'
+import type { FrameId } from '../../../protocol/socket/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
+import { type Place, writeCursor } from '../../../protocol/socket/streams.ts'
 import {
   type Cluster,
   ClusterError,

@@ -1,6 +1,7 @@
 /** Adds the buyer's name, postal address and delivery to after-sale orders, whose services know people only by id. */
-import { describeDelivery, type SaleOrderBody } from '../../../protocol/after-sale.ts'
+
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { describeDelivery, type SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { readPeople } from '../directory/contacts.ts'

@@ -16,7 +16,7 @@ import type {
   SaleOrderBody,
   SaleOrdersBody,
   StaffMark,
-} from '../../../protocol/after-sale.ts'
+} from '../../../protocol/office/after-sale.ts'
 import type { afterSaleOperations } from '../../../protocol/operations/after-sale.ts'
 import { may } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'

@@ -1,6 +1,6 @@
 /** Each act on a person does what its preview says, over HTTP and three Raft groups. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { PreviewBody } from '../../../protocol/billing/previews.ts'
+import type { PreviewBody } from '../../../protocol/office/billing/previews.ts'
 import { Venue } from '../people/identity/testing/venue.ts'
 
 const venue = new Venue()

@@ -1,8 +1,8 @@
 /** Turns the state's preview of an act on a person into a response, as far as the caller may see it. Source: docs/reference/spec.md GUEST12. */
 import { sumBy } from 'es-toolkit'
-import type { PreviewBody, PreviewItem } from '../../../protocol/billing/previews.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'
+import type { PreviewBody, PreviewItem } from '../../../protocol/office/billing/previews.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'

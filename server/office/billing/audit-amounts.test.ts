@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { CustomerTransferBody } from '../../../protocol/billing/customers.ts'
-import type { SaleHistoryBody } from '../../../protocol/sale-staff.ts'
+import type { CustomerTransferBody } from '../../../protocol/office/billing/customers.ts'
+import type { SaleHistoryBody } from '../../../protocol/office/sale-staff.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
 
 const office = new CustomerHouse()

@@ -1,10 +1,10 @@
 /** The meters of records of money. protocol/operations/effects.ts says what each measures. */
 
 import { groupBy, pick, sumBy } from 'es-toolkit'
-import type { CustomerTransferBody } from '../../../protocol/billing/customers.ts'
-import type { InvoiceBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
-import type { PeopleMergedBody } from '../../../protocol/identity.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import type { CustomerTransferBody } from '../../../protocol/office/billing/customers.ts'
+import type { InvoiceBody, PaymentBody } from '../../../protocol/office/billing/invoices.ts'
+import type { PeopleMergedBody } from '../../../protocol/office/identity.ts'
 import { bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { idOf } from '../../engine/access/guards.ts'

@@ -5,20 +5,20 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import { paymentMethods, waitingLinesMax } from '../../../protocol/billing/invoice-terms.ts'
+import { matchPerson } from '../../../protocol/auctions/search.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { paymentMethods, waitingLinesMax } from '../../../protocol/office/billing/invoice-terms.ts'
 import type {
   CheckoutBody,
   CheckoutBuyerBody,
   ExtraLineBody,
   MethodTotalBody,
   TillBody,
-} from '../../../protocol/billing/invoices.ts'
-import { netPosition } from '../../../protocol/billing/position-terms.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
-import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
-import { matchPerson } from '../../../protocol/search.ts'
+} from '../../../protocol/office/billing/invoices.ts'
+import { netPosition } from '../../../protocol/office/billing/position-terms.ts'
+import { formatLocalTime, parseLocalTime } from '../../../protocol/values/local-time.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,

@@ -7,12 +7,12 @@
  * Source: docs/reference/billing.md, "Consignors".
  */
 
-import type { ConsignorBody, ConsignorsBody } from '../../../protocol/billing/consignors.ts'
-import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
-import type { Guest } from '../../../protocol/guests.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
-import { checkGuest, nameKey } from '../../../protocol/same-guest.ts'
+import type { ConsignorBody, ConsignorsBody } from '../../../protocol/office/billing/consignors.ts'
+import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
+import type { Guest } from '../../../protocol/office/guests.ts'
+import { checkGuest, nameKey } from '../../../protocol/office/same-guest.ts'
 import {
   type Cluster,
   type Consignor,

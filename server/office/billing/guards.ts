@@ -1,5 +1,5 @@
 /** Loads the records of money that requests name. For outsiders, they do not exist. */
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, bookIdOfRecord } from '../../../state-cluster/index.ts'
 import { decide, type Guard, type Guards, idOf, noSale } from '../../engine/access/guards.ts'
 import { may } from '../../engine/access/policy.ts'

@@ -1,6 +1,6 @@
 /** What the handlers that change an invoice share: the first fields of their commands, and their responses. */
-import { invoiceRecordsMax } from '../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import { invoiceRecordsMax } from '../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { Rejected, Reply } from '../../../state-cluster/index.ts'
 import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call, Resources } from '../../engine/http/route.ts'

@@ -5,10 +5,10 @@
  */
 
 import { omit } from 'es-toolkit'
-import type { InvoiceStatus } from '../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/billing/invoices.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
+import type { InvoiceStatus } from '../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody, IssuerBody, RecipientBody } from '../../../protocol/office/billing/invoices.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,

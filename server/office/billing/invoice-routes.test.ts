@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import type { CheckoutBody, InvoiceBody, InvoicesBody } from '../../../protocol/billing/invoices.ts'
+import type { CheckoutBody, InvoiceBody, InvoicesBody } from '../../../protocol/office/billing/invoices.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 

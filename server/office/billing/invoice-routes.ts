@@ -4,16 +4,16 @@
  * Source: docs/reference/billing.md.
  */
 
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import { invoicesPerPageMax } from '../../../protocol/limits.ts'
 import type {
   CreditNoteIssuedBody,
   InvoiceBody,
   InvoicesBody,
   InvoicesIssuedBody,
-} from '../../../protocol/billing/invoices.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
-import { isId, type SubjectId } from '../../../protocol/ids.ts'
-import { invoicesPerPageMax } from '../../../protocol/limits.ts'
+} from '../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { NodeBench } from '../../../state-cluster/node/testing/nodes.ts'
 import * as features from '../../engine/access/features.ts'

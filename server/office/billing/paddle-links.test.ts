@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()

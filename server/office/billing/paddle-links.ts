@@ -1,9 +1,9 @@
 /** Links people in a sale, undoes that, and joins the paddles of one person. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
 
-import type { LinkBody } from '../../../protocol/billing/links.ts'
-import type { PreviewBody } from '../../../protocol/billing/previews.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import { belongsTo } from '../../../protocol/practice.ts'
+import type { LinkBody } from '../../../protocol/office/billing/links.ts'
+import type { PreviewBody } from '../../../protocol/office/billing/previews.ts'
+import { belongsTo } from '../../../protocol/sales/practice.ts'
 import {
   type BillingBookView,
   type Cluster,

@@ -1,7 +1,7 @@
 /** Swapping two guests' paddles, over HTTP and three Raft groups. */
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { SwapBody } from '../../../protocol/billing/links.ts'
+import type { SwapBody } from '../../../protocol/office/billing/links.ts'
 import { Venue } from '../people/identity/testing/venue.ts'
 
 const venue = new Venue()

@@ -1,6 +1,7 @@
 /** Swaps the paddles of two guests, and previews what could move with them. Source: docs/reference/spec.md GUEST9. */
-import type { SwapBody } from '../../../protocol/billing/links.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { SwapBody } from '../../../protocol/office/billing/links.ts'
 import { type BillingBookView, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'

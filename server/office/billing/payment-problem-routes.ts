@@ -1,9 +1,12 @@
 /** HTTP handlers that list payment problems and settle them by hand. Source: docs/reference/billing.md. */
 
-import { paymentProblemsMax } from '../../../protocol/billing/card-terms.ts'
-import type { PaymentProblemBody, PaymentProblemsBody } from '../../../protocol/billing/payment-problems.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import { paymentProblemsMax } from '../../../protocol/office/billing/card-terms.ts'
+import type {
+  PaymentProblemBody,
+  PaymentProblemsBody,
+} from '../../../protocol/office/billing/payment-problems.ts'
 import type { paymentProblemOperations } from '../../../protocol/operations/payment-problems.ts'
 import {
   type BillingBookView,

@@ -6,16 +6,16 @@
 
 import { randomUUID } from 'node:crypto'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { RequestId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type {
   AccountPaidBody,
   InvoiceBody,
   PaymentBody,
   PaymentRecordedBody,
-} from '../../../protocol/billing/invoices.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { RequestId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { formatMoney } from '../../../protocol/local-formats.ts'
-import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
+} from '../../../protocol/office/billing/invoices.ts'
+import { formatMoney } from '../../../protocol/values/local-formats.ts'
+import { formatLocalTime, parseLocalTime } from '../../../protocol/values/local-time.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,

@@ -1,8 +1,8 @@
 /** The conditions on records of money that go beyond an operation's permission. Source: docs/reference/permissions.md. */
 
-import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
+import type { SalePermission } from '../../../protocol/http/permissions.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
-import type { SalePermission } from '../../../protocol/permissions.ts'
+import type { PaperKind } from '../../../protocol/office/billing/giving-terms.ts'
 import type { BillingBookView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { findReserveEditFault } from '../../engine/access/hidden-reserve.ts'

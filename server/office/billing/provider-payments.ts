@@ -13,10 +13,11 @@
  * `ClusterError` if the cluster cannot decide now, and with `CardsOffError` until an upgraded deployment has the feature on.
  * Source: docs/reference/spec.md CARD1 to CARD9.
  */
-import { type PaymentProvider, providerReasonLengthMax } from '../../../protocol/billing/card-terms.ts'
-import type { PaymentMethod } from '../../../protocol/billing/invoice-terms.ts'
+
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
+import { type PaymentProvider, providerReasonLengthMax } from '../../../protocol/office/billing/card-terms.ts'
+import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
 import {
   type AttemptView,
   bookIdOfRecord,

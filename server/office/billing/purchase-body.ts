@@ -1,6 +1,6 @@
 /** A won lot with its charges, as HTTP responses show it. */
-import { billOf, chargesOn } from '../../../protocol/charges.ts'
-import type { PurchaseBody } from '../../../protocol/sale-answers.ts'
+import { billOf, chargesOn } from '../../../protocol/sales/charges.ts'
+import type { PurchaseBody } from '../../../protocol/sales/sale-answers.ts'
 import type { PurchasePage, SaleView } from '../../../state-cluster/index.ts'
 
 export function purchaseBody(sale: SaleView, purchase: PurchasePage['purchases'][number]): PurchaseBody {

@@ -1,6 +1,7 @@
 /** Converts purchases for responses, and reads those of one person across all groups. */
-import type { PurchaseRecord } from '../../../protocol/billing/purchases.ts'
+
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { PurchaseRecord } from '../../../protocol/office/billing/purchases.ts'
 import { type Cluster, type PurchaseView, reads } from '../../../state-cluster/index.ts'
 
 /** A buyer never sees the consignor, the commission, the staff's reasons or the purchase of an earlier winner. */

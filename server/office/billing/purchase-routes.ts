@@ -6,10 +6,10 @@
  */
 
 import { omit } from 'es-toolkit'
-import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import type { PurchasesBody } from '../../../protocol/sale-answers.ts'
+import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
+import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
 import { type BillingBookView, type Cluster, type PurchaseView, reads } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findSale } from '../../engine/access/sale-access.ts'

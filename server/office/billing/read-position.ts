@@ -1,4 +1,6 @@
 /** Takes positions from the state's views. State nodes of earlier releases send none, so a balance then stands in. */
+
+import type { SubjectId } from '../../../protocol/ids.ts'
 import {
   type InvoicePosition,
   noPosition,
@@ -6,8 +8,7 @@ import {
   sumNextInvoice,
   sumPositions,
   toPlainPosition,
-} from '../../../protocol/billing/position-terms.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
+} from '../../../protocol/office/billing/position-terms.ts'
 import { type Cluster, type InvoiceView, type PayerAccountView, reads } from '../../../state-cluster/index.ts'
 import { capSum } from './capped-sums.ts'
 

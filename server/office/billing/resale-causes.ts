@@ -1,5 +1,5 @@
 /** Says why a correction, an offer or a relisting was refused, and what to do about it. */
-import { offersPerLotMax } from '../../../protocol/billing/resale-terms.ts'
+import { offersPerLotMax } from '../../../protocol/office/billing/resale-terms.ts'
 import type { Rejected } from '../../../state-cluster/index.ts'
 import { problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'

@@ -6,17 +6,17 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import type {
   MergeBody,
   PurchaseChangeBody,
   PurchaseOffer,
   RelistedBody,
   SecondChanceBody,
-} from '../../../protocol/billing/resale.ts'
-import { offerDurationMsDefault } from '../../../protocol/billing/resale-terms.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+} from '../../../protocol/office/billing/resale.ts'
+import { offerDurationMsDefault } from '../../../protocol/office/billing/resale-terms.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type BillingBookView,
   type OfferView,

@@ -3,9 +3,10 @@
  *
  * Source: docs/reference/spec.md RESALE4 to RESALE8.
  */
-import type { RelistRequest } from '../../../protocol/billing/resale.ts'
-import { offerDurationMsDefault, purchasesPerStep } from '../../../protocol/billing/resale-terms.ts'
+
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import type { RelistRequest } from '../../../protocol/office/billing/resale.ts'
+import { offerDurationMsDefault, purchasesPerStep } from '../../../protocol/office/billing/resale-terms.ts'
 import {
   bookIdOfRecord,
   type Cluster,

@@ -4,12 +4,12 @@ import { maxBy, sumBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { findChargeFault } from '../../../lib/stripe/amounts.ts'
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
-import { netPosition } from '../../../protocol/billing/position-terms.ts'
-import type { BillBody, BillsBody, CardSaleBody, CheckedOutBody } from '../../../protocol/door.ts'
-import { computeFeeCover, findCardFee } from '../../../protocol/guest-terms.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { listCloses } from '../../../protocol/sale-modes.ts'
+import { netPosition } from '../../../protocol/office/billing/position-terms.ts'
+import type { BillBody, BillsBody, CardSaleBody, CheckedOutBody } from '../../../protocol/office/door.ts'
+import { computeFeeCover, findCardFee } from '../../../protocol/sales/guest-terms.ts'
+import { listCloses } from '../../../protocol/sales/sale-modes.ts'
 import {
   type BillingBookView,
   type InvoiceView,

@@ -4,20 +4,20 @@
  * Source: docs/reference/billing.md, "Consignors".
  */
 
-import type {
-  StatementBody,
-  StatementLot,
-  StatementsBody,
-  UnmatchedBody,
-} from '../../../protocol/billing/consignors.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import {
   type CommittedStatement,
   commitToStatement,
   listCommittedExpenses,
 } from '../../../protocol/ledger/statement.ts'
-import { placeOfLot } from '../../../protocol/lots.ts'
-import type { BuyerExportBody } from '../../../protocol/personal-data.ts'
+import type {
+  StatementBody,
+  StatementLot,
+  StatementsBody,
+  UnmatchedBody,
+} from '../../../protocol/office/billing/consignors.ts'
+import type { BuyerExportBody } from '../../../protocol/office/personal-data.ts'
+import { placeOfLot } from '../../../protocol/sales/lots.ts'
 import {
   type BillingBookView,
   type Cluster,

@@ -6,8 +6,8 @@
  */
 import { createHash } from 'node:crypto'
 import { sleep } from '../../../lib/runtime/clock.ts'
-import type { ProgressBody } from '../../../protocol/billing/giving.ts'
 import { type AuctionId, type GroupId, isId } from '../../../protocol/ids.ts'
+import type { ProgressBody } from '../../../protocol/office/billing/giving.ts'
 import { type BookChange, ClusterError, describeChange, reads } from '../../../state-cluster/office.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'

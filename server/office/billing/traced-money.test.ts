@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { extractText } from 'unpdf'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { hasTool } from '../../../tests/support/processes.ts'
 import type { Json } from '../../../tests/support/stripe/account.ts'
 import { openCardSale } from '../../../tests/support/stripe/card-sale.ts'

@@ -6,8 +6,8 @@
 
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import { belongsTo, findRehearsalOf } from '../../../protocol/practice.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { belongsTo, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import {
   type BillingBookView,
   type Cluster,

@@ -5,10 +5,10 @@
  * are ready, a lot of a sale counts unless such an order settles it, and an auction outside a sale counts only through its order.
  */
 
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type Cluster,
   type Debt,

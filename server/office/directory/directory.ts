@@ -1,8 +1,8 @@
 /** Reads people as one member of staff may see them, optionally with their paddles in one sale. */
 
-import type { PersonBody } from '../../../protocol/guests.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { belongsTo } from '../../../protocol/practice.ts'
+import type { PersonBody } from '../../../protocol/office/guests.ts'
+import { belongsTo } from '../../../protocol/sales/practice.ts'
 import {
   type Cluster,
   type PaddleView,

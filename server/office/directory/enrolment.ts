@@ -7,11 +7,17 @@
 
 import { omit } from 'es-toolkit'
 import pLimit from 'p-limit'
-import type { Guest, GuestResult } from '../../../protocol/guests.ts'
+import { problems } from '../../../protocol/http/problems.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
-import { findPracticeSale, formatPracticeGuestId } from '../../../protocol/practice.ts'
-import { problems } from '../../../protocol/problems.ts'
-import { foldWords, nameKey, orderedNameKey, phoneDigits, seatFields } from '../../../protocol/same-guest.ts'
+import type { Guest, GuestResult } from '../../../protocol/office/guests.ts'
+import {
+  foldWords,
+  nameKey,
+  orderedNameKey,
+  phoneDigits,
+  seatFields,
+} from '../../../protocol/office/same-guest.ts'
+import { findPracticeSale, formatPracticeGuestId } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'

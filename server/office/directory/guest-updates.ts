@@ -5,9 +5,9 @@
  */
 
 import { pick } from 'es-toolkit'
-import type { Guest, GuestResult } from '../../../protocol/guests.ts'
-import { belongsTo } from '../../../protocol/practice.ts'
-import { isSamePhone, orderedNameKey, seatFields } from '../../../protocol/same-guest.ts'
+import type { Guest, GuestResult } from '../../../protocol/office/guests.ts'
+import { isSamePhone, orderedNameKey, seatFields } from '../../../protocol/office/same-guest.ts'
+import { belongsTo } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type PersonView, reads } from '../../../state-cluster/index.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import type { Directory, Person } from './directory.ts'

@@ -5,8 +5,8 @@
  * a new record, so an import neither opens that account nor reveals that it exists.
  */
 import pLimit from 'p-limit'
-import type { Guest, GuestResult } from '../../../protocol/guests.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import type { Guest, GuestResult } from '../../../protocol/office/guests.ts'
 import {
   areNamesakesOnePerson,
   checkGuest,
@@ -16,7 +16,7 @@ import {
   isStandIn,
   nameKey,
   orderedNameKey,
-} from '../../../protocol/same-guest.ts'
+} from '../../../protocol/office/same-guest.ts'
 import { limits, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import type { Directory, Person, Roster } from './directory.ts'

@@ -1,6 +1,7 @@
 /** Who may link and unlink people, and why a link was refused. Source: docs/reference/spec.md COUPLE7, RECORD2. */
+
+import { problems } from '../../../protocol/http/problems.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { problems } from '../../../protocol/problems.ts'
 import { type Cluster, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'

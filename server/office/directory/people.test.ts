@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 import type { OrderDesk } from '../after-sale/routes.ts'

@@ -5,10 +5,15 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { ListedPerson, PeopleBody, PeopleImportedBody, PersonBody } from '../../../protocol/guests.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
-import { checkGuest } from '../../../protocol/same-guest.ts'
+import type {
+  ListedPerson,
+  PeopleBody,
+  PeopleImportedBody,
+  PersonBody,
+} from '../../../protocol/office/guests.ts'
+import { checkGuest } from '../../../protocol/office/same-guest.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'

@@ -5,17 +5,17 @@
  * people whom that seller may see, so neither the cursor nor the length of a page reveals anybody else.
  */
 
-import type { DuplicateBody, Guest } from '../../../protocol/guests.ts'
+import { matchPerson } from '../../../protocol/auctions/search.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../protocol/practice.ts'
+import type { DuplicateBody, Guest } from '../../../protocol/office/guests.ts'
 import {
   foldWords,
   isSamePhone,
   localPhoneDigits,
   nameKey,
   phoneDigits,
-} from '../../../protocol/same-guest.ts'
-import { matchPerson } from '../../../protocol/search.ts'
+} from '../../../protocol/office/same-guest.ts'
+import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { type Directory, type Entry, entriesPerRead, type Person, type Roster } from './directory.ts'

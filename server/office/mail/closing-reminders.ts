@@ -7,8 +7,8 @@
 import { chunk, uniqBy } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
-import { closingNoticeMs, hasCloseMoved } from '../../../protocol/mail.ts'
-import { findPracticeSale } from '../../../protocol/practice.ts'
+import { closingNoticeMs, hasCloseMoved } from '../../../protocol/office/mail.ts'
+import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../engine/access/features.ts'
 

@@ -3,8 +3,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { listLanAddresses } from '../../../lib/runtime/lan-addresses.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import type { MailNotice } from '../../../protocol/mail.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+import type { MailNotice } from '../../../protocol/office/mail.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Invitation, writeInvitationKey } from '../../engine/auth/invitation-key.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 

@@ -1,8 +1,8 @@
 /** Turns an outbox entry into e-mail notices for the queue. A notice has no address: the notifier looks that up at delivery. */
 
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { buildMailMessage, type MailMessage } from '../../../protocol/mail.ts'
-import { isLinkMail, isMailKind, type MailKind, mayReceiveMail } from '../../../protocol/mail-kinds.ts'
+import { buildMailMessage, type MailMessage } from '../../../protocol/office/mail.ts'
+import { isLinkMail, isMailKind, type MailKind, mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
 import { type OutboxEntry, type PaddleView, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { listEarlierBidders } from '../../engine/jobs/corrections.ts'

@@ -4,11 +4,12 @@
  * The state records when each became due, but not its delivery. So a message's status follows from the failures that
  * are known, and from the settings as they are now.
  */
+
+import type { Permission } from '../../../protocol/http/permissions.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import type { MailStatus } from '../../../protocol/mail.ts'
-import { mayReceiveMail } from '../../../protocol/mail-kinds.ts'
-import type { Permission } from '../../../protocol/permissions.ts'
-import type { PersonMessage } from '../../../protocol/person-overview.ts'
+import type { MailStatus } from '../../../protocol/office/mail.ts'
+import { mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
+import type { PersonMessage } from '../../../protocol/office/person-overview.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'

@@ -1,6 +1,6 @@
 /** Decides who may get the e-mail of a practice sale. Source: docs/reference/spec.md COPY3. */
 import type { SaleId } from '../../../protocol/ids.ts'
-import { findPracticeSale, findRehearsalOf } from '../../../protocol/practice.ts'
+import { findPracticeSale, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
 
 /** Mail about a practice sale, or to one of its guests, goes only to its staff. Volunteers bid as guests, so a guest with the address of an invited member of staff counts too. Rejects with `ClusterError`. */

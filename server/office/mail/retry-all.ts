@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import { type MailRetry, mailEndpoint } from '../../../protocol/mail.ts'
+import { type MailRetry, mailEndpoint } from '../../../protocol/office/mail.ts'
 import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 
 /** A run stops once failed attempts have taken this long, because it keeps other callers from the dead letters. */

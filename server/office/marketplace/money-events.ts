@@ -3,10 +3,11 @@
  *
  * Source: docs/reference/spec.md SELLER3.
  */
-import type { MoneyEvent } from '../../../protocol/billing/marketplace.ts'
+
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
-import type { Place } from '../../../protocol/streams.ts'
+import type { MoneyEvent } from '../../../protocol/office/billing/marketplace.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
+import type { Place } from '../../../protocol/socket/streams.ts'
 import { type BillingBookView, type BookEvent, type Cluster, reads } from '../../../state-cluster/index.ts'
 import { type Issuer, issueIfStandalone } from '../billing/issue-invoices.ts'
 

@@ -1,8 +1,8 @@
 /** Keeps a marketplace's sellers away from the platform's money. Source: docs/reference/spec.md SELLER6. */
 
 import { isEqual } from 'es-toolkit'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PurchaseReach } from '../../../protocol/operations/effects.ts'
 import {
   type BillingBookView,

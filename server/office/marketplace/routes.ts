@@ -1,19 +1,19 @@
 /** HTTP handlers of a marketplace. Source: docs/reference/spec.md SELLER1 to SELLER4. */
 import { xor } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
-import type { StatementBody } from '../../../protocol/billing/consignors.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import type { StatementBody } from '../../../protocol/office/billing/consignors.ts'
 import type {
   MoneyEvent,
   MoneyEventsBody,
   SiteEvent,
   SiteWebhookBody,
-} from '../../../protocol/billing/marketplace.ts'
-import { platformId, siteWebhooksMax } from '../../../protocol/billing/marketplace-terms.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
-import { isId, type SubjectId } from '../../../protocol/ids.ts'
-import { isPractice } from '../../../protocol/practice.ts'
-import { type Place, writeCursor } from '../../../protocol/streams.ts'
+} from '../../../protocol/office/billing/marketplace.ts'
+import { platformId, siteWebhooksMax } from '../../../protocol/office/billing/marketplace-terms.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
+import { type Place, writeCursor } from '../../../protocol/socket/streams.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'

@@ -1,7 +1,8 @@
 /** Keeps the platform fee and the independent sellers in the register of consignors. Source: docs/reference/spec.md SELLER1. */
-import type { Commission } from '../../../protocol/billing/consignors.ts'
-import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
+
 import type { SubjectId } from '../../../protocol/ids.ts'
+import type { Commission } from '../../../protocol/office/billing/consignors.ts'
+import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { hasRole } from '../../engine/auth/auth.ts'

@@ -4,13 +4,13 @@
  * Source: docs/reference/spec.md SELLER4, SELLER7.
  */
 import { xor } from 'es-toolkit'
+import type { GroupId } from '../../../protocol/ids.ts'
 import {
   type LotEvent,
   lotEventKinds,
   moneyEventKinds,
   type SiteEvent,
-} from '../../../protocol/billing/marketplace.ts'
-import type { GroupId } from '../../../protocol/ids.ts'
+} from '../../../protocol/office/billing/marketplace.ts'
 import { type Cluster, type Command, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'

@@ -2,7 +2,7 @@
 import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import type { SiteEvent } from '../../../protocol/billing/marketplace.ts'
+import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { type Cluster, openSingleNode, reads } from '../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
 import { TestHouse } from '../../testing/test-server.ts'

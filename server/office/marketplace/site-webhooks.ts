@@ -6,7 +6,7 @@
  */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
-import type { SiteEvent } from '../../../protocol/billing/marketplace.ts'
+import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { ClusterError } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'

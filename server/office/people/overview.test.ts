@@ -1,7 +1,7 @@
 /** What each job reads about one person, over HTTP and three Raft groups. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { PeopleBody } from '../../../protocol/guests.ts'
-import type { PersonMessagesBody, PersonOverviewBody } from '../../../protocol/person-overview.ts'
+import type { PeopleBody } from '../../../protocol/office/guests.ts'
+import type { PersonMessagesBody, PersonOverviewBody } from '../../../protocol/office/person-overview.ts'
 import { type Gala, Venue } from './identity/testing/venue.ts'
 
 const venue = new Venue()

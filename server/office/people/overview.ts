@@ -3,11 +3,12 @@
  *
  * It joins what the lists of people, paddles, arrivals and money show of that person, each under the permission of its list.
  */
-import type { DoorGuestBody } from '../../../protocol/door.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import type { PersonInSale, PersonOverviewBody } from '../../../protocol/person-overview.ts'
-import type { PaddleBody } from '../../../protocol/sale-answers.ts'
+import type { DoorGuestBody } from '../../../protocol/office/door.ts'
+import type { PersonInSale, PersonOverviewBody } from '../../../protocol/office/person-overview.ts'
+import type { PaddleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type PaddleView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'

@@ -5,11 +5,11 @@
  * signed in with a code, and who takes part in no other seller's sale. Source: docs/reference/spec.md PERMIT7, GUEST1.
  */
 
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import { belongsTo, findRehearsalOf } from '../../../protocol/practice.ts'
-import { isStandIn, sharesWord } from '../../../protocol/same-guest.ts'
-import { subscriptionOf } from '../../../protocol/web-push.ts'
+import { isStandIn, sharesWord } from '../../../protocol/office/same-guest.ts'
+import { belongsTo, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { idOf } from '../../engine/access/guards.ts'

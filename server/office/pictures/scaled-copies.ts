@@ -5,8 +5,8 @@
  */
 import { LRUCache } from 'lru-cache'
 import pLimit from 'p-limit'
+import { pictureWidths } from '../../../protocol/http/picture-widths.ts'
 import { picturePixelsMax } from '../../../protocol/limits.ts'
-import { pictureWidths } from '../../../protocol/picture-widths.ts'
 import type { PictureFile, PictureStore } from './picture.ts'
 
 const cachedBytes = 32 * 1024 * 1024

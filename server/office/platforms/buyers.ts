@@ -1,8 +1,9 @@
 /** Finds or adds the buyers of a platform's results. Unlike a guest, a buyer is never taken for someone who only has the same name. */
-import type { GuestResult } from '../../../protocol/guests.ts'
+
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { PlatformResult } from '../../../protocol/platform-results.ts'
-import { checkGuest, foldWords, orderedNameKey, phoneDigits } from '../../../protocol/same-guest.ts'
+import type { GuestResult } from '../../../protocol/office/guests.ts'
+import type { PlatformResult } from '../../../protocol/office/platform-results.ts'
+import { checkGuest, foldWords, orderedNameKey, phoneDigits } from '../../../protocol/office/same-guest.ts'
 import type { Enrolment } from '../directory/enrolment.ts'
 import type { RefuseEdit } from '../directory/guest-updates.ts'
 

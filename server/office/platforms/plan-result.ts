@@ -1,17 +1,18 @@
 /** Compares one row of a platform's results with what the sale has recorded. */
-import type { GuestResult } from '../../../protocol/guests.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
+import type { GuestResult } from '../../../protocol/office/guests.ts'
 import type {
   ListedLot,
   PlatformResult,
   ResultOutcome,
   UnsoldOutcome,
-} from '../../../protocol/platform-results.ts'
-import { areNamesakesOnePerson, checkGuest, orderedNameKey } from '../../../protocol/same-guest.ts'
-import { isSameTitle } from '../../../protocol/same-title.ts'
+} from '../../../protocol/office/platform-results.ts'
+import { areNamesakesOnePerson, checkGuest, orderedNameKey } from '../../../protocol/office/same-guest.ts'
+import { isSameTitle } from '../../../protocol/office/same-title.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 
 export const refuseRow = (detail: string): ResultOutcome => ({ outcome: 'refused', detail })

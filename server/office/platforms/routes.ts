@@ -4,18 +4,18 @@
  * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
  */
 import pLimit from 'p-limit'
-import type { GuestResult } from '../../../protocol/guests.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import { problems } from '../../../protocol/http/problems.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
-import { completeBuyers } from '../../../protocol/platform-buyers.ts'
+import type { GuestResult } from '../../../protocol/office/guests.ts'
+import { completeBuyers } from '../../../protocol/office/platform-buyers.ts'
 import type {
   PlatformResult,
   ResultOutcome,
   ResultsImportedBody,
-} from '../../../protocol/platform-results.ts'
-import { problems } from '../../../protocol/problems.ts'
+} from '../../../protocol/office/platform-results.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type Command, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { type Explained, jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'

@@ -7,11 +7,11 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import { exportTables, type TableName, tableNames } from '../../../protocol/export-tables.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { exportTables, type TableName, tableNames } from '../../../protocol/operating/export-tables.ts'
+import type { ExportBody, LogLinesBody, ReportRunsBody } from '../../../protocol/operating/reports.ts'
 import type { reportOperations } from '../../../protocol/operations/reports.ts'
-import type { ExportBody, LogLinesBody, ReportRunsBody } from '../../../protocol/reports.ts'
 import { type Cluster, type ExportCursor, reads } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'

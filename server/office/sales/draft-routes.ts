@@ -5,11 +5,11 @@
  * Source: docs/reference/protocol.md, "Drafts"; docs/reference/spec.md DRAFT1 to DRAFT6.
  */
 
-import type { CatalogueBody, StaffTermsBody } from '../../../protocol/catalogue-answers.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../protocol/ids.ts'
-import { isLotNumber, lotOfId } from '../../../protocol/lots.ts'
+import type { CatalogueBody, StaffTermsBody } from '../../../protocol/sales/catalogue-answers.ts'
+import { isLotNumber, lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   bySchedule,
   type Command,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { EveningBody } from '../../../protocol/evening.ts'
+import type { EveningBody } from '../../../protocol/office/evening.ts'
 import { house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()

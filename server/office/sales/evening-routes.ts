@@ -1,6 +1,7 @@
 /** The handlers for a sale's announcement and projector. Source: docs/reference/spec.md EVENING1 to EVENING3. */
-import type { EveningBody } from '../../../protocol/evening.ts'
+
 import type { SaleId } from '../../../protocol/ids.ts'
+import type { EveningBody } from '../../../protocol/office/evening.ts'
 import type { Command, SaleView } from '../../../state-cluster/index.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../engine/config.ts'

@@ -5,11 +5,11 @@
  */
 
 import { isUndefined, omitBy, uniq } from 'es-toolkit'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { HistoryEntry, SaleHistoryBody } from '../../../protocol/office/sale-staff.ts'
 import { amountsAct, historyLines } from '../../../protocol/operations/history-lines.ts'
-import type { HistoryEntry, SaleHistoryBody } from '../../../protocol/sale-staff.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,

@@ -5,8 +5,8 @@
  */
 
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
-import type { DeskBody, WrittenBid, WrittenBidsBody } from '../../../protocol/live-sales.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import type { DeskBody, WrittenBid, WrittenBidsBody } from '../../../protocol/sales/live-sales.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Command, reads, type SaleView, type WrittenBidView } from '../../../state-cluster/index.ts'
 import { findSale, maySeeDeskReserves } from '../../engine/access/sale-access.ts'
 import { wireView } from '../../engine/frames/frames.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { formatLocalTime, parseLocalTime } from '../../../protocol/local-time.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { formatLocalTime, parseLocalTime } from '../../../protocol/values/local-time.ts'
 import { house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()

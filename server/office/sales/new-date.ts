@@ -3,8 +3,8 @@
  *
  * Source: docs/reference/spec.md DATE1, DATE5.
  */
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import { addLocalTime, shiftLocalTime } from '../../../protocol/local-time.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import { addLocalTime, shiftLocalTime } from '../../../protocol/values/local-time.ts'
 import { type Cluster, type Command, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { readIssuer } from '../billing/invoice-reader.ts'

@@ -5,9 +5,9 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
+import type { ServersBody, WatchersBody } from '../../../protocol/http/page-answers.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
-import { detailsOf } from '../../../protocol/lot-details.ts'
-import type { ServersBody, WatchersBody } from '../../../protocol/page-answers.ts'
 import { readClusterView, readOwnersIfAble, reads } from '../../../state-cluster/index.ts'
 import type { Admission } from '../../engine/auth/admission.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'

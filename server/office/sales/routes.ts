@@ -6,14 +6,14 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 
-import { noCharges } from '../../../protocol/charges.ts'
-import { type HttpBodyOf, paddleStatuses } from '../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { type HttpBodyOf, paddleStatuses } from '../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitDefault } from '../../../protocol/limits.ts'
-import { lotIdOf } from '../../../protocol/lots.ts'
-import { isPractice } from '../../../protocol/practice.ts'
-import type { DepositsBody, PaddlesBody, SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
+import type { DepositsBody, PaddlesBody, SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import {
   bySchedule,
   type Cluster,

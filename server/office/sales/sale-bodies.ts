@@ -1,13 +1,13 @@
 /** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
 
-import { type Charges, hasFineTaxRate, noCharges } from '../../../protocol/charges.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { isTimeZone } from '../../../protocol/local-time.ts'
-import { timeZoneError } from '../../../protocol/organisation.ts'
-import { isPractice } from '../../../protocol/practice.ts'
-import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
-import type { SectionBody } from '../../../protocol/sections.ts'
+import { timeZoneError } from '../../../protocol/office/organisation.ts'
+import { type Charges, hasFineTaxRate, noCharges } from '../../../protocol/sales/charges.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
+import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import type { SectionBody } from '../../../protocol/sales/sections.ts'
+import { isTimeZone } from '../../../protocol/values/local-time.ts'
 import {
   type Cluster,
   type PaddleView,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { billOf, type Charges } from '../../../protocol/charges.ts'
+import { billOf, type Charges } from '../../../protocol/sales/charges.ts'
 import { ann, bob, client, house, openOneHouse, seller } from '../../testing/one-house.ts'
 import type { Answer } from '../../testing/test-server.ts'
 

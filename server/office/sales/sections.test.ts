@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()

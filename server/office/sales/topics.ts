@@ -1,8 +1,9 @@
 /** The topics of sales, their catalogues and their paddles, and the events that change them. */
-import type { CatalogueIndex } from '../../../protocol/browsing.ts'
+
 import type { SaleId } from '../../../protocol/ids.ts'
 import { listingActs } from '../../../protocol/operations/history-lines.ts'
-import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { CatalogueIndex } from '../../../protocol/sales/browsing.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type ActFacts, reads } from '../../../state-cluster/office.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import {

@@ -1,7 +1,7 @@
 /** The handlers that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5, DATE5. */
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { SaleChangeBody } from '../../../protocol/sale-answers.ts'
-import { otherLots } from '../../../protocol/sale-modes.ts'
+import type { SaleChangeBody } from '../../../protocol/sales/sale-answers.ts'
+import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import { type Command, noSection, type Reply } from '../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { findSale } from '../../engine/access/sale-access.ts'

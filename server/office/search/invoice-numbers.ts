@@ -7,7 +7,7 @@
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { findPracticeSale } from '../../../protocol/practice.ts'
+import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 
 interface Series {

@@ -3,12 +3,18 @@
  * catalogues and invoices from their reader. It also lists the single items. Source: docs/reference/spec.md SEARCH1, SEARCH3.
  */
 import { omit, pick, uniq, uniqBy } from 'es-toolkit'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import { readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
-import { readLotRanges } from '../../../protocol/lot-ranges.ts'
-import type { FoundLot, FoundPerson, FoundSale, OfficeSearchBody, SingleItemsBody } from '../../../protocol/office-search.ts'
-import { findPracticeSale, isPractice } from '../../../protocol/practice.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
+import type {
+  FoundLot,
+  FoundPerson,
+  FoundSale,
+  OfficeSearchBody,
+  SingleItemsBody,
+} from '../../../protocol/office/office-search.ts'
+import { findPracticeSale, isPractice } from '../../../protocol/sales/practice.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../engine/access/features.ts'
 import { isStaff, listPermissions, may } from '../../engine/access/policy.ts'
@@ -73,8 +79,12 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
         invoices: invoices.items.slice(0, shownMax),
         people: people.items.slice(0, shownMax),
         lots: lots.items.slice(0, shownMax),
-        ...(items.items.length > 0 && { singleItems: await readItems(cluster, items.items.slice(0, shownMax)) }),
-        hasMore: [invoices, people, lots, items].some((found) => found.isCut || found.items.length > shownMax),
+        ...(items.items.length > 0 && {
+          singleItems: await readItems(cluster, items.items.slice(0, shownMax)),
+        }),
+        hasMore: [invoices, people, lots, items].some(
+          (found) => found.isCut || found.items.length > shownMax,
+        ),
       } satisfies OfficeSearchBody)
     },
 
@@ -236,7 +246,9 @@ async function findLots(search: Search, catalogues: Catalogues): Promise<Found<F
       }))
     const lot = String(number ?? label ?? '')
     numbered.push(...list([lot]))
-    const matches = isNumberOnly(search) ? [] : readLotRanges(index.search({ q: text }), Number.MAX_SAFE_INTEGER)
+    const matches = isNumberOnly(search)
+      ? []
+      : readLotRanges(index.search({ q: text }), Number.MAX_SAFE_INTEGER)
     worded.push(...list((matches ?? []).filter((one) => one !== lot)))
   }
   return { items: [...numbered, ...worded] }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
-import type { OfficeSearchBody } from '../../../protocol/office-search.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
+import type { OfficeSearchBody } from '../../../protocol/office/office-search.ts'
 import { SaleIndex } from '../../engine/catalogue/sale-index.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
 

@@ -1,7 +1,7 @@
 /** The list and the search of auctions outside any sale, with three groups. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { OfficeSearchBody, SingleItemsBody } from '../../../protocol/office-search.ts'
+import type { OfficeSearchBody, SingleItemsBody } from '../../../protocol/office/office-search.ts'
 import { reads } from '../../../state-cluster/index.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
 

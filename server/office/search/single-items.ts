@@ -6,8 +6,8 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
+import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
-import { matchWords, type SearchText, searchTextOf } from '../../../protocol/search.ts'
 import { type Cluster, ClusterError, reads, type SingleItem } from '../../../state-cluster/index.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
@@ -63,7 +63,9 @@ export class SingleItems {
     const cursors = query.after?.split('.').map(Number)
     try {
       const pages = await Promise.all(
-        query.cluster.groups.map((groupId, at) => this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0))),
+        query.cluster.groups.map((groupId, at) =>
+          this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0)),
+        ),
       )
       const ids = pages.flatMap((page) => page.ids)
       const befores = pages.map(({ before }) => before)

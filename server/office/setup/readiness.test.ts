@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os'
 import { expect, it } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
-import { readiness } from '../../../protocol/readiness.ts'
+import { readiness } from '../../../protocol/operating/readiness.ts'
 import { type ReadinessContext, readinessHandlers } from './readiness.ts'
 
 const queue = { countWaiting: () => 0 }

@@ -4,8 +4,8 @@
  */
 import { parseSmtpUrl } from '../../../lib/mail/smtp-url.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
-import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
-import type { SetupPart, SetupStatus } from '../../../protocol/setup.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { SetupPart, SetupStatus } from '../../../protocol/office/setup.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'

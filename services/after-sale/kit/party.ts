@@ -4,7 +4,7 @@
  * A provider must be idempotent: the same key always gets the same reply. A service retries whenever it has
  * no reply, and relies on this so that nothing is done twice.
  */
-import type { OrderDelivery, OrderProvider } from '../../../protocol/after-sale.ts'
+import type { OrderDelivery, OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { Facts } from '../schema/events.ts'
 import type { Share } from './partitions.ts'
 import type { Session } from './session.ts'

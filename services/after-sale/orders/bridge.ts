@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'
-import { billOf, type Charges } from '../../../protocol/charges.ts'
+import { billOf, type Charges } from '../../../protocol/sales/charges.ts'
 import { DatabaseError } from '../kit/database.ts'
 import type { Migration } from '../kit/migrations.ts'
 import type { Service } from '../kit/service.ts'

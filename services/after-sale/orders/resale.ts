@@ -1,5 +1,5 @@
 /** What the orders service asks of the books when a lot stays unpaid. Every call is safe to repeat. */
-import type { OfferBody } from '../../../protocol/after-sale.ts'
+import type { OfferBody } from '../../../protocol/office/after-sale.ts'
 import type { NamedOrder } from '../payments/books.ts'
 
 export interface BookOffer extends OfferBody {

@@ -13,7 +13,7 @@
  */
 import { createHash } from 'node:crypto'
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { OfferBody } from '../../../protocol/after-sale.ts'
+import type { OfferBody } from '../../../protocol/office/after-sale.ts'
 import { DatabaseError } from '../kit/database.ts'
 import type { Migration } from '../kit/migrations.ts'
 import type { Service } from '../kit/service.ts'

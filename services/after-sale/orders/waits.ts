@@ -1,5 +1,5 @@
 /** Tells why orders are still unpaid. The books know, so the reasons are the same as on the invoice. */
-import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import type { OrderRow } from '../kit/tables.ts'
 import type { Books, Standing } from '../payments/books.ts'
 

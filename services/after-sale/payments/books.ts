@@ -4,8 +4,8 @@
  * Only the orders process is linked to the cluster, so a separate payments process calls these functions through its port.
  * Arguments and results are plain JSON, and every call is safe to repeat. Source: docs/reference/spec.md AFTER24.
  */
-import type { OrderProvider } from '../../../protocol/after-sale.ts'
-import type { PaymentMethod } from '../../../protocol/billing/invoice-terms.ts'
+import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
+import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
 import { CallError } from '../kit/http-client.ts'
 import type { Peer } from '../kit/peers.ts'
 import type { Order } from '../schema/events.ts'

@@ -1,5 +1,5 @@
 /** The interface between the payments service and whoever moves money, and its implementation for the generic providers. */
-import type { OrderProvider } from '../../../protocol/after-sale.ts'
+import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { Party, Reply, Request } from '../kit/party.ts'
 import type { Order } from '../schema/events.ts'
 import type { Attempt, Books, Card, Keyed, RefundOutcome } from './books.ts'

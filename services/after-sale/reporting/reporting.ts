@@ -4,7 +4,7 @@
  * It publishes nothing, so no order waits for it. An event that it cannot decode is recorded with the reason.
  * Invariant: an event is counted once, however often and in whatever order it arrives. Source: docs/reference/spec.md AFTER22.
  */
-import type { OrderTotalsBody } from '../../../protocol/after-sale.ts'
+import type { OrderTotalsBody } from '../../../protocol/office/after-sale.ts'
 import type { Bus } from '../bus/bus.ts'
 import { bigints, texts } from '../kit/columns.ts'
 import { Database, DatabaseError } from '../kit/database.ts'

@@ -4,7 +4,7 @@
  * Invariant: it only reads the events that reporting has recorded, so it answers while the other services are down.
  * Source: docs/reference/spec.md AFTER22.
  */
-import type { OrderSagaBody } from '../../../protocol/after-sale.ts'
+import type { OrderSagaBody } from '../../../protocol/office/after-sale.ts'
 import type { Session } from '../kit/session.ts'
 import type { EventType, ServiceName } from '../schema/events.ts'
 

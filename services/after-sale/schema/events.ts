@@ -7,8 +7,8 @@
  * Source: schema/martillo/aftersale/v1/events.proto.
  */
 import type { DescMessage } from '@bufbuild/protobuf'
-import type { OrderProvider } from '../../../protocol/after-sale.ts'
-import type { PaymentMethod } from '../../../protocol/billing/invoice-terms.ts'
+import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
+import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
 import { Codec } from './codec.ts'
 import * as v1 from './martillo/aftersale/v1/events_pb.ts'
 

@@ -4,14 +4,14 @@
  * Source: docs/reference/spec.md OUTBOX10.
  */
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
 import {
   closingNoticeMs,
   hasCloseMoved,
   lotsRememberedByMail,
   type MailNotice,
-} from '../../../protocol/mail.ts'
-import { findPracticeSale } from '../../../protocol/practice.ts'
+} from '../../../protocol/office/mail.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { findPracticeSale } from '../../../protocol/sales/practice.ts'
 import type { Lot, MailHistory, MailSource } from './source.ts'
 import { takesBids } from './standing.ts'
 

@@ -3,13 +3,13 @@
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
 
-import { billOf } from '../../../protocol/charges.ts'
+import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { findOutcome } from '../../../protocol/lot-outcome.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import { lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
-import { isLinkMail } from '../../../protocol/mail-kinds.ts'
-import { isPractice } from '../../../protocol/practice.ts'
+import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
+import { isLinkMail } from '../../../protocol/office/mail-kinds.ts'
+import { billOf } from '../../../protocol/sales/charges.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../protocol/sales/practice.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
 import { addTold, findStandingNews, isStandingNotice, type StandingNews, takesBids } from './standing.ts'

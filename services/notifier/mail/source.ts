@@ -4,10 +4,10 @@ import type { MailDraft, MailLanguage, MailLook } from '../../../lib/mail/layout
 import type { Mail } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import type { Charges } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import type { MailNotice, ToldClose } from '../../../protocol/mail.ts'
-import type { SaleCloses, SaleMode } from '../../../protocol/sale-modes.ts'
+import type { MailNotice, ToldClose } from '../../../protocol/office/mail.ts'
+import type { Charges } from '../../../protocol/sales/charges.ts'
+import type { SaleCloses, SaleMode } from '../../../protocol/sales/sale-modes.ts'
 
 export interface Reader {
   readonly name: string

@@ -3,9 +3,10 @@
  *
  * Source: docs/reference/spec.md NOTICE1 to NOTICE3.
  */
+
+import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { findOutcome } from '../../../protocol/lot-outcome.ts'
-import { lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
+import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, ToldStanding } from './source.ts'
 
 type Told = ToldStanding['told']

@@ -8,11 +8,11 @@ import {
   type MailDraft,
   nameMail,
 } from '../../../lib/mail/layout.ts'
-import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/billing/letter-terms.ts'
-import { formatMoney, formatTime } from '../../../protocol/local-formats.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
-import type { MailNotice } from '../../../protocol/mail.ts'
-import { listCloses } from '../../../protocol/sale-modes.ts'
+import { fillWording, hasGreeting, splitParagraphs } from '../../../protocol/office/billing/letter-terms.ts'
+import type { MailNotice } from '../../../protocol/office/mail.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { listCloses } from '../../../protocol/sales/sale-modes.ts'
+import { formatMoney, formatTime } from '../../../protocol/values/local-formats.ts'
 import type { News } from './news.ts'
 import type { Lot, Organisation, Reader, Sale } from './source.ts'
 

@@ -2,8 +2,9 @@
  * Notifications for tests. They are built with the publisher's code, so their ids and events match
  * production.
  */
+
+import { type NotificationMessage, notificationMessage } from '../../../protocol/auctions/notifications.ts'
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
-import { type NotificationMessage, notificationMessage } from '../../../protocol/notifications.ts'
 
 /** Builds a `NEW_BID` notification for a buyer, at `position` in the outbox. */
 export function bidNotification(position: number, recipient: string, endpoint?: string): NotificationMessage {

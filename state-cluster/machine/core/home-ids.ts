@@ -4,7 +4,7 @@
  * The id of a lot or a record starts with that id and a colon, as in `spring:12` and `spring:p17`.
  */
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
-import { lotOfId } from '../../../protocol/lots.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 
 export const bookIdOfAuction = (auctionId: AuctionId): string => lotOfId(auctionId)?.saleId ?? auctionId
 

@@ -1,6 +1,7 @@
 /** One of each command of the access domain, and a log that uses jobs and limited links. */
+
+import { saleJobs } from '../../../protocol/http/permissions.ts'
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
-import { saleJobs } from '../../../protocol/permissions.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { Command } from '../core/domain.ts'
 import { saleId, standard } from './room.ts'

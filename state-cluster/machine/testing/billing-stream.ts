@@ -6,9 +6,9 @@
  */
 import { Random } from '../../../lib/runtime/random.ts'
 import { CodecError } from '../../../lib/wire/codec.ts'
-import { noCharges } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import { entryVersion } from '../apply.ts'
 import { decodeEntry, encodeEntry } from '../commands.ts'
 import type { Command } from '../core/domain.ts'

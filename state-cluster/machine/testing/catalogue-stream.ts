@@ -4,8 +4,8 @@
  * The stream reads the state, so that most commands fit the stage of their sale. It depends only on its seed and that state.
  */
 import { Random } from '../../../lib/runtime/random.ts'
-import { noCharges } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../protocol/ids.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import type { Command } from '../core/domain.ts'
 import { limits } from '../core/limits.ts'
 import { bySchedule } from '../engine/auctions/commands.ts'

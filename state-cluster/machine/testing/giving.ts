@@ -1,5 +1,5 @@
 /** A sale with appeals, items and pledges in one line, for tests and for a recorded history. */
-import { noCharges } from '../../../protocol/charges.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
 import type { Command, Reply } from '../core/domain.ts'
 import { type GivingView, givingReads } from '../office/billing/giving/reads.ts'

@@ -1,6 +1,7 @@
 /** Links, a merge and a platform fee, for the recorded histories. */
-import { platformId } from '../../../protocol/billing/marketplace-terms.ts'
+
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { Reply } from '../core/domain.ts'
 import { InvoiceRoom } from './invoices.ts'

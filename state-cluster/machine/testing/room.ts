@@ -1,7 +1,7 @@
 /** A sale with lots and paddles, for tests of the state machine. */
 import { expect } from 'vitest'
-import { noCharges } from '../../../protocol/charges.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import type { Command, Reply } from '../core/domain.ts'
 import { limits } from '../core/limits.ts'
 import type { AuctionTerms } from '../engine/auctions/commands.ts'

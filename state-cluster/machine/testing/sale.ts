@@ -4,7 +4,7 @@
  * Each command is its own log entry and goes through the codec. `entries` is the whole log, so a test can
  * replay it.
  */
-import { commitmentOf } from '../../../protocol/commitments.ts'
+import { commitmentOf } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { defaultIncrements } from '../../../protocol/money.ts'
 import { type Applied, entryVersion } from '../apply.ts'

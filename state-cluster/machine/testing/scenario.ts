@@ -4,9 +4,10 @@
  * The output depends only on the commands, so a changed rule shows as a changed output, which
  * scenarios.test.ts compares. A line outside the grammar below throws `ScenarioError`.
  */
-import { noCharges } from '../../../protocol/charges.ts'
-import { commitmentOf } from '../../../protocol/commitments.ts'
+
+import { commitmentOf } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId, RequestId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import { noCharges } from '../../../protocol/sales/charges.ts'
 import type { Command, Reply, StreamEvent } from '../core/domain.ts'
 import { fedPartOf } from '../core/events.ts'
 import { isBillingEvent } from '../core/streams.ts'

@@ -6,7 +6,7 @@
  */
 
 import { Random } from '../../../lib/runtime/random.ts'
-import { commitmentOf } from '../../../protocol/commitments.ts'
+import { commitmentOf } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId, RequestId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { defaultIncrements } from '../../../protocol/money.ts'
 import { entryVersion } from '../apply.ts'

@@ -1,5 +1,5 @@
 /** A sale whose times and rates can be corrected in one line, for tests and for a recorded history. */
-import type { Charges } from '../../../protocol/charges.ts'
+import type { Charges } from '../../../protocol/sales/charges.ts'
 import { decodeEntry, type EntryTuple } from '../commands.ts'
 import type { Command, Reply } from '../core/domain.ts'
 import { bySchedule } from '../engine/auctions/commands.ts'

@@ -3,8 +3,8 @@ import { randomInt, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import WebSocket from 'ws'
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { staleHeader } from '../../../protocol/consistency.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { staleHeader } from '../../../protocol/http/consistency.ts'
 
 type Result =
   | { readonly kind: 'bid'; readonly bidder: number; readonly amount: number; readonly outcome: string }

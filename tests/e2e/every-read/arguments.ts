@@ -3,8 +3,8 @@
  */
 import { z } from 'zod'
 import type { Random } from '../../../lib/runtime/random.ts'
-import { httpBodies } from '../../../protocol/http-bodies.ts'
-import { httpQueries } from '../../../protocol/http-queries.ts'
+import { httpBodies } from '../../../protocol/http/http-bodies.ts'
+import { httpQueries } from '../../../protocol/http/http-queries.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 
 export const pick = <T>(random: Random, values: readonly T[]): T => values[random.below(values.length)] as T

@@ -1,8 +1,8 @@
 /**
  * Creates one lot for each format and state, through the public API.
  */
-import { commitmentOf } from '../../../protocol/commitments.ts'
-import { auctionFormats, factsOfFormat } from '../../../protocol/formats.ts'
+import { commitmentOf } from '../../../protocol/auctions/commitments.ts'
+import { auctionFormats, factsOfFormat } from '../../../protocol/auctions/formats.ts'
 import type { TestHouse } from '../../../server/testing/test-server.ts'
 import type { Cluster } from '../../../state-cluster/index.ts'
 

@@ -2,7 +2,7 @@
  * The moves of a story. A move names people and sales instead of ids, and draws its request only when it is played.
  * A story can therefore be played again with fewer moves, on the same server.
  */
-import { httpBodies } from '../../../protocol/http-bodies.ts'
+import { httpBodies } from '../../../protocol/http/http-bodies.ts'
 import { operationGroups, operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Json } from '../steps.ts'

@@ -1,6 +1,6 @@
 /** Draws the request of a move: plausible values, about the move's guest and sale. Other fields come from their schemas. */
 import { Random } from '../../../lib/runtime/random.ts'
-import { httpBodies } from '../../../protocol/http-bodies.ts'
+import { httpBodies } from '../../../protocol/http/http-bodies.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { type Pool, toKind } from '../pool.ts'
 import { type Json, receiverUrl } from '../steps.ts'

@@ -1,5 +1,5 @@
 /** Sets up a sale with invoices and saved cards over HTTP, for the tests of card payments. */
-import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import { until } from '../until.ts'
 import { type Json, testCards } from './account.ts'
 import type { FakeStripe } from './fake-stripe.ts'

@@ -35,7 +35,7 @@ def find_standing(view: Frame) -> str:
 
 
 def _find_outcome(view: Frame, status: str, held: Frame | None) -> Frame | None:
-    """The rule of protocol/lot-outcome.ts, for the time between the close and the next snapshot."""
+    """The rule of protocol/auctions/lot-outcome.ts, for the time between the close and the next snapshot."""
     if not is_ended(view):
         return None
     if status == "won":

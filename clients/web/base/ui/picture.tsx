@@ -1,7 +1,7 @@
 /** A picture that keeps its place while it loads, and a placeholder if there is none or it fails to load. */
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import { detailsOf, type LotImage, thumbnailOf } from '../../../../protocol/lot-details.ts'
+import { detailsOf, type LotImage, thumbnailOf } from '../../../../protocol/auctions/lot-details.ts'
 import { listScaledCopies, pictureAddress, pictureBase } from '../picture-address.ts'
 import { Icon } from './icon.tsx'
 

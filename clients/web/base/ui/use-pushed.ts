@@ -1,6 +1,6 @@
 /** Hooks for data that a page reads once and the server then keeps up to date. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { TopicKind, TopicValues } from '../../../../protocol/topics.ts'
+import type { TopicKind, TopicValues } from '../../../../protocol/socket/topics.ts'
 import { onChange, Rereading } from '../rereading.ts'
 import { useApp } from './app-context.ts'
 import { type Load, useLoad } from './load.tsx'

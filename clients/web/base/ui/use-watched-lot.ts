@@ -1,8 +1,8 @@
 /** Follows one auction's public state, for cards, rows and screens. */
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isEnded, type Session, viewAt } from '../../../core/index.ts'
 import { staleMark } from '../stale-mark.ts'
 import { throttled } from '../throttle.ts'

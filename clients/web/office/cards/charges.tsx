@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { ChargesBody } from '../../../../protocol/billing/cards.ts'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { ChargesBody } from '../../../../protocol/office/billing/cards.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { chargeAllInvoices, chargeInvoice } from '../../../core/billing/cards.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'

@@ -1,6 +1,6 @@
 /** Shows a buyer the QR code that pays an invoice by card, and tells the cashier when the payment is recorded. */
 import type { JSX } from 'preact'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { checkCardPayment } from '../../../core/billing/cards.ts'
 import { getInvoice } from '../../../core/billing/invoices.ts'
 import { t } from '../../base/text.ts'

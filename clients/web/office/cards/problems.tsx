@@ -2,8 +2,11 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { providerReasonLengthMax, type ResolutionAction } from '../../../../protocol/billing/card-terms.ts'
-import type { PaymentProblemBody } from '../../../../protocol/billing/payment-problems.ts'
+import {
+  providerReasonLengthMax,
+  type ResolutionAction,
+} from '../../../../protocol/office/billing/card-terms.ts'
+import type { PaymentProblemBody } from '../../../../protocol/office/billing/payment-problems.ts'
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { listPaymentProblems, resolvePaymentProblem } from '../../../core/billing/payment-problems.ts'
 import { money } from '../../base/money-text.ts'

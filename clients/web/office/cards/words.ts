@@ -1,6 +1,6 @@
 /** Labels and advice for card charges and payment problems, as staff see them. */
-import type { PaymentProblemKind, ResolutionAction } from '../../../../protocol/billing/card-terms.ts'
-import type { ChargeOutcome } from '../../../../protocol/billing/cards.ts'
+import type { PaymentProblemKind, ResolutionAction } from '../../../../protocol/office/billing/card-terms.ts'
+import type { ChargeOutcome } from '../../../../protocol/office/billing/cards.ts'
 import { t } from '../../base/text.ts'
 
 export const problemWords: Readonly<Record<PaymentProblemKind, string>> = {

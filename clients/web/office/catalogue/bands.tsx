@@ -1,6 +1,6 @@
 /** Edits rates that change with the price: a tiered buyer's premium, or a consignor's sliding commission. */
 import type { JSX } from 'preact'
-import { type PremiumBand, premiumBandsMax } from '../../../../protocol/charges.ts'
+import { type PremiumBand, premiumBandsMax } from '../../../../protocol/sales/charges.ts'
 import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, FieldError } from '../../base/ui/form.tsx'

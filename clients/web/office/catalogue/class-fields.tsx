@@ -1,7 +1,7 @@
 /** Edits a sale's charge classes, and chooses one for a lot. */
 import type { JSX } from 'preact'
-import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../protocol/charges.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../protocol/sales/charges.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Button } from '../../base/ui/button.tsx'

@@ -5,7 +5,7 @@ import {
   formatPercent,
   type Levy,
   type MarginScheme,
-} from '../../../../protocol/charges.ts'
+} from '../../../../protocol/sales/charges.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'

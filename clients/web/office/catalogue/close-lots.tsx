@@ -1,6 +1,6 @@
 /** The button that ends a sale early, by closing every lot that has not ended. */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'

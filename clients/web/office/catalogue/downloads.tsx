@@ -1,6 +1,6 @@
 /** Downloads a sale's catalogue in the layout that the import reads back. */
 import type { JSX } from 'preact'
-import type { PurchasesBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { PurchasesBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

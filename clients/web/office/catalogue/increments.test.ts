@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { incrementsForMode } from '../../../../protocol/sale-modes.ts'
+import { incrementsForMode } from '../../../../protocol/sales/sale-modes.ts'
 import { formatIncrements, readIncrements } from './increments.ts'
 
 test.each(['USD', 'JPY', 'KWD'])('a table in %s reads back as it was shown', (currency) => {

@@ -2,9 +2,9 @@
 
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
+import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

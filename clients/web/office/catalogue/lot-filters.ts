@@ -1,6 +1,6 @@
 /** The choices that narrow the office's list of lots. An address names one as `?show=NAME`. */
-import { factsOfFormat } from '../../../../protocol/formats.ts'
-import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { factsOfFormat } from '../../../../protocol/auctions/formats.ts'
+import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import { statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { t } from '../../base/text.ts'

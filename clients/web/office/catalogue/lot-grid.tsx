@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import { Fragment, type JSX } from 'preact'
-import type { CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
+import type { CatalogueEntry } from '../../../../protocol/sales/catalogue-answers.ts'
 import { InputError } from '../../base/errors.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'

@@ -1,8 +1,9 @@
 /** Converts a lot to the text of its fields, and edited fields to a request. The lot form and the table both use this. */
-import type { StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
+
+import { detailsOf, type LotImage } from '../../../../protocol/auctions/lot-details.ts'
 import { itemLengthMax, tagLengthMax, tagsPerAuctionMax } from '../../../../protocol/limits.ts'
-import { detailsOf, type LotImage } from '../../../../protocol/lot-details.ts'
-import { isLotNumber, nextLotNumber } from '../../../../protocol/lots.ts'
+import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import { isLotNumber, nextLotNumber } from '../../../../protocol/sales/lots.ts'
 import { amountText } from '../../../core/amounts.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import { isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'

@@ -1,7 +1,7 @@
 /** The buttons that edit and publish a sale, and add a lot. The overview and the catalogue share them. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'

@@ -2,9 +2,9 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { noCharges } from '../../../../protocol/charges.ts'
-import type { HttpRequestOf } from '../../../../protocol/http-bodies.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
+import { noCharges } from '../../../../protocol/sales/charges.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { InputError } from '../../base/errors.ts'
 import { isCharity, organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'

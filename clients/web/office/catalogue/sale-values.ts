@@ -1,8 +1,9 @@
 /** Converts a sale to the text of its fields, and edited fields to a request. */
-import { formatPercent } from '../../../../protocol/charges.ts'
-import type { HttpRequestOf } from '../../../../protocol/http-bodies.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import type { SaleMode } from '../../../../protocol/sale-modes.ts'
+
+import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
+import { formatPercent } from '../../../../protocol/sales/charges.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import type { SaleMode } from '../../../../protocol/sales/sale-modes.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import {

@@ -1,7 +1,8 @@
 /** Saves the edited rows of the table of lots through the batch route. */
-import type { CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
+
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { lotsPerBatchMax } from '../../../../protocol/lots.ts'
+import type { CatalogueEntry } from '../../../../protocol/sales/catalogue-answers.ts'
+import { lotsPerBatchMax } from '../../../../protocol/sales/lots.ts'
 import { splitBatches } from '../../../core/batches.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'

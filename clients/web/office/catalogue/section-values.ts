@@ -1,7 +1,7 @@
 /** Converts a section to the fields of its form, and back. Readers throw a `FieldError` for the first wrong field. */
-import { placeOfLot } from '../../../../protocol/lots.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import type { SectionBody } from '../../../../protocol/sections.ts'
+import { placeOfLot } from '../../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import type { SectionBody } from '../../../../protocol/sales/sections.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { formatTimeField, readTimeField } from '../../staff/typed-values.ts'

@@ -1,6 +1,6 @@
 /** Keeps a sale's page in the office up to date. */
 import { useEffect } from 'preact/hooks'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Sends a change to all lots of a sale as one request. */
-import type { SaleBody, SaleChangeBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody, SaleChangeBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf, type Input } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'

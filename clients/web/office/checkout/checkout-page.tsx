@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
-import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
+import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { searchCheckout } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'

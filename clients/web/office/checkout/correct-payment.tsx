@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody, PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
 import { movePayment, searchCheckout, undoPayment } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'

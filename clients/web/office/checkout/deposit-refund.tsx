@@ -1,7 +1,7 @@
 /** Tells the cashier what goes back of a buyer's deposit, and records its refund. */
 import type { JSX } from 'preact'
-import type { CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

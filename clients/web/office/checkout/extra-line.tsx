@@ -2,13 +2,13 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import {
   type ExtraLineKind,
   extraLineKinds,
   invoiceTextLengthMax,
-} from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceLineBody } from '../../../../protocol/billing/invoices.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+} from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import { addInvoiceLine } from '../../../core/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,8 +1,8 @@
 /** The dialogs that correct an issued invoice: a credit note, and a reissue to another name. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody, InvoiceLineBody } from '../../../../protocol/billing/invoices.ts'
+import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody, InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import { issueCreditNote, reissueInvoice } from '../../../core/billing/invoices.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'

@@ -1,8 +1,8 @@
 /** The fields that say which line a credit or a discount belongs to, and which part of it. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { type LinePart, lineParts } from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceLineBody } from '../../../../protocol/billing/invoices.ts'
+import { type LinePart, lineParts } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { describeLine, formatSigned } from '../../invoices/words.ts'

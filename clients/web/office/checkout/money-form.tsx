@@ -7,8 +7,8 @@ import {
   type PaymentMethod,
   paymentMethods,
   paymentReferenceLengthMax,
-} from '../../../../protocol/billing/invoice-terms.ts'
-import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
+} from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { money, plainAmount, typedAmount } from '../../base/money-text.ts'

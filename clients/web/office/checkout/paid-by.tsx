@@ -1,8 +1,8 @@
 /** Asks who pays a shared bill, so that they get the receipt too. Source: docs/reference/spec.md LETTER1. */
 import type { Signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { useLoad } from '../../base/ui/load.tsx'

@@ -1,6 +1,6 @@
 /** The state of one checkout desk: the search, the buyer being served, and where the keyboard focus belongs. */
 import { batch, signal } from '@preact/signals'
-import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
+import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { getCheckout, searchCheckout } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'

@@ -1,6 +1,6 @@
 /** The part of an invoice's credit that the buyer's next invoice will use, and that a cashier should not refund. */
 import type { JSX } from 'preact'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 

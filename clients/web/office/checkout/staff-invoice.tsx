@@ -3,8 +3,12 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useContext, useRef } from 'preact/hooks'
-import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type {
+  InvoiceBody,
+  InvoiceLineBody,
+  PaymentBody,
+} from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { getInvoice, recordCollection, recordPayment, recordRefund } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'

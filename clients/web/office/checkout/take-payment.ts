@@ -1,12 +1,12 @@
 /** Takes a buyer's payment at the checkout desk, and hands over their lots. */
 
+import type { RequestId } from '../../../../protocol/ids.ts'
 import type {
   AccountPaymentRequest,
   CheckoutBuyerBody,
   InvoiceBody,
   PaymentRequest,
-} from '../../../../protocol/billing/invoices.ts'
-import type { RequestId } from '../../../../protocol/ids.ts'
+} from '../../../../protocol/office/billing/invoices.ts'
 import { payAccount, recordCollection } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'

@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
-import type { MethodTotalBody, TillBody } from '../../../../protocol/billing/invoices.ts'
+import { paymentMethods } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { MethodTotalBody, TillBody } from '../../../../protocol/office/billing/invoices.ts'
 import { getTill } from '../../../core/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

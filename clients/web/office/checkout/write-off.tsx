@@ -1,8 +1,8 @@
 /** Writes off a buyer's or a consignor's debt, or makes it a debt again. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { RequestId } from '../../../../protocol/ids.ts'
+import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

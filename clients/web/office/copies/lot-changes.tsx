@@ -1,7 +1,7 @@
 /** The fields that lower and renumber lots on their way to another sale, and the report on lots that stayed behind. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { LotChanges, LotsChangedBody } from '../../../../protocol/copies.ts'
+import type { LotChanges, LotsChangedBody } from '../../../../protocol/office/copies.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { Checkbox, FieldError, TextField } from '../../base/ui/form.tsx'

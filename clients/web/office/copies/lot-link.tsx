@@ -1,7 +1,7 @@
 /** A lot's number and title, as a link to its page. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { lotIdOf } from '../../../../protocol/lots.ts'
+import { lotIdOf } from '../../../../protocol/sales/lots.ts'
 import { hashOf } from '../../base/route.ts'
 import { LotName } from '../../staff/settlement-parts.tsx'
 

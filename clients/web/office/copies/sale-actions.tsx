@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'

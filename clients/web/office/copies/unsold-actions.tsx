@@ -1,8 +1,8 @@
 /** The controls that move lots to another sale or return them to their owners, and the lists of withdrawn and moved lots. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { UnsoldLotsBody } from '../../../../protocol/copies.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { UnsoldLotsBody } from '../../../../protocol/office/copies.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'

@@ -1,7 +1,7 @@
 /** Gives the form for a new sale the rates and conditions of an earlier one. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'

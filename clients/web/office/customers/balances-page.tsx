@@ -2,9 +2,9 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
-import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
-import { matchPerson } from '../../../../protocol/search.ts'
+import { matchPerson } from '../../../../protocol/auctions/search.ts'
+import type { DebtorsBody } from '../../../../protocol/office/billing/customers.ts'
+import { measureUnmet } from '../../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'

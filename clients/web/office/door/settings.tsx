@@ -2,16 +2,16 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { formatPercent } from '../../../../protocol/charges.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { formatPercent } from '../../../../protocol/sales/charges.ts'
 import {
   cardFeeBasisPointsMax,
   collectionLengthMax,
   findCardFee,
   findPlausibleAmount,
   selfPaddlesFromMax,
-} from '../../../../protocol/guest-terms.ts'
-import type { SaleId } from '../../../../protocol/ids.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+} from '../../../../protocol/sales/guest-terms.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

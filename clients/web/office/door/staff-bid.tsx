@@ -1,9 +1,9 @@
 /** Places a bid, or leaves a maximum, for a guest who has no working phone. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../../protocol/auction-view.ts'
-import { isLotNumber, lotIdOf } from '../../../../protocol/lots.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
+import { isLotNumber, lotIdOf } from '../../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { enterWrittenBid, placeFloorBid } from '../../../core/live-sales.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'

@@ -2,10 +2,10 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
-import type { DoorBody } from '../../../../protocol/door.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
+import type { DoorBody } from '../../../../protocol/office/door.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { cancelPledge } from '../../../core/billing/giving.ts'
 import type { HouseHttp } from '../../../core/index.ts'

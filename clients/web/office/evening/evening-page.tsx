@@ -1,6 +1,6 @@
 /** One page to run a sale from a phone: its closing times, announcements, the projector, arrivals and lots without bids. */
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { numberOf } from '../../auction/sale-lots.ts'
 import { findSection } from '../../auction/sale-words.ts'

@@ -1,10 +1,10 @@
 /** The panels that make an announcement and switch the projector. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { EveningBody } from '../../../../protocol/evening.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../../protocol/limits.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import type { EveningBody } from '../../../../protocol/office/evening.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { hashOf } from '../../base/route.ts'

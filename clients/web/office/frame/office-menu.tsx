@@ -1,7 +1,7 @@
 /** The office's menu outside a sale. It lists only what this reader and this organisation use. */
 import type { JSX } from 'preact'
-import { lotOfId } from '../../../../protocol/lots.ts'
-import type { Permission } from '../../../../protocol/permissions.ts'
+import type { Permission } from '../../../../protocol/http/permissions.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { mayCreateSales } from '../../base/identity.ts'
 import { isCharity } from '../../base/organisation.ts'

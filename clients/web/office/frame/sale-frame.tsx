@@ -1,7 +1,7 @@
 /** The heading and menu around a sale's pages, grouped by stage. They also work after the sale has been removed. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import type { Route, SaleSection } from '../../base/route.ts'
 import { t } from '../../base/text.ts'

@@ -1,7 +1,7 @@
 /** A sale's giving in the office: the clerk's entry, what has been pledged, and what the sale asks for. */
 
 import type { JSX } from 'preact'
-import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
+import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
 import { cancelPledge, getGiving, getProgress, listAllPledges } from '../../../core/billing/giving.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'

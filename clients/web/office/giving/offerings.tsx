@@ -1,12 +1,12 @@
 /** Sets what a sale asks for: donations, a goal, fund-a-need appeals and fixed-price items. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { AppealBody, GivingBody, SaleItemBody } from '../../../../protocol/billing/giving.ts'
+import type { AppealBody, GivingBody, SaleItemBody } from '../../../../protocol/office/billing/giving.ts'
 import {
   appealLevelsMax,
   givingTextLengthMax,
   givingTitleLengthMax,
-} from '../../../../protocol/billing/giving-terms.ts'
+} from '../../../../protocol/office/billing/giving-terms.ts'
 import { removeAppeal, removeItem, saveAppeal, saveItem, setGiving } from '../../../core/billing/giving.ts'
 import { money, plainAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'

@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PaperKind } from '../../../../protocol/billing/giving-terms.ts'
+import type { PaperKind } from '../../../../protocol/office/billing/giving-terms.ts'
 import { getPapers, paperPath } from '../../../core/billing/giving.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

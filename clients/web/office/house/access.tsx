@@ -2,7 +2,7 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
-import type { BlocksBody } from '../../../../protocol/sale-answers.ts'
+import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { houseUrlOf } from '../../base/route.ts'

@@ -1,8 +1,8 @@
 /** The operator's page. Panels that an organiser needs come before those for technical staff. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { HouseSettings } from '../../../../protocol/http-answers.ts'
-import { recoveryMsDefault } from '../../../../protocol/recovery.ts'
+import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
+import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'

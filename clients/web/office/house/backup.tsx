@@ -1,6 +1,6 @@
 /** The operator's panel that shows the continuous backup's last check, and downloads a backup of the whole deployment. */
 import type { JSX } from 'preact'
-import type { Problem } from '../../../../protocol/problems.ts'
+import type { Problem } from '../../../../protocol/http/problems.ts'
 import { ClientError, ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,7 +1,7 @@
 /** The machines of a cluster of members, where an operator adds and removes them. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { InvitationBody, MemberBody, MembersBody } from '../../../../protocol/members.ts'
+import type { InvitationBody, MemberBody, MembersBody } from '../../../../protocol/operating/members.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'

@@ -1,7 +1,7 @@
 /** The column mapper of catalogues and guest lists: each column with sample values, and a choice of what it becomes. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import { readJson } from '../../../../protocol/json.ts'
+import { readJson } from '../../../../protocol/socket/json.ts'
 import type { Column } from '../../../core/tables/table.ts'
 import { localStore } from '../../base/storage.ts'
 import { t } from '../../base/text.ts'

@@ -3,7 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { isSaleroom } from '../../base/organisation.ts'

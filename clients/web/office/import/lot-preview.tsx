@@ -1,7 +1,7 @@
 /** Shows one lot of the file as bidders will see it, with its staff-only fields apart. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
 import { findFlatStep, readItem } from '../../../core/catalogue/lots.ts'
 import { pendingUrl } from '../../../core/catalogue/photos.ts'

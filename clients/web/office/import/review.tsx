@@ -3,7 +3,7 @@ import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { reasonLengthMax } from '../../../../protocol/limits.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
 import {
   type ImportPlan,

@@ -1,7 +1,7 @@
 /** The times of new lots, for a sale that has no closing time of its own. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { localMoment, zoneName } from '../../base/local-moment.ts'
 import { t } from '../../base/text.ts'
 import { Field, FieldError } from '../../base/ui/form.tsx'

@@ -1,5 +1,5 @@
 /** Puts the catalogue reader's fields, problems and differences into the page's language. */
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
 import { type Field, privateFields } from '../../../core/catalogue/fields.ts'
 import { findFlatStep, isObject, type LotTerms, toText } from '../../../core/catalogue/lots.ts'

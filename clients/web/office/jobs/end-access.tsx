@@ -1,7 +1,7 @@
 /** The two ways to end the access of a member of staff: signing them out, and removing them. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { StaffSetUpBody } from '../../../../protocol/sign-in.ts'
+import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,10 +1,10 @@
 /** Invites a member of staff, who can get a first job in the same step. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { type SaleJob, saleJobs } from '../../../../protocol/http/permissions.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
-import { type SaleJob, saleJobs } from '../../../../protocol/permissions.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
-import type { SignInLinkBody, StaffRole } from '../../../../protocol/sign-in.ts'
+import type { SignInLinkBody, StaffRole } from '../../../../protocol/office/sign-in.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'

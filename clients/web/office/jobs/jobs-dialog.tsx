@@ -1,8 +1,8 @@
 /** Chooses what one member of staff does in a sale. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { type SaleJob, saleJobs } from '../../../../protocol/http/permissions.ts'
 import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
-import { type SaleJob, saleJobs } from '../../../../protocol/permissions.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

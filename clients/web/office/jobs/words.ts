@@ -1,6 +1,6 @@
 /** The words for jobs, and for the acts and amounts of a sale's history. */
-import type { SaleJob } from '../../../../protocol/permissions.ts'
-import type { HistoryEntry } from '../../../../protocol/sale-staff.ts'
+import type { SaleJob } from '../../../../protocol/http/permissions.ts'
+import type { HistoryEntry } from '../../../../protocol/office/sale-staff.ts'
 import { t, translated } from '../../base/text.ts'
 import { formatSigned } from '../../invoices/words.ts'
 import { formatPercent } from '../settlement/consignors-page.tsx'

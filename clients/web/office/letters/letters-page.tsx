@@ -2,10 +2,10 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
-import type { LetterBody } from '../../../../protocol/billing/letters.ts'
 import { addCapped } from '../../../../protocol/money.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import type { LetterKind } from '../../../../protocol/office/billing/letter-terms.ts'
+import type { LetterBody } from '../../../../protocol/office/billing/letters.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'

@@ -1,8 +1,11 @@
 /** The preview of a letter, and the dialog that changes its words. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { letterSubjectLengthMax, letterTextLengthMax } from '../../../../protocol/billing/letter-terms.ts'
-import type { LetterBody } from '../../../../protocol/billing/letters.ts'
+import {
+  letterSubjectLengthMax,
+  letterTextLengthMax,
+} from '../../../../protocol/office/billing/letter-terms.ts'
+import type { LetterBody } from '../../../../protocol/office/billing/letters.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

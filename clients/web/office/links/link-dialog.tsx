@@ -2,9 +2,9 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { LinkBody } from '../../../../protocol/billing/links.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { PaddlesBody } from '../../../../protocol/sale-answers.ts'
+import type { LinkBody } from '../../../../protocol/office/billing/links.ts'
+import type { PaddlesBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { ProblemError } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'

@@ -1,7 +1,10 @@
 /** The platform fee, what each independent seller is owed, and the site's webhooks. A seller sees their own statements. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PlatformFeeBody, SellerStatementsBody } from '../../../../protocol/billing/marketplace.ts'
+import type {
+  PlatformFeeBody,
+  SellerStatementsBody,
+} from '../../../../protocol/office/billing/marketplace.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'

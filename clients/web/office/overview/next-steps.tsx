@@ -1,6 +1,6 @@
 /** What is left to do in each stage of a sale. The first open step has the primary button. */
 import type { ComponentChildren, JSX } from 'preact'
-import type { DoorBody } from '../../../../protocol/door.ts'
+import type { DoorBody } from '../../../../protocol/office/door.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { money } from '../../base/money-text.ts'

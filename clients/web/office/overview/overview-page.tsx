@@ -1,7 +1,7 @@
 /** The page on which a sale opens: its figures, what to do next, and its schedule. */
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isSaleroom, publicUrl } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { uniqBy } from 'es-toolkit'
 import type { JSX } from 'preact'
-import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isEnded } from '../../../core/index.ts'
 import { headline, statusInWords } from '../../auction/auction-card.ts'

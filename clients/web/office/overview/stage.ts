@@ -1,6 +1,6 @@
 /** Decides a sale's stage, for its overview and for the list of sales. */
-import type { ProgressBody } from '../../../../protocol/billing/giving.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { Lot } from '../../staff/catalogue.ts'
 import type { Stage } from '../frame/sale-frame.tsx'
 

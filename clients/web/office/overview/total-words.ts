@@ -1,5 +1,5 @@
 /** The name of a sale's total, which the projector calls "Total raised". */
-import type { ProgressBody } from '../../../../protocol/billing/giving.ts'
+import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 

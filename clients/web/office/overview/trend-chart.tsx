@@ -2,7 +2,7 @@
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import uPlot from 'uplot'
-import type { SaleFiguresBody } from '../../../../protocol/billing/figures.ts'
+import type { SaleFiguresBody } from '../../../../protocol/office/billing/figures.ts'
 import { shortMoney } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,8 +1,8 @@
 /** Adds a walk-in, and warns when a similar person is already known. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { DuplicateBody, PersonBody } from '../../../../protocol/guests.ts'
 import type { RequestId, SaleId } from '../../../../protocol/ids.ts'
+import type { DuplicateBody, PersonBody } from '../../../../protocol/office/guests.ts'
 import { newId, ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,8 +1,8 @@
 /** Blocks a person, after showing what stays. Their bids and unpaid pledges can go too. Source: docs/reference/spec.md GUEST12. */
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
-import type { PreviewBody, PreviewItem } from '../../../../protocol/billing/previews.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import type { PreviewBody, PreviewItem } from '../../../../protocol/office/billing/previews.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { cancelPledge } from '../../../core/billing/giving.ts'
 import type { HouseHttp } from '../../../core/index.ts'

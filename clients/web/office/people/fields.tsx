@@ -2,7 +2,7 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { nameLengthMax, paddleNumberMax } from '../../../../protocol/limits.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { FieldError, TextField } from '../../base/ui/form.tsx'

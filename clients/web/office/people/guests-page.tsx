@@ -2,10 +2,10 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { ListedPerson, PeopleBody } from '../../../../protocol/guests.ts'
+import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { PaddleBody, PaddlesBody, SaleBody } from '../../../../protocol/sale-answers.ts'
-import { matchPerson } from '../../../../protocol/search.ts'
+import type { ListedPerson, PeopleBody } from '../../../../protocol/office/guests.ts'
+import type { PaddleBody, PaddlesBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import type { App } from '../../base/app.ts'

@@ -1,7 +1,7 @@
 /** Shows and changes the organiser's own words in a sale's invitations. Source: docs/reference/spec.md GUEST11. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,9 +1,9 @@
 /** Finds duplicate records, and merges two of them after a preview. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PersonBody } from '../../../../protocol/guests.ts'
-import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
+import type { PersonBody } from '../../../../protocol/office/guests.ts'
+import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'

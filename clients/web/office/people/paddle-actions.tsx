@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PaddleBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { PaddleBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { App } from '../../base/app.ts'
 import { typedAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'

@@ -2,9 +2,9 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PersonBody } from '../../../../protocol/guests.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { PaddleBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { PersonBody } from '../../../../protocol/office/guests.ts'
+import type { PaddleBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'

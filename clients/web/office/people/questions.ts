@@ -1,5 +1,5 @@
 /** What staff are asked when a change to one person reaches somebody else. */
-import type { PersonBody } from '../../../../protocol/guests.ts'
+import type { PersonBody } from '../../../../protocol/office/guests.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 

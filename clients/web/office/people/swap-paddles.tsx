@@ -1,9 +1,9 @@
 /** Swaps the paddles of two guests who were handed each other's. Source: docs/reference/spec.md GUEST9. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SwapBody, SwapEntry } from '../../../../protocol/billing/links.ts'
-import type { PreviewBody } from '../../../../protocol/billing/previews.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SwapBody, SwapEntry } from '../../../../protocol/office/billing/links.ts'
+import type { PreviewBody } from '../../../../protocol/office/billing/previews.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'

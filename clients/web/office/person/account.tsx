@@ -2,14 +2,14 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import type {
   CustomerAccountBody,
   CustomerBalance,
   CustomerEntry,
   OpenItem,
-} from '../../../../protocol/billing/customers.ts'
-import { measureUnmet } from '../../../../protocol/billing/position-terms.ts'
-import type { SaleId } from '../../../../protocol/ids.ts'
+} from '../../../../protocol/office/billing/customers.ts'
+import { measureUnmet } from '../../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/http.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'

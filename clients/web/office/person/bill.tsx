@@ -1,7 +1,7 @@
 /** A person's bill in one sale: the server's position, and the invoices with their documents. */
 import type { JSX } from 'preact'
 import { useEffect, useMemo } from 'preact/hooks'
-import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'

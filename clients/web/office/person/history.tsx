@@ -1,9 +1,13 @@
 /** The entries of a customer's account, newest first, with the way back from a payment or a set-off. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { CustomerAccountBody, CustomerEntry, OpenItem } from '../../../../protocol/billing/customers.ts'
-import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import type {
+  CustomerAccountBody,
+  CustomerEntry,
+  OpenItem,
+} from '../../../../protocol/office/billing/customers.ts'
+import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { maySell } from '../../base/identity.ts'
 import { money } from '../../base/money-text.ts'

@@ -1,8 +1,8 @@
 /** What a person has won, pledged and bid on in one sale. */
 
 import type { JSX } from 'preact'
-import type { PreviewItem } from '../../../../protocol/billing/previews.ts'
-import { lotIdOf } from '../../../../protocol/lots.ts'
+import type { PreviewItem } from '../../../../protocol/office/billing/previews.ts'
+import { lotIdOf } from '../../../../protocol/sales/lots.ts'
 import { cancelPledge } from '../../../core/billing/giving.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'

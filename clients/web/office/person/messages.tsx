@@ -1,6 +1,6 @@
 /** The e-mails about a person's invitations and money, with what is known of their delivery. */
 import type { JSX } from 'preact'
-import type { PersonMessage } from '../../../../protocol/person-overview.ts'
+import type { PersonMessage } from '../../../../protocol/office/person-overview.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { organisation } from '../../base/organisation.ts'

@@ -1,9 +1,9 @@
 /** Reads one person for their page, and reads again when their sale changes. */
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
-import type { CheckoutBuyerBody } from '../../../../protocol/billing/invoices.ts'
-import type { PersonInSale, PersonOverviewBody } from '../../../../protocol/person-overview.ts'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
+import type { PersonInSale, PersonOverviewBody } from '../../../../protocol/office/person-overview.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { getCheckout } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'

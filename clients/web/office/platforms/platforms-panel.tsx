@@ -1,7 +1,7 @@
 /** The way to and from outside bidding platforms: a catalogue to upload there, and the import of their results. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { readSaleLots } from '../../../core/catalogue/sale-lots.ts'
 import type { PlatformCatalogue } from '../../../core/platforms/live-auctioneers.ts'
 import { t } from '../../base/text.ts'

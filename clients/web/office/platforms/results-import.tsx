@@ -1,7 +1,7 @@
 /** The first half of importing a platform's results: the file, its columns, and the platform's premium. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { mapResultColumns, type ResultField, resultFields } from '../../../core/platforms/result-columns.ts'
 import type { Meaning } from '../../../core/platforms/result-words.ts'
 import { readResults, readResultsTable } from '../../../core/platforms/results-file.ts'

@@ -1,11 +1,11 @@
 /** Puts the search's results into words, each with the page on which staff act on it. */
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import type {
   FoundLot,
   FoundPerson,
   OfficeSearchBody,
   SingleItemsBody,
-} from '../../../../protocol/office-search.ts'
+} from '../../../../protocol/office/office-search.ts'
 import { statusInWords } from '../../auction/auction-card.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'

@@ -2,8 +2,8 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AccountsFormat } from '../../../../protocol/billing/accounts.ts'
-import { formatLocalTime } from '../../../../protocol/local-time.ts'
+import type { AccountsFormat } from '../../../../protocol/office/billing/accounts.ts'
+import { formatLocalTime } from '../../../../protocol/values/local-time.ts'
 import { buildPath, type ReadPath } from '../../../core/api/call.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'

@@ -1,8 +1,8 @@
 /** The people who consign lots, with their commission terms. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { Commission, ConsignorBody } from '../../../../protocol/billing/consignors.ts'
-import { matchPerson } from '../../../../protocol/search.ts'
+import { matchPerson } from '../../../../protocol/auctions/search.ts'
+import type { Commission, ConsignorBody } from '../../../../protocol/office/billing/consignors.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { maySell } from '../../base/identity.ts'
 import { plainAmount } from '../../base/money-text.ts'

@@ -2,10 +2,10 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleTotalsBody } from '../../../../protocol/billing/accounts.ts'
-import type { StatementBody, StatementsBody } from '../../../../protocol/billing/consignors.ts'
-import type { ProgressBody } from '../../../../protocol/billing/giving.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { SaleTotalsBody } from '../../../../protocol/office/billing/accounts.ts'
+import type { StatementBody, StatementsBody } from '../../../../protocol/office/billing/consignors.ts'
+import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { messageOf } from '../../base/errors.ts'

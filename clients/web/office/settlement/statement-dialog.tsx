@@ -7,8 +7,8 @@ import type {
   PayoutMethod,
   StatementBody,
   StatementLot,
-} from '../../../../protocol/billing/consignors.ts'
-import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
+} from '../../../../protocol/office/billing/consignors.ts'
+import { paymentMethods } from '../../../../protocol/office/billing/invoice-terms.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { paperPath } from '../../../core/billing/giving.ts'

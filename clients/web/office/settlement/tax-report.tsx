@@ -1,8 +1,8 @@
 /** The tax of all sales in a period, by rate. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { TaxedKind, TaxReportBody } from '../../../../protocol/billing/tax-report.ts'
-import { formatLocalDate } from '../../../../protocol/calendar.ts'
+import type { TaxedKind, TaxReportBody } from '../../../../protocol/office/billing/tax-report.ts'
+import { formatLocalDate } from '../../../../protocol/values/calendar.ts'
 import { buildPath } from '../../../core/api/call.ts'
 import { fetchTaxReport } from '../../../core/billing/accounts.ts'
 import { locale, t } from '../../base/text.ts'

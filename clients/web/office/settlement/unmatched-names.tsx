@@ -1,8 +1,8 @@
 /** Lists the Consignor fields that name no consignor, and lets staff add that consignor or choose a known one. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { ConsignorBody, UnmatchedBody } from '../../../../protocol/billing/consignors.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { ConsignorBody, UnmatchedBody } from '../../../../protocol/office/billing/consignors.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'

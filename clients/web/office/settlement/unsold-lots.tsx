@@ -2,7 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { PurchaseOffer } from '../../../../protocol/billing/resale.ts'
+import type { PurchaseOffer } from '../../../../protocol/office/billing/resale.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { withdrawOffer } from '../../../core/billing/resale.ts'
 import { money } from '../../base/money-text.ts'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
-import type { Readiness, ReadinessCheck } from '../../../../protocol/readiness.ts'
+import type { Readiness, ReadinessCheck } from '../../../../protocol/operating/readiness.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { poll } from '../../base/polled.ts'
 import { t } from '../../base/text.ts'

@@ -1,6 +1,6 @@
 /** The operator's page for mail, card payments and the continuous backup. */
 import type { JSX } from 'preact'
-import { listStripePermissions } from '../../../../protocol/stripe-permissions.ts'
+import { listStripePermissions } from '../../../../protocol/office/stripe-permissions.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import type { SetupPart, SetupStatus } from '../../../../protocol/setup.ts'
+import type { SetupPart, SetupStatus } from '../../../../protocol/office/setup.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { ProblemError } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'

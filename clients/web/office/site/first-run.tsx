@@ -1,6 +1,6 @@
 /** The two short pages that lead to a new sale: the organisation, which is asked once, and the sale itself. */
 import type { ComponentChildren, JSX } from 'preact'
-import type { HouseSettings } from '../../../../protocol/http-answers.ts'
+import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'

@@ -1,7 +1,7 @@
 /** The fields that make the site the organisation's own. The Organisation page and the welcome page share them. */
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { HouseSettings } from '../../../../protocol/http-answers.ts'
+import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'

@@ -5,7 +5,7 @@
  * more has an entry in `special`. Its key is the operation's id, or the id and a label for an additional row.
  */
 import type { z } from 'zod'
-import { httpBodies } from '../../../../protocol/http-bodies.ts'
+import { httpBodies } from '../../../../protocol/http/http-bodies.ts'
 import { operations } from '../../../../protocol/operations/index.ts'
 import type { Operation } from '../../../../protocol/operations/operation.ts'
 import { lotTerms, type Scene } from './scene.ts'

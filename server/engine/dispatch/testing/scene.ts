@@ -1,6 +1,6 @@
 /** One sale and its records, for the access table. Each record is created when it is first asked for, and gives its id. */
 import { once } from 'es-toolkit'
-import { saleJobs } from '../../../../protocol/permissions.ts'
+import { saleJobs } from '../../../../protocol/http/permissions.ts'
 import type { AccessServer, Caller } from './access-server.ts'
 
 export const lotTerms = { title: 'A clock', openingBid: 1_000, durationMs: 3_600_000 }

@@ -1,5 +1,5 @@
 /** Adds up the clearing account over the books of all groups. */
-import type { ClearingBody } from '../../../../protocol/billing/clearing.ts'
+import type { ClearingBody } from '../../../../protocol/office/billing/clearing.ts'
 import { type Cluster, reads, sumClearing } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import type { AccountsReader } from './reader.ts'

@@ -6,9 +6,10 @@
  * consignor's account equals the balance of their statement.
  * Source: docs/reference/billing.md, "Accounts".
  */
-import type { TableRecord } from '../../../../protocol/export-tables.ts'
+
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import type { TableRecord } from '../../../../protocol/operating/export-tables.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import {
   type BookEvent,
   countShownTax,

@@ -7,10 +7,10 @@
 import { amountText } from '../../../../clients/core/amounts.ts'
 import { type OutputCell, writeCsvRow } from '../../../../clients/core/tables/write.ts'
 import { packWorkbookInSteps } from '../../../../clients/core/tables/write-workbook.ts'
-import type { AccountsFormat } from '../../../../protocol/billing/accounts.ts'
-import { formatLocalDate } from '../../../../protocol/calendar.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { digitsOf } from '../../../../protocol/money.ts'
+import type { AccountsFormat } from '../../../../protocol/office/billing/accounts.ts'
+import { formatLocalDate } from '../../../../protocol/values/calendar.ts'
 import { accounts as chart, type Entry, toAccountName } from './entries.ts'
 
 interface Accounts {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { systemClock } from '../../../../lib/runtime/clock.ts'
-import { accountsFormats } from '../../../../protocol/billing/accounts.ts'
+import { accountsFormats } from '../../../../protocol/office/billing/accounts.ts'
 import { ExportPace } from '../../../engine/limits/export-pace.ts'
 import { enterDeposit } from './entries.ts'
 import { accountsWriters } from './formats.ts'

@@ -5,11 +5,11 @@
  */
 
 import { setImmediate } from 'node:timers/promises'
-import { postingsMax } from '../../../../protocol/billing/accounts.ts'
-import type { CalendarPeriod } from '../../../../protocol/calendar.ts'
-import { exportTables, type TableRecord } from '../../../../protocol/export-tables.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { postingsMax } from '../../../../protocol/office/billing/accounts.ts'
+import { exportTables, type TableRecord } from '../../../../protocol/operating/export-tables.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
+import type { CalendarPeriod } from '../../../../protocol/values/calendar.ts'
 import {
   type BookEvent,
   type Cluster,

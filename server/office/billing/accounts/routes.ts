@@ -2,11 +2,15 @@
 
 import { chunk } from 'es-toolkit'
 import { packWorkbookInSteps } from '../../../../clients/core/tables/write-workbook.ts'
-import { type AccountsFormat, accountsMediaTypes } from '../../../../protocol/billing/accounts.ts'
-import { type CalendarPeriod, formatLocalDate, parseCalendarPeriod } from '../../../../protocol/calendar.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
+import { type AccountsFormat, accountsMediaTypes } from '../../../../protocol/office/billing/accounts.ts'
 import type { accountsOperations } from '../../../../protocol/operations/accounts.ts'
+import {
+  type CalendarPeriod,
+  formatLocalDate,
+  parseCalendarPeriod,
+} from '../../../../protocol/values/calendar.ts'
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { may, seesAllPayers } from '../../../engine/access/policy.ts'

@@ -5,8 +5,8 @@
  * new ones. So an earlier period never changes. A credit first goes to a pool, and moves to its lines with `line_reduced`.
  * Source: docs/reference/spec.md TAX4, TAX7.
  */
-import type { TaxedKind } from '../../../../protocol/billing/tax-report.ts'
-import { type ChargeClass, computeIncludedTax, computeTax } from '../../../../protocol/charges.ts'
+import type { TaxedKind } from '../../../../protocol/office/billing/tax-report.ts'
+import { type ChargeClass, computeIncludedTax, computeTax } from '../../../../protocol/sales/charges.ts'
 import {
   addShares,
   type BookEvent,

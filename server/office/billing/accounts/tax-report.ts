@@ -2,9 +2,13 @@
 import { groupBy } from 'es-toolkit'
 import { type OutputCell, writeCsvRow } from '../../../../clients/core/tables/write.ts'
 import { packWorkbookInSteps } from '../../../../clients/core/tables/write-workbook.ts'
-import { type TaxedKind, type TaxReportBody, taxedKinds } from '../../../../protocol/billing/tax-report.ts'
-import { formatLocalDate, parseCalendarPeriod } from '../../../../protocol/calendar.ts'
-import { formatPercent } from '../../../../protocol/charges.ts'
+import {
+  type TaxedKind,
+  type TaxReportBody,
+  taxedKinds,
+} from '../../../../protocol/office/billing/tax-report.ts'
+import { formatPercent } from '../../../../protocol/sales/charges.ts'
+import { formatLocalDate, parseCalendarPeriod } from '../../../../protocol/values/calendar.ts'
 import { type Pieces, toDecimalCell } from './formats.ts'
 import { type AccountsReader, TooLargeError } from './reader.ts'
 

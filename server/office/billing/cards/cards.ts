@@ -1,6 +1,6 @@
 /** Assembles the parts of card payments for a server that has a Stripe key. */
 
-import { isPractice } from '../../../../protocol/practice.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { Collector } from './collector.ts'
 import { Reconciliation } from './reconciliation.ts'
 import { type LinkParts, StripeLink } from './stripe-link.ts'

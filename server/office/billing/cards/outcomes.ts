@@ -12,8 +12,8 @@ import type {
   CheckoutPage,
   Metadata,
 } from '../../../../lib/stripe/objects.ts'
-import type { InvoicePosition } from '../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { InvoicePosition } from '../../../../protocol/office/billing/position-terms.ts'
 import { type InvoiceView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'

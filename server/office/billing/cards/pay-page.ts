@@ -1,7 +1,7 @@
 /** The page behind an invoice's `payUrl`. It needs no sign-in and no script, and shows nothing about the buyer or the lots. */
 import { escapeHtml, type MailLanguage } from '../../../../lib/mail/layout.ts'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import { createAmountFormat } from '../../../../protocol/local-formats.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import { createAmountFormat } from '../../../../protocol/values/local-formats.ts'
 import { showPlainPage } from '../../../engine/http/plain-page.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { isSimulated } from '../documents/invoice-sheets.ts'

@@ -3,14 +3,14 @@
 import { findRefundFault } from '../../../../lib/stripe/amounts.ts'
 import type { CardRefund } from '../../../../lib/stripe/objects.ts'
 import type { RefundResult } from '../../../../lib/stripe/recovery.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type {
   FundBody,
   InvoiceBody,
   PaymentBody,
   PaymentRecordedBody,
-} from '../../../../protocol/billing/invoices.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import { formatMoney } from '../../../../protocol/local-formats.ts'
+} from '../../../../protocol/office/billing/invoices.ts'
+import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'

@@ -1,6 +1,7 @@
 /** Finds the card refunds of Stripe's money that were only recorded, as release 0.5.0 did once that money had moved. */
-import type { UnsentRefundsBody } from '../../../../protocol/billing/payment-problems.ts'
+
 import { pageLimitMax } from '../../../../protocol/limits.ts'
+import type { UnsentRefundsBody } from '../../../../protocol/office/billing/payment-problems.ts'
 import { type BookEvent, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { traceSetOff } from '../customers/origins.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
-import type { CustomerHistoryBody } from '../../../../protocol/billing/customers.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
+import type { CustomerHistoryBody } from '../../../../protocol/office/billing/customers.ts'
 import { ClusterError, type Command, reads } from '../../../../state-cluster/index.ts'
 import { CustomerHouse } from '../../../testing/customer-house.ts'
 

@@ -1,8 +1,8 @@
 /** Finds the customer whom a request names, with the part of their account that the caller may see. Source: docs/reference/spec.md CUSTOMER3. */
 import { omit } from 'es-toolkit'
-import type { CustomerEntry } from '../../../../protocol/billing/customers.ts'
-import type { RecipientBody } from '../../../../protocol/billing/invoices.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import type { CustomerEntry } from '../../../../protocol/office/billing/customers.ts'
+import type { RecipientBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type AccountEntryView, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { seesAllPayers } from '../../../engine/access/policy.ts'

@@ -1,7 +1,7 @@
 import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { CustomerHistoryBody } from '../../../../protocol/billing/customers.ts'
-import type { InvoiceBody, InvoicesBody } from '../../../../protocol/billing/invoices.ts'
+import type { CustomerHistoryBody } from '../../../../protocol/office/billing/customers.ts'
+import type { InvoiceBody, InvoicesBody } from '../../../../protocol/office/billing/invoices.ts'
 import { CustomerHouse } from '../../../testing/customer-house.ts'
 
 const office = new CustomerHouse()

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
+import type { AuctionId } from '../../../../protocol/ids.ts'
 import type {
   CustomerHistoryBody,
   CustomerTransferBody,
   DebtorsBody,
-} from '../../../../protocol/billing/customers.ts'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import type { AuctionId } from '../../../../protocol/ids.ts'
+} from '../../../../protocol/office/billing/customers.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { ClusterError, type Command, reads } from '../../../../state-cluster/index.ts'
 import { theServer } from '../../../engine/access/policy.ts'
 import type { Call } from '../../../engine/http/route.ts'

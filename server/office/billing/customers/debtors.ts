@@ -1,10 +1,10 @@
 /** The list of debtors, and the warnings about debts on other records. Source: docs/reference/spec.md CUSTOMER7, CUSTOMER8. */
 
 import { chunk, TimeoutError, withTimeout } from 'es-toolkit'
-import type { DebtorsBody } from '../../../../protocol/billing/customers.ts'
-import type { OtherDebts } from '../../../../protocol/billing/other-debts.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import type { DebtorsBody } from '../../../../protocol/office/billing/customers.ts'
+import type { OtherDebts } from '../../../../protocol/office/billing/other-debts.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import {
   type BillingBookView,
   type Cluster,

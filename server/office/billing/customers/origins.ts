@@ -1,7 +1,7 @@
 /** Follows money across sales: from a set-off to the payments that it used, and from a payment to all that it paid. Source: docs/reference/spec.md CUSTOMER10. */
 import { sortBy, uniqBy } from 'es-toolkit'
-import type { FundBody } from '../../../../protocol/billing/invoices.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { FundBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { readUnlessUnsupported } from '../../../engine/access/features.ts'
 import { readFamily } from '../../directory/aliases.ts'

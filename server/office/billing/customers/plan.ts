@@ -1,7 +1,7 @@
 /** Divides a payment or a set-off into legs, or says why it is impossible. Source: docs/reference/spec.md CUSTOMER4, CUSTOMER5. */
 
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import { formatMoney } from '../../../../protocol/local-formats.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import type { Principal } from '../../../engine/access/policy.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'

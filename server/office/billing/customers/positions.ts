@@ -6,11 +6,11 @@
  */
 
 import { groupBy } from 'es-toolkit'
-import type { CustomerBalance, OpenItem } from '../../../../protocol/billing/customers.ts'
-import { type Position, toPlainPosition } from '../../../../protocol/billing/position-terms.ts'
-import { formatLocalDate } from '../../../../protocol/calendar.ts'
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
+import type { CustomerBalance, OpenItem } from '../../../../protocol/office/billing/customers.ts'
+import { type Position, toPlainPosition } from '../../../../protocol/office/billing/position-terms.ts'
+import { formatLocalDate } from '../../../../protocol/values/calendar.ts'
 import {
   type BillingBookView,
   type Cluster,

@@ -2,12 +2,12 @@
 
 import { hash } from 'node:crypto'
 import { omit, pick } from 'es-toolkit'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type {
   CustomerAccountBody,
   CustomerTransferBody,
   OpenItem,
-} from '../../../../protocol/billing/customers.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+} from '../../../../protocol/office/billing/customers.ts'
 import { ClusterError } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'

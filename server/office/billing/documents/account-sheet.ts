@@ -1,8 +1,8 @@
 /** The content of a customer's statement of account: every entry with the running balance, and a table for each currency. */
 import { groupBy } from 'es-toolkit'
 import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
-import type { CustomerEntry } from '../../../../protocol/billing/customers.ts'
-import { createAmountFormat } from '../../../../protocol/local-formats.ts'
+import type { CustomerEntry } from '../../../../protocol/office/billing/customers.ts'
+import { createAmountFormat } from '../../../../protocol/values/local-formats.ts'
 import type { Customer } from '../customers/account.ts'
 import { hasDueDate, omitWaiting, sumPosition } from '../customers/positions.ts'
 import type { Stationery } from './stationery.ts'

@@ -1,17 +1,17 @@
 /** The content of an invoice, a receipt and a credit note. Every charge is copied from the invoice, never computed again. */
 
 import type { Block, Column, Row, Sheet, Total } from '../../../../lib/pdf/index.ts'
-import { ignoreWriteOff } from '../../../../protocol/billing/ignore-write-off.ts'
+import { ignoreWriteOff } from '../../../../protocol/office/billing/ignore-write-off.ts'
 import type {
   CreditNoteBody,
   FundBody,
   InvoiceBody,
   InvoiceLineBody,
   PaymentBody,
-} from '../../../../protocol/billing/invoices.ts'
-import { computeTax, type PremiumBand } from '../../../../protocol/charges.ts'
-import { parseLocalTime } from '../../../../protocol/local-time.ts'
-import { placeOfLot } from '../../../../protocol/lots.ts'
+} from '../../../../protocol/office/billing/invoices.ts'
+import { computeTax, type PremiumBand } from '../../../../protocol/sales/charges.ts'
+import { placeOfLot } from '../../../../protocol/sales/lots.ts'
+import { parseLocalTime } from '../../../../protocol/values/local-time.ts'
 import { listBalance } from './mailed-balance.ts'
 import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
 import type { Receipt } from './receipts.ts'

@@ -1,6 +1,6 @@
 /** Puts a position into words for an invoice or a receipt, in e-mail and PDF. */
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import { type InvoicePosition, netPosition } from '../../../../protocol/billing/position-terms.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import { type InvoicePosition, netPosition } from '../../../../protocol/office/billing/position-terms.ts'
 import { type Cluster, type PayerAccountView, reads } from '../../../../state-cluster/index.ts'
 import type { Words } from './words.ts'
 

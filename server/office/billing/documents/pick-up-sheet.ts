@@ -1,9 +1,9 @@
 /** The content of a pick-up list: the lots of each buyer, whether they are paid for, and a box to tick. */
 
 import type { Row, Sheet } from '../../../../lib/pdf/index.ts'
-import { judgePayment } from '../../../../protocol/billing/invoice-terms.ts'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import type { PurchaseRecord } from '../../../../protocol/billing/purchases.ts'
+import { judgePayment } from '../../../../protocol/office/billing/invoice-terms.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import type { PurchaseRecord } from '../../../../protocol/office/billing/purchases.ts'
 import { isSimulated } from './invoice-sheets.ts'
 import type { Stationery } from './stationery.ts'
 

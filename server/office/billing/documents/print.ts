@@ -1,8 +1,8 @@
 /** Turns a sheet into a named PDF file, and logs it if characters could not be drawn. */
 import { type Pdf, type Placards, renderPdf, type Sheet } from '../../../../lib/pdf/index.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
-import { writeMissingGlyphs } from '../../../../protocol/billing/documents.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { writeMissingGlyphs } from '../../../../protocol/office/billing/documents.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { Cluster } from '../../../../state-cluster/index.ts'
 import type { PicturePlaces } from '../../pictures/print-copies.ts'
 import { toFileName } from '../file-name.ts'

@@ -1,8 +1,8 @@
 /** States the rates behind a document's amounts: the premium, and the taxes and levies of charge classes. */
 import { groupBy } from 'es-toolkit'
 import type { Total } from '../../../../lib/pdf/index.ts'
-import type { InvoiceLineBody } from '../../../../protocol/billing/invoices.ts'
-import { applyBands, computeTax, type PremiumBand } from '../../../../protocol/charges.ts'
+import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
+import { applyBands, computeTax, type PremiumBand } from '../../../../protocol/sales/charges.ts'
 import { findRates, splitTax, type Taxed } from '../accounts/tax-keeper.ts'
 import { type Stationery, sum } from './stationery.ts'
 

@@ -1,10 +1,10 @@
 /** Gathers everything that a payment paid for one receipt. Source: docs/reference/spec.md LETTER1. */
 
 import { sumBy } from 'es-toolkit'
-import { ignoreWriteOff } from '../../../../protocol/billing/ignore-write-off.ts'
-import type { FundBody, InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import { sumPositions } from '../../../../protocol/billing/position-terms.ts'
 import { amountMax } from '../../../../protocol/money.ts'
+import { ignoreWriteOff } from '../../../../protocol/office/billing/ignore-write-off.ts'
+import type { FundBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import { sumPositions } from '../../../../protocol/office/billing/position-terms.ts'
 import { readLegs, traceSetOff } from '../customers/origins.ts'
 import { type FoundInvoice, findInvoice, type Reader, readInvoices } from '../invoice-reader.ts'
 

@@ -1,6 +1,6 @@
 /** The content of a consignor's statement. It names no buyer. */
 import type { Block, Row, Sheet } from '../../../../lib/pdf/index.ts'
-import type { StatementBody } from '../../../../protocol/billing/consignors.ts'
+import type { StatementBody } from '../../../../protocol/office/billing/consignors.ts'
 import { formatDay, tabulateEntries } from './invoice-sheets.ts'
 import { sumByRate } from './rate-words.ts'
 import type { Stationery } from './stationery.ts'

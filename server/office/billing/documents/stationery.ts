@@ -1,8 +1,8 @@
 /** The parts that all documents share: the organisation, the language, and the formats of amounts and dates. */
 import type { Sheet, Total } from '../../../../lib/pdf/index.ts'
-import type { IssuerBody, RecipientBody } from '../../../../protocol/billing/invoices.ts'
-import { formatPercent, type PremiumBand } from '../../../../protocol/charges.ts'
-import { createAmountFormat, createDateFormat } from '../../../../protocol/local-formats.ts'
+import type { IssuerBody, RecipientBody } from '../../../../protocol/office/billing/invoices.ts'
+import { formatPercent, type PremiumBand } from '../../../../protocol/sales/charges.ts'
+import { createAmountFormat, createDateFormat } from '../../../../protocol/values/local-formats.ts'
 import { type Language, type Words, wordsByLanguage } from './words.ts'
 
 /** Sums are big integers, because a column can pass 2^53 even if the total with its discounts does not. */

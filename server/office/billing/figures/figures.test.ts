@@ -1,9 +1,9 @@
 /** The figures of a sale's overview and of the list of sales, over HTTP, with three groups. */
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import type { SaleTotalsBody } from '../../../../protocol/billing/accounts.ts'
-import type { SaleFiguresBody, SaleProgressBody } from '../../../../protocol/billing/figures.ts'
-import type { ProgressBody } from '../../../../protocol/billing/giving.ts'
-import type { InvoicesBody } from '../../../../protocol/billing/invoices.ts'
+import type { SaleTotalsBody } from '../../../../protocol/office/billing/accounts.ts'
+import type { SaleFiguresBody, SaleProgressBody } from '../../../../protocol/office/billing/figures.ts'
+import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
+import type { InvoicesBody } from '../../../../protocol/office/billing/invoices.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { CustomerHouse } from '../../../testing/customer-house.ts'
 import { SaleHistory } from './sale-history.ts'

@@ -1,11 +1,11 @@
 /** Serves the figures of a sale's overview and of the list of sales. Source: docs/reference/spec.md FIGURES1 to FIGURES3. */
 import { LRUCache } from 'lru-cache'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import type {
   SaleFiguresBody,
   SaleProgress,
   SaleProgressBody,
-} from '../../../../protocol/billing/figures.ts'
-import type { SaleId } from '../../../../protocol/ids.ts'
+} from '../../../../protocol/office/billing/figures.ts'
 import { ClusterError, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isStaff, may } from '../../../engine/access/policy.ts'

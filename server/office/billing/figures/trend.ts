@@ -4,9 +4,10 @@
  * Money that was taken back is left out from the start, so the line never falls, and ends at the total.
  * Source: docs/reference/spec.md FIGURES1.
  */
-import type { SaleFiguresBody } from '../../../../protocol/billing/figures.ts'
-import { trendPointsMax } from '../../../../protocol/billing/giving-terms.ts'
+
 import { addCapped } from '../../../../protocol/money.ts'
+import type { SaleFiguresBody } from '../../../../protocol/office/billing/figures.ts'
+import { trendPointsMax } from '../../../../protocol/office/billing/giving-terms.ts'
 import type { DatedAmount, LotShare } from '../../../../state-cluster/index.ts'
 
 export type Trend = NonNullable<SaleFiguresBody['trend']>

@@ -1,11 +1,11 @@
 /** Reads what a printed paper needs: the sale's public address, its lots or its paddles. The caller has checked for staff. */
 
 import { isLoopback } from '../../../../lib/runtime/networks.ts'
-import type { PapersBody } from '../../../../protocol/billing/giving.ts'
-import { type PaperKind, paperLotsMax } from '../../../../protocol/billing/giving-terms.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
-import { lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
+import type { PapersBody } from '../../../../protocol/office/billing/giving.ts'
+import { type PaperKind, paperLotsMax } from '../../../../protocol/office/billing/giving-terms.ts'
+import { lotOfId, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import {
   type BillingBookView,
   type PaddleView,

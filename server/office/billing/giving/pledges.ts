@@ -1,7 +1,7 @@
 /** Reads donations and orders, and describes them as one caller may see them. */
 
-import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
 import {
   type BillingBookView,
   type Cluster,

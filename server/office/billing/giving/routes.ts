@@ -4,16 +4,16 @@
  * Source: docs/reference/billing.md; docs/reference/spec.md GIVE1 to GIVE6.
  */
 
-import type { GivingBody, PledgeMadeBody } from '../../../../protocol/billing/giving.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
+import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import type { GivingBody, PledgeMadeBody } from '../../../../protocol/office/billing/giving.ts'
 import {
   appealsMax,
   pledgesPerPersonMax,
   saleItemsMax,
-} from '../../../../protocol/billing/giving-terms.ts'
-import { waitingLinesMax } from '../../../../protocol/billing/invoice-terms.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
-import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+} from '../../../../protocol/office/billing/giving-terms.ts'
+import { waitingLinesMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import {
   type BillingBookView,
   bookIdOfRecord,

@@ -2,11 +2,11 @@
 
 import { deburr, groupBy } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
-import type { InvoiceBody, RecipientBody } from '../../../../protocol/billing/invoices.ts'
-import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
 import { addCapped } from '../../../../protocol/money.ts'
+import type { InvoiceBody, RecipientBody } from '../../../../protocol/office/billing/invoices.ts'
+import type { LetterKind } from '../../../../protocol/office/billing/letter-terms.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import {
   type BillingBookView,
   type Cluster,

@@ -6,8 +6,8 @@ import {
   hasGreeting,
   type LetterKind,
   splitParagraphs,
-} from '../../../../protocol/billing/letter-terms.ts'
-import { formatMoney } from '../../../../protocol/local-formats.ts'
+} from '../../../../protocol/office/billing/letter-terms.ts'
+import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import type { Stationery } from '../documents/stationery.ts'
 import type { Addressee } from './addressees.ts'
 import { letterWords } from './words.ts'

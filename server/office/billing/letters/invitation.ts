@@ -1,7 +1,8 @@
 /** Shows and checks the organiser's words in a sale's invitations, which the notifier reads at delivery. Source: docs/reference/spec.md GUEST11. */
-import type { LetterBody } from '../../../../protocol/billing/letters.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
+import type { LetterBody } from '../../../../protocol/office/billing/letters.ts'
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
 import { jsonAnswer } from '../../../engine/http/answers.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'

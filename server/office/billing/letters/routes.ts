@@ -3,15 +3,8 @@
 import { chunk, maxBy } from 'es-toolkit'
 import { layOutMail } from '../../../../lib/mail/layout.ts'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
-import {
-  isLetterDue,
-  isLetterOutdated,
-  type LetterKind,
-  recipientsPerMailing,
-} from '../../../../protocol/billing/letter-terms.ts'
-import type { LetterBody } from '../../../../protocol/billing/letters.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import {
   type AuctionId,
   isId,
@@ -19,9 +12,16 @@ import {
   type ServerId,
   type SubjectId,
 } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
-import { sha256 } from '../../../../protocol/sha256.ts'
+import {
+  isLetterDue,
+  isLetterOutdated,
+  type LetterKind,
+  recipientsPerMailing,
+} from '../../../../protocol/office/billing/letter-terms.ts'
+import type { LetterBody } from '../../../../protocol/office/billing/letters.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
+import { sha256 } from '../../../../protocol/values/sha256.ts'
 import { type BillingBookView, payersPerIssue, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import type { ServerConfig } from '../../../engine/config.ts'

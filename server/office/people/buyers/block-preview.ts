@@ -1,8 +1,8 @@
 /** Lists what a block in the whole deployment leaves standing. Source: docs/reference/spec.md GUEST12. */
 import { uniqBy } from 'es-toolkit'
-import type { PreviewBody, PreviewItem } from '../../../../protocol/billing/previews.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import type { PreviewBody, PreviewItem } from '../../../../protocol/office/billing/previews.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { readActPreview } from '../../billing/act-preview.ts'

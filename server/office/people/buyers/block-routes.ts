@@ -7,11 +7,11 @@
  */
 
 import { randomUUID } from 'node:crypto'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
-import type { BlocksBody } from '../../../../protocol/sale-answers.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
+import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
 import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid, propose, requestOf } from '../../../engine/http/call-parts.ts'

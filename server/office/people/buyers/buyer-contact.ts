@@ -1,7 +1,8 @@
 /** The rules about contact details that registration and later changes share. */
+
+import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { ContactField } from '../../../../protocol/organisation.ts'
-import type { BuyerProfileBody } from '../../../../protocol/page-answers.ts'
+import type { ContactField } from '../../../../protocol/office/organisation.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isPeopleOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'

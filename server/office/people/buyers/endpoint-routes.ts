@@ -4,10 +4,11 @@
  * Only the buyer and operators can see or change them. A secret appears only in the response that creates it.
  * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
-import type { EndpointBody, EndpointsBody } from '../../../../protocol/http-answers.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+
+import { type NotificationKind, signerOf } from '../../../../protocol/auctions/notifications.ts'
+import type { EndpointBody, EndpointsBody } from '../../../../protocol/http/http-answers.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
-import { type NotificationKind, signerOf } from '../../../../protocol/notifications.ts'
 import { type BuyerView, type Cluster, type Command, reads } from '../../../../state-cluster/index.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'

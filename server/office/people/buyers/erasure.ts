@@ -8,7 +8,7 @@
 
 import type { CancelTimer, Clock } from '../../../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import {
   type Cluster,
   ClusterError,

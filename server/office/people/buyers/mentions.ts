@@ -6,7 +6,7 @@
  */
 import { escapeRegExp } from 'es-toolkit'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { isStandIn } from '../../../../protocol/same-guest.ts'
+import { isStandIn } from '../../../../protocol/office/same-guest.ts'
 import {
   type Cluster,
   type Command,

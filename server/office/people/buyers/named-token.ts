@@ -1,8 +1,8 @@
 /** Registers the user that a site names when it asks for their token. Source: docs/reference/spec.md AUTH20. */
 
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import type { Verdict } from '../../../engine/access/rules.ts'

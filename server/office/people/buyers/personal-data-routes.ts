@@ -1,12 +1,12 @@
 /** HTTP handlers that export a person's data, and that list and finish erasures which wait for a payment. */
 import type { Clock } from '../../../../lib/runtime/clock.ts'
-import type { PledgeBody } from '../../../../protocol/billing/giving.ts'
-import type { InvoiceBody } from '../../../../protocol/billing/invoices.ts'
-import type { PurchaseRecord } from '../../../../protocol/billing/purchases.ts'
-import type { HttpQueryOf } from '../../../../protocol/http-queries.ts'
+import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../../protocol/limits.ts'
-import type { BuyerExportBody, ErasuresBody } from '../../../../protocol/personal-data.ts'
+import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
+import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
+import type { PurchaseRecord } from '../../../../protocol/office/billing/purchases.ts'
+import type { BuyerExportBody, ErasuresBody } from '../../../../protocol/office/personal-data.ts'
 import {
   type Cluster,
   type PaddleView,

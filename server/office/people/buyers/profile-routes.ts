@@ -2,9 +2,9 @@
  * HTTP handlers that show and change a buyer's record.
  */
 
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
-import type { BuyerProfileBody } from '../../../../protocol/page-answers.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import { firstGroup, revokedAnswer } from '../../../engine/access/revoked.ts'

@@ -5,8 +5,8 @@
  */
 
 import type { Clock } from '../../../../lib/runtime/clock.ts'
-import type { BuyerRegisteredBody } from '../../../../protocol/http-answers.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { BuyerRegisteredBody } from '../../../../protocol/http/http-answers.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type ServerId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'

@@ -1,5 +1,5 @@
 /** HTTP handlers of a buyer's watch list, which only the buyer and operators see or change. */
-import type { WatchListBody } from '../../../../protocol/buyers.ts'
+import type { WatchListBody } from '../../../../protocol/auctions/buyers.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, limits, type Reply, reads } from '../../../../state-cluster/index.ts'
 import { isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'

@@ -2,8 +2,8 @@
 
 import { pick, pickBy } from 'es-toolkit'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { belongsTo } from '../../../../protocol/practice.ts'
-import { checkGuest, isStandIn } from '../../../../protocol/same-guest.ts'
+import { checkGuest, isStandIn } from '../../../../protocol/office/same-guest.ts'
+import { belongsTo } from '../../../../protocol/sales/practice.ts'
 import type { Command, PersonView } from '../../../../state-cluster/index.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'

@@ -1,8 +1,8 @@
 /** Check-in, the limits on one guest, and self-checkout, over HTTP and three Raft groups. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../../lib/runtime/clock.ts'
-import { findPlausibleAmount } from '../../../../protocol/guest-terms.ts'
 import { amountMax } from '../../../../protocol/money.ts'
+import { findPlausibleAmount } from '../../../../protocol/sales/guest-terms.ts'
 import { type Cluster, openSingleNode } from '../../../../state-cluster/index.ts'
 import { removeFolder, temporaryFolder } from '../../../../tests/support/processes.ts'
 import type { Json } from '../../../../tests/support/stripe/account.ts'

@@ -1,7 +1,8 @@
 /** Remembers the details that a check-in replaces, and brings them back when it is undone. Source: docs/reference/spec.md GUEST13. */
-import type { PreviewItem } from '../../../../protocol/billing/previews.ts'
+
 import type { SaleId } from '../../../../protocol/ids.ts'
-import { isStandIn } from '../../../../protocol/same-guest.ts'
+import type { PreviewItem } from '../../../../protocol/office/billing/previews.ts'
+import { isStandIn } from '../../../../protocol/office/same-guest.ts'
 import { type Cluster, type Command, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isAccountInUse } from '../../directory/account-use.ts'

@@ -4,9 +4,9 @@
  * Source: docs/reference/spec.md GUEST8.
  */
 import { pick, pickBy } from 'es-toolkit'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { checkGuest } from '../../../../protocol/same-guest.ts'
+import { checkGuest } from '../../../../protocol/office/same-guest.ts'
 import { type PersonView, type Rejected, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'

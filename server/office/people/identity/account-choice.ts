@@ -4,12 +4,12 @@
  * Source: docs/reference/spec.md PERSON1, PERSON2.
  */
 
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { EmailCodeCheckedBody } from '../../../../protocol/identity.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { belongsTo } from '../../../../protocol/practice.ts'
-import { isStandIn } from '../../../../protocol/same-guest.ts'
-import type { AccountChoice } from '../../../../protocol/sign-in.ts'
+import type { EmailCodeCheckedBody } from '../../../../protocol/office/identity.ts'
+import { isStandIn } from '../../../../protocol/office/same-guest.ts'
+import type { AccountChoice } from '../../../../protocol/office/sign-in.ts'
+import { belongsTo } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import type { Tokens } from '../../../engine/auth/auth.ts'
 import { seal, unseal } from '../../../engine/auth/sealed-text.ts'

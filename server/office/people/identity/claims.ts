@@ -4,8 +4,8 @@
  * Every record is claimed before any is merged. A claim ends the tokens of an unverified record, so whoever held one gains
  * nothing through the merge. Source: docs/reference/spec.md PERSON1, PERSON2.
  */
-import { orderedNameKey } from '../../../../protocol/same-guest.ts'
-import type { SignedInAccount } from '../../../../protocol/sign-in.ts'
+import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
+import type { SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'

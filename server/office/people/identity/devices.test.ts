@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Random } from '../../../../lib/runtime/random.ts'
-import type { PeopleBody } from '../../../../protocol/guests.ts'
-import type { SignedInAccount } from '../../../../protocol/sign-in.ts'
+import type { PeopleBody } from '../../../../protocol/office/guests.ts'
+import type { SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { type Gala, Venue } from './testing/venue.ts'
 
 const evenings = Number(process.env['MARTILLO_CASES'] ?? 3)

@@ -1,6 +1,6 @@
 /** Finds records that are likely to be one person. The work grows with the number of people, not of pairs. */
-import type { DuplicateBody } from '../../../../protocol/guests.ts'
-import type { LikelyDuplicatesBody } from '../../../../protocol/identity.ts'
+import type { DuplicateBody } from '../../../../protocol/office/guests.ts'
+import type { LikelyDuplicatesBody } from '../../../../protocol/office/identity.ts'
 import {
   foldWords,
   isSamePhone,
@@ -8,7 +8,7 @@ import {
   localPhoneDigits,
   nameKey,
   phoneDigits,
-} from '../../../../protocol/same-guest.ts'
+} from '../../../../protocol/office/same-guest.ts'
 import { type Directory, type Entry, entriesPerRead } from '../../directory/directory.ts'
 import { searchPeople } from '../../directory/search.ts'
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import type { PeopleImportedBody } from '../../../../protocol/guests.ts'
-import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
-import type { EmailSignedInBody, SignedInAccount } from '../../../../protocol/sign-in.ts'
+import type { PeopleImportedBody } from '../../../../protocol/office/guests.ts'
+import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
+import type { EmailSignedInBody, SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { ClusterError, reads } from '../../../../state-cluster/index.ts'
 import { type Gala, Venue } from './testing/venue.ts'
 

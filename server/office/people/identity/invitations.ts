@@ -5,9 +5,9 @@
  * Source: docs/reference/spec.md PERSON3.
  */
 
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { InvitationBody } from '../../../../protocol/identity.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { InvitationBody } from '../../../../protocol/office/identity.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
 import { type Invitation, readInvitationKey } from '../../../engine/auth/invitation-key.ts'

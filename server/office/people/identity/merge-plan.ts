@@ -5,10 +5,10 @@
  * details and paddle numbers are kept.
  */
 
-import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
+import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'

@@ -1,7 +1,7 @@
 /** HTTP handlers for signing in to the right record, and for finding and merging duplicates. */
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
-import type { PeopleMergedBody } from '../../../../protocol/identity.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'

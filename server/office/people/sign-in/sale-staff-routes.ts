@@ -1,6 +1,6 @@
 /** HTTP handlers that list and set the jobs in a sale. Source: docs/reference/permissions.md. */
 import { type AuctionId, isId, type SubjectId } from '../../../../protocol/ids.ts'
-import type { SaleStaffBody } from '../../../../protocol/sale-staff.ts'
+import type { SaleStaffBody } from '../../../../protocol/office/sale-staff.ts'
 import { limits, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { endSessions } from '../../../engine/access/end-sessions.ts'
 import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'

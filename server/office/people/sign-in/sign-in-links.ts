@@ -5,10 +5,10 @@
 
 import { createHash, randomBytes } from 'node:crypto'
 import type { Clock } from '../../../../lib/runtime/clock.ts'
+import type { SignedInBody } from '../../../../protocol/http/page-answers.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import type { SignedInBody } from '../../../../protocol/page-answers.ts'
-import type { Role } from '../../../../protocol/server-frames.ts'
-import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
+import type { SignInLinkBody } from '../../../../protocol/office/sign-in.ts'
+import type { Role } from '../../../../protocol/socket/server-frames.ts'
 import { type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import {

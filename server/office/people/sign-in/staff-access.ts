@@ -5,8 +5,8 @@
  */
 import { uniq } from 'es-toolkit'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
-import { orderedNameKey } from '../../../../protocol/same-guest.ts'
-import type { StaffSetUpBody } from '../../../../protocol/sign-in.ts'
+import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
+import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
 import { type Cluster, type PersonView, reads, type StreamEvent } from '../../../../state-cluster/index.ts'
 import { endSessions, tooManyRevoked } from '../../../engine/access/end-sessions.ts'
 import { featureOffAnswer, isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'

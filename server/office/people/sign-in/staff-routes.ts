@@ -2,9 +2,9 @@
 import { isolate, layOutMail } from '../../../../lib/mail/layout.ts'
 import type { Mailer } from '../../../../lib/mail/mailer.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { StaffInvitedBody, StaffListBody, StaffRole } from '../../../../protocol/sign-in.ts'
+import type { StaffInvitedBody, StaffListBody, StaffRole } from '../../../../protocol/office/sign-in.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import {
   featureOffAnswer,

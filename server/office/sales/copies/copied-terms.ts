@@ -1,7 +1,8 @@
 /** Works out the terms of a copied sale and of its lots. Every term that is not named here is copied as it is. */
-import type { LotChanges } from '../../../../protocol/copies.ts'
-import { shiftLocalTime } from '../../../../protocol/local-time.ts'
+
 import { digitsOf } from '../../../../protocol/money.ts'
+import type { LotChanges } from '../../../../protocol/office/copies.ts'
+import { shiftLocalTime } from '../../../../protocol/values/local-time.ts'
 import { bySchedule, type SaleView, type StaffTerms, termsFault } from '../../../../state-cluster/index.ts'
 
 type SaleTerms = SaleView['terms']

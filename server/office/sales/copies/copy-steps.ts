@@ -1,8 +1,8 @@
 /** The steps of the intent that copies a sale: its settings, then its guests, then its lots. Source: docs/reference/spec.md COPY1, COPY2. */
 
-import { letterKinds } from '../../../../protocol/billing/letter-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { belongsTo, formatPracticeGuestId } from '../../../../protocol/practice.ts'
+import { letterKinds } from '../../../../protocol/office/billing/letter-terms.ts'
+import { belongsTo, formatPracticeGuestId } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'

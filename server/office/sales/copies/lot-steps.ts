@@ -5,10 +5,10 @@
  */
 
 import { omit } from 'es-toolkit'
-import type { LotChanges, LotsChangedBody } from '../../../../protocol/copies.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
-import { lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import type { LotChanges, LotsChangedBody } from '../../../../protocol/office/copies.ts'
+import { lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/sales/lots.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import {
   type Cluster,
   ClusterError,

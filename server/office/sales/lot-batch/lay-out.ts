@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/spec.md BATCH4.
  */
-import { placeOfLot } from '../../../../protocol/lots.ts'
+import { placeOfLot } from '../../../../protocol/sales/lots.ts'
 import type { LotClose } from '../../../../state-cluster/index.ts'
 
 export interface NewLot {

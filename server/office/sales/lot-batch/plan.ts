@@ -5,10 +5,10 @@
  * Source: docs/reference/spec.md BATCH1 to BATCH4.
  */
 
-import { checkHttpBody, type HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import { checkHttpBody, type HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { RequestId, ServerId } from '../../../../protocol/ids.ts'
-import type { LotOutcome } from '../../../../protocol/lot-batch.ts'
-import { lotIdOf, placeOfLot } from '../../../../protocol/lots.ts'
+import type { LotOutcome } from '../../../../protocol/sales/lot-batch.ts'
+import { lotIdOf, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import {
   bySchedule,
   type Command,

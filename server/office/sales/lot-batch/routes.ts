@@ -5,10 +5,10 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md BATCH1 to BATCH4.
  */
 import type { Clock } from '../../../../lib/runtime/clock.ts'
-import type { HttpBodyOf } from '../../../../protocol/http-bodies.ts'
+import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import { fieldsMax } from '../../../../protocol/http/ignored-fields.ts'
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { fieldsMax } from '../../../../protocol/ignored-fields.ts'
-import type { LotBatchBody } from '../../../../protocol/lot-batch.ts'
+import type { LotBatchBody } from '../../../../protocol/sales/lot-batch.ts'
 import type { Cluster } from '../../../../state-cluster/index.ts'
 import {
   ClusterError,

@@ -10,9 +10,9 @@
  */
 
 import type { Plain } from '../../../../lib/wire/codec.ts'
+import type { PriceSchedule } from '../../../../protocol/auctions/price-schedule.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
-import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import { Stored } from '../../core/changes.ts'
 import type { DueItem } from '../../core/due.ts'
 import { type Binding, binding as bindingCodec } from './bid-versions.ts'

@@ -27,7 +27,7 @@ import {
   type Variant,
   word,
 } from '../../../../lib/wire/codec.ts'
-import type { OwnTerms } from '../../../../protocol/formats.ts'
+import type { OwnTerms } from '../../../../protocol/auctions/formats.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { CommandOf } from '../../core/domain.ts'
 import type { FeatureName } from '../../core/features.ts'
@@ -123,7 +123,7 @@ export const termsShape = {
   usesHouseIncrements: added(mark),
   /** Prices are rungs of the increments' ladder (protocol/money.ts). */
   bidsOnLadder: added(mark),
-  /** Format-specific terms (protocol/formats.ts). Omitted terms take their defaults. */
+  /** Format-specific terms (protocol/auctions/formats.ts). Omitted terms take their defaults. */
   formatTerms: added(ownTerms),
   ...addedTerms,
 }

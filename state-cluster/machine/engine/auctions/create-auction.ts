@@ -16,7 +16,7 @@
 
 import { added, count, id, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
-import { hasLotPrefix, lotOfId } from '../../../../protocol/lots.ts'
+import { hasLotPrefix, lotOfId } from '../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

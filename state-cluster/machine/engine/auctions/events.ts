@@ -31,9 +31,9 @@ import {
   variant,
   word,
 } from '../../../../lib/wire/codec.ts'
+import type { PriceSchedule } from '../../../../protocol/auctions/price-schedule.ts'
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
-import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import { corrected, versionFields } from './bid-versions.ts'
 import { type BidKind, bidKind } from './commands.ts'
 
@@ -91,7 +91,7 @@ export function aliasNumberOf(alias: string): number {
 
 export const alias: Codec<string> = mapped(count, { to: aliasNumberOf, from: aliasFrom })
 
-/** A price that falls by the clock (protocol/price-schedule.ts). */
+/** A price that falls by the clock (protocol/auctions/price-schedule.ts). */
 export const schedule: Codec<PriceSchedule> = record('schedule', {
   price: count,
   nextAt: count,

@@ -18,7 +18,7 @@ import {
   word,
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { BidSource } from '../../../../protocol/sale-modes.ts'
+import type { BidSource } from '../../../../protocol/sales/sale-modes.ts'
 import { binding } from './bid-versions.ts'
 
 export const bidSource = word<BidSource>({ online: 1, absentee: 2, room: 3, telephone: 4 })

@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md AUCTION2, OPEN1, DRAFT3.
  */
 
-import { noDeadlineMs } from '../../../../protocol/sale-modes.ts'
+import { noDeadlineMs } from '../../../../protocol/sales/sale-modes.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { Auction, type Owner } from './auction.ts'
 import type { CreateAuction } from './commands.ts'

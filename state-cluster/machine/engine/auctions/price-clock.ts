@@ -5,7 +5,7 @@
  * owner has been silent for longer than its heartbeat timeout.
  *
  * Every new schedule is published in an event, so clients compute the same price as the state machine, with
- * protocol/price-schedule.ts.
+ * protocol/auctions/price-schedule.ts.
  *
  * Source: docs/reference/spec.md DUTCH2–DUTCH5.
  */
@@ -14,7 +14,7 @@ import {
   nextFallAfter,
   type PriceSchedule,
   stepsToFloor,
-} from '../../../../protocol/price-schedule.ts'
+} from '../../../../protocol/auctions/price-schedule.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from './auction.ts'
 

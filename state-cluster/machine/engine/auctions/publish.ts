@@ -5,9 +5,10 @@
  * has secret facts in its `secret` field only.
  * Source: docs/reference/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
  */
-import { billOf, chargesOn } from '../../../../protocol/charges.ts'
+
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
+import { billOf, chargesOn } from '../../../../protocol/sales/charges.ts'
 import type { ApplyContext, OutboxKind } from '../../core/domain.ts'
 import { isWanted } from '../buyers/wanted.ts'
 import type { Auction, Bidder } from './auction.ts'

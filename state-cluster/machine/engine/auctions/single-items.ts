@@ -17,7 +17,7 @@ import {
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { keyOfPage, ordinalsPerPage, pageOf } from './by-ordinal.ts'

@@ -19,7 +19,7 @@ import {
   record,
   text,
 } from '../../../../lib/wire/codec.ts'
-import { completeTerms, type OwnTerms } from '../../../../protocol/formats.ts'
+import { completeTerms, type OwnTerms } from '../../../../protocol/auctions/formats.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount, IncrementTable } from '../../../../protocol/money.ts'
 import { Stored } from '../../core/changes.ts'

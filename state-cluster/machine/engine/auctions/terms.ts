@@ -6,7 +6,7 @@
  *
  * Source: docs/reference/spec.md AUCTION1, BUYER3.
  */
-import { ownTermsFault } from '../../../../protocol/formats.ts'
+import { ownTermsFault } from '../../../../protocol/auctions/formats.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
 import { areTags } from '../buyers/tags.ts'

@@ -1,12 +1,16 @@
 /**
  * The contact details in a buyer's record, and how a command changes them.
  *
- * Servers normalise the values (protocol/contact.ts). The state machine checks only their lengths and compares addresses
+ * Servers normalise the values (protocol/values/contact.ts). The state machine checks only their lengths and compares addresses
  * exactly, so its results do not depend on a runtime's Unicode tables.
  * Source: docs/reference/spec.md BUYER8.
  */
 import { added, count, mark, optional, record, text, type ValueOf, word } from '../../../../lib/wire/codec.ts'
-import { emailLengthMax, phoneLengthMax, postalAddressLengthMax } from '../../../../protocol/contact.ts'
+import {
+  emailLengthMax,
+  phoneLengthMax,
+  postalAddressLengthMax,
+} from '../../../../protocol/values/contact.ts'
 
 export const languageCodec = word({ en: 1, es: 2 })
 export const emailStatusCodec = word({ unverified: 1, vouched: 2, verified: 3 })

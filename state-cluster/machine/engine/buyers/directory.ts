@@ -5,7 +5,7 @@
  */
 
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
 import type { Contact } from './contact.ts'
 

@@ -6,7 +6,7 @@
  */
 import { added, count, id, list, optional, record, type ValueOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
-import { lotsRememberedByMail } from '../../../../protocol/mail.ts'
+import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
 
 export const toldCloseShape = { auctionId: id<AuctionId>(), closesAt: count, extensions: count }
 

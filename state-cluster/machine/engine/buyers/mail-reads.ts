@@ -1,8 +1,8 @@
 /** The reads that decide which e-mail a buyer still needs. */
 import { count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { closingToleranceMs } from '../../../../protocol/mail.ts'
-import { mayReceiveMail } from '../../../../protocol/mail-kinds.ts'
+import { closingToleranceMs } from '../../../../protocol/office/mail.ts'
+import { mayReceiveMail } from '../../../../protocol/office/mail-kinds.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { mailHistoryCodec, toldCloseShape } from './mail-history.ts'
 

@@ -17,7 +17,7 @@ import {
   text,
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { sha256 } from '../../../../protocol/sha256.ts'
+import { sha256 } from '../../../../protocol/values/sha256.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { OrderedSet } from '../../core/ordered-set.ts'
 

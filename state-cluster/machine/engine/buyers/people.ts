@@ -18,9 +18,9 @@ import {
   text,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
+import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
-import { matchPerson } from '../../../../protocol/search.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { mergeAfter } from '../../core/ordered-set.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'

@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md AUCTION5, BUYER1, LIMIT1.
  */
 
-import type { AuctionStatus } from '../../../../protocol/auction-statuses.ts'
+import type { AuctionStatus } from '../../../../protocol/auctions/auction-statuses.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Limits } from '../../core/limits.ts'
 import { OrderedSet } from '../../core/ordered-set.ts'

@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md OUTBOX8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { mayReceiveMail } from '../../../../protocol/mail-kinds.ts'
+import { mayReceiveMail } from '../../../../protocol/office/mail-kinds.ts'
 import type { DomainState, OutboxKind } from '../../core/domain.ts'
 
 export function isWanted(

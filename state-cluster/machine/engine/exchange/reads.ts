@@ -2,7 +2,7 @@
  * The exchange reads: markets, books, resting orders and accounts. Public reads name no trader.
  *
  * Each page of orders is read at a different moment and carries the book's `seq`. A reader that has the
- * events since the first page can combine them (protocol/order-book.ts).
+ * events since the first page can combine them (protocol/exchange/order-book.ts).
  *
  * Source: docs/reference/spec.md TRADER2, TRADER3, LINK1.
  */

@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/spec.md INCIDENT2, INCIDENT4, INCIDENT8.
  */
-import { lotOfId } from '../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { isPastClose, open, pause } from '../auctions/lifecycle.ts'

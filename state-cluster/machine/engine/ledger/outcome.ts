@@ -6,8 +6,8 @@
  * Source: docs/reference/spec.md LEDGER8.
  */
 
+import { dropRetracted } from '../../../../protocol/auctions/retractions.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { dropRetracted } from '../../../../protocol/retractions.ts'
 import type { PlacedEvent } from '../../core/events.ts'
 import type { ReadSource } from '../../core/read.ts'
 import { streamCodes } from '../../core/streams.ts'

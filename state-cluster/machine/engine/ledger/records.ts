@@ -6,7 +6,7 @@
  */
 
 import { type AuctionId, isId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import { type Auction, aliasOf } from '../auctions/auction.ts'
 import { pickVersions } from '../auctions/bid-versions.ts'

@@ -8,9 +8,9 @@
  * Source: docs/reference/spec.md LEDGER10.
  */
 
+import type { PriceSchedule } from '../../../../protocol/auctions/price-schedule.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
-import { noDeadlineMs } from '../../../../protocol/sale-modes.ts'
+import { noDeadlineMs } from '../../../../protocol/sales/sale-modes.ts'
 import type { PublicEvent, StreamEvent } from '../../core/domain.ts'
 import { isPublic } from '../../core/streams.ts'
 import { listStandingBids, resolveBids } from '../auctions/corrections/standing-bids.ts'

@@ -7,7 +7,7 @@
  * opened or closed. It never reopens a closed auction.
  * Source: docs/reference/spec.md OUTAGE1–OUTAGE10.
  */
-import { nextFallAfter } from '../../../../protocol/price-schedule.ts'
+import { nextFallAfter } from '../../../../protocol/auctions/price-schedule.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'

@@ -4,7 +4,7 @@
  * Time that an outage took and gives back does not count against that limit: it cannot keep a lot open while bids are possible.
  * Source: docs/reference/spec.md FAIR7, FAIR8.
  */
-import { recoveryMsDefault } from '../../../../protocol/recovery.ts'
+import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 

@@ -2,8 +2,8 @@
 
 import { count, flag, id, list, message, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
-import { belongsTo } from '../../../../protocol/practice.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import { belongsTo } from '../../../../protocol/sales/practice.ts'
 import { type Read, readOfGroup } from '../../core/read.ts'
 import { isLedBy } from '../../engine/auctions/sales/sales.ts'
 import { listAccounts } from '../billing/consignors/accounts.ts'

@@ -8,8 +8,8 @@
  * Source: docs/reference/spec.md PERMIT5.
  */
 import { flag, id } from '../../../../lib/wire/codec.ts'
+import { saleJobs } from '../../../../protocol/http/permissions.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { saleJobs } from '../../../../protocol/permissions.ts'
 import { declareCommand, runOnce } from '../../core/command.ts'
 import type { Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

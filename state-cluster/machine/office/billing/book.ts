@@ -8,8 +8,8 @@
  */
 import type { Plain, Variant } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
 import type { Amount } from '../../../../protocol/money.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext, BookEvent } from '../../core/domain.ts'
 import type { Sales } from '../../engine/auctions/sales/sale-store.ts'

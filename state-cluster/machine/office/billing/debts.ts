@@ -6,7 +6,7 @@
 
 import { id, list, message, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { type Book, isLive } from './book.ts'
 import { isPrepaid } from './cards/cover.ts'

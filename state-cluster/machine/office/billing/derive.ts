@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/spec.md PURCHASE6.
  */
-import { billOf, chargesOn } from '../../../../protocol/charges.ts'
+import { billOf, chargesOn } from '../../../../protocol/sales/charges.ts'
 import type { ApplyContext, DomainState, Job, StreamEvent } from '../../core/domain.ts'
 import { rowCountOf } from '../../engine/auctions/archive.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'

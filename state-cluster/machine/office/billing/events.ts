@@ -25,8 +25,8 @@ import {
   type VariantOf,
   word,
 } from '../../../../lib/wire/codec.ts'
-import type { PurchaseVia } from '../../../../protocol/billing/purchase-terms.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import type { PurchaseVia } from '../../../../protocol/office/billing/purchase-terms.ts'
 import type { ByType } from '../../core/command.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
 import { appliedClass, chargedTax } from '../../engine/auctions/sales/charge-classes.ts'

@@ -5,7 +5,7 @@
  */
 
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { ApplyContext, BookEvent, DomainState, StreamEvent } from '../../core/domain.ts'
 import type { BookId } from './ids.ts'
 

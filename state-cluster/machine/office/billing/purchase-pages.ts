@@ -5,7 +5,7 @@
  */
 
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../protocol/lots.ts'
+import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
 import { type Book, type BookPart, isLive, type Purchase } from './book.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readFairValue } from '../../../../protocol/lot-value.ts'
+import { readFairValue } from '../../../../protocol/auctions/lot-value.ts'
 import { BillingRoom } from '../../testing/billing.ts'
 import { lot, saleId } from '../../testing/room.ts'
 import { findFeedStart, readBooksOf, readFeed } from './feed.ts'

@@ -7,10 +7,10 @@
  * Source: docs/reference/spec.md PURCHASE1 to PURCHASE4.
  */
 
-import { chargesOn } from '../../../../protocol/charges.ts'
+import { readFairValue, readLegacyFairValue } from '../../../../protocol/auctions/lot-value.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { readFairValue, readLegacyFairValue } from '../../../../protocol/lot-value.ts'
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
+import { chargesOn } from '../../../../protocol/sales/charges.ts'
 import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'

@@ -12,9 +12,9 @@
  */
 
 import { count, id, optional } from '../../../../lib/wire/codec.ts'
-import { findClass } from '../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
-import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/lots.ts'
+import { findClass } from '../../../../protocol/sales/charges.ts'
+import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'

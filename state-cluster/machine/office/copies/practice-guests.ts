@@ -6,7 +6,7 @@
  */
 import { id, list, optional, record } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { findRehearsalOf } from '../../../../protocol/practice.ts'
+import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

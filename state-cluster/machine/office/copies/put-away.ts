@@ -6,7 +6,7 @@
  */
 
 import { flag } from '../../../../lib/wire/codec.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

@@ -15,8 +15,8 @@ import {
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
-import { practicePrefix } from '../../../../protocol/practice.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import { practicePrefix } from '../../../../protocol/sales/practice.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../engine/auctions/sales/reads.ts'

@@ -3,11 +3,11 @@
  *
  * Invariant: a row depends only on its event and on terms that never change, except for a consignor who is linked after the
  * hammer. No row holds a maximum bid or a reserve.
- * Source: protocol/export-tables.ts; docs/reference/spec.md REPORT5.
+ * Source: protocol/operating/export-tables.ts; docs/reference/spec.md REPORT5.
  */
 
-import { formatPercent } from '../../../../protocol/charges.ts'
-import type { TableName, TableRecord } from '../../../../protocol/export-tables.ts'
+import type { TableName, TableRecord } from '../../../../protocol/operating/export-tables.ts'
+import { formatPercent } from '../../../../protocol/sales/charges.ts'
 import type { DomainState, StreamEvent, StreamKinds } from '../../core/domain.ts'
 import { countShownTax } from '../../engine/auctions/sales/charge-classes.ts'
 import type { Purchase } from '../billing/book.ts'

@@ -18,9 +18,9 @@ import {
   type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
-import { exportTables, type TableName } from '../../../../protocol/export-tables.ts'
 import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { exportTables, type TableName } from '../../../../protocol/operating/export-tables.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { PlacedEvent } from '../../core/events.ts'
 import { type Read, type ReadSource, readOfGroup } from '../../core/read.ts'
 import { streamCodes } from '../../core/streams.ts'

@@ -10,7 +10,7 @@
 
 import { flag, id } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { lotsRememberedByMail } from '../../../../protocol/mail.ts'
+import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'

@@ -15,8 +15,8 @@ import {
   type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
-import { purchasesPerStep } from '../../../../protocol/billing/resale-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { purchasesPerStep } from '../../../../protocol/office/billing/resale-terms.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { readOfGroup } from '../../core/read.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
@@ -32,7 +32,7 @@ import { listStaffEntries } from './staff-entries.ts'
 const personId = id<SubjectId>()
 const signed = integer(Number.MIN_SAFE_INTEGER)
 
-/** The fields mean the same as in protocol/billing/previews.ts. */
+/** The fields mean the same as in protocol/office/billing/previews.ts. */
 const previewItem = message('item of a preview', {
   kind: word({ bid: 1, purchase: 2, donation: 3, order: 4, charge: 5, payment: 6, deposit: 7, card: 8 }),
   bidderId: personId,

@@ -4,7 +4,7 @@
  * Written and sealed bids are left out, and a bid has an amount only while it is the lot's public price.
  * Source: docs/reference/spec.md GUEST12.
  */
-import { lotOfId } from '../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { type Book, isLive } from '../billing/book.ts'

@@ -9,9 +9,9 @@
  */
 
 import { id, mark, optional, text } from '../../../../lib/wire/codec.ts'
+import { correctedEventsMax } from '../../../../protocol/auctions/retractions.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
-import { correctedEventsMax } from '../../../../protocol/retractions.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'

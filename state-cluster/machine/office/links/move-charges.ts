@@ -4,8 +4,8 @@
  * Source: docs/reference/spec.md COUPLE4 to COUPLE6.
  */
 
-import { purchasesPerStep } from '../../../../protocol/billing/resale-terms.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { purchasesPerStep } from '../../../../protocol/office/billing/resale-terms.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { type Book, isLive, type Purchase } from '../billing/book.ts'

@@ -1,8 +1,8 @@
 /** The reads of links and swaps. A preview uses public bids only. */
 import { count, flag, id, list, message, optional, record, text, word } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../protocol/lots.ts'
 import { addCapped } from '../../../../protocol/money.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { paddleView, paddleViewCodec } from '../../engine/auctions/sales/view.ts'
 import { listArrivals } from '../billing/guests/arrivals.ts'

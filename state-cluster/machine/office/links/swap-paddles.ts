@@ -8,8 +8,8 @@
  * Invariant: a refusal changes nothing, and the same swap again is the way back. Source: docs/reference/spec.md GUEST9.
  */
 import { count, list, text } from '../../../../lib/wire/codec.ts'
-import { purchasesPerStep } from '../../../../protocol/billing/resale-terms.ts'
 import { addCapped } from '../../../../protocol/money.ts'
+import { purchasesPerStep } from '../../../../protocol/office/billing/resale-terms.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../core/domain.ts'
 import { refuseState } from '../../core/refuse.ts'
 import {

@@ -17,7 +17,7 @@ import {
   text,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
-import { siteWebhooksMax } from '../../../../protocol/billing/marketplace-terms.ts'
+import { siteWebhooksMax } from '../../../../protocol/office/billing/marketplace-terms.ts'
 import { Stored } from '../../core/changes.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'

@@ -6,7 +6,7 @@
  */
 import { count, id, optional, text, type VariantOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { isPractice } from '../../../../protocol/practice.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import type { ApplyContext, DomainState, StreamEvent } from '../../core/domain.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
 

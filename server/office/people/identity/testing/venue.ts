@@ -1,9 +1,9 @@
 /** A server on three Raft groups, with a mail server, and the steps that guests and staff take there. */
 import { systemClock } from '../../../../../lib/runtime/clock.ts'
-import type { EmailCodeCheckedBody } from '../../../../../protocol/identity.ts'
 import type { SaleId } from '../../../../../protocol/ids.ts'
-import type { MailMessage } from '../../../../../protocol/mail.ts'
-import type { SignedInAccount } from '../../../../../protocol/sign-in.ts'
+import type { EmailCodeCheckedBody } from '../../../../../protocol/office/identity.ts'
+import type { MailMessage } from '../../../../../protocol/office/mail.ts'
+import type { SignedInAccount } from '../../../../../protocol/office/sign-in.ts'
 import { type Cluster, openSingleNode } from '../../../../../state-cluster/index.ts'
 import { type MailServer, startMailServer } from '../../../../../tests/support/mail-server.ts'
 import { removeFolder, temporaryFolder, until } from '../../../../../tests/support/processes.ts'

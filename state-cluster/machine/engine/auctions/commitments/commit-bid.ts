@@ -10,7 +10,7 @@
  */
 
 import { id, text } from '../../../../../lib/wire/codec.ts'
-import { isCommitment } from '../../../../../protocol/commitments.ts'
+import { isCommitment } from '../../../../../protocol/auctions/commitments.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { declareCommand } from '../../../core/command.ts'
 import { refuse, refuseMissing } from '../../../core/refuse.ts'
@@ -25,7 +25,7 @@ import { revealForMsOf } from './terms.ts'
 export const commitBidCommand = declareCommand('commit_bid', 128, {
   ...requested,
   auctionId: id<AuctionId>(),
-  /** SHA-256 in hexadecimal digits (protocol/commitments.ts). */
+  /** SHA-256 in hexadecimal digits (protocol/auctions/commitments.ts). */
   commitment: text(64),
   ...resent,
   seen,

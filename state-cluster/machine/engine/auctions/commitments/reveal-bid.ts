@@ -10,7 +10,7 @@
  */
 
 import { id, number, text } from '../../../../../lib/wire/codec.ts'
-import { commitmentOf, isNonce } from '../../../../../protocol/commitments.ts'
+import { commitmentOf, isNonce } from '../../../../../protocol/auctions/commitments.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import { declareCommand } from '../../../core/command.ts'

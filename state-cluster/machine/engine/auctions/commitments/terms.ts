@@ -1,11 +1,11 @@
 /**
- * Accessors for the terms of commit-reveal bidding. protocol/formats.ts defines their ranges.
+ * Accessors for the terms of commit-reveal bidding. protocol/auctions/formats.ts defines their ranges.
  *
  * Only formats with one sealed bid per bidder can have these terms, and lots of a sale cannot.
  *
  * Source: docs/reference/spec.md COMMIT1, COMMIT7.
  */
-import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
+import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { Auction } from '../auction.ts'
 

@@ -6,7 +6,7 @@
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
-import type { BidSource } from '../../../../../protocol/sale-modes.ts'
+import type { BidSource } from '../../../../../protocol/sales/sale-modes.ts'
 import type { StreamEvent } from '../../../core/domain.ts'
 import { pickVersions, type Versions } from '../bid-versions.ts'
 import type { BidKind } from '../commands.ts'

@@ -4,8 +4,9 @@
  * Rows hold only each bidder's latest bid, so the earlier ones are read from the auction's history.
  * Source: docs/reference/spec.md UNDO1, CLERK4, CLERK6.
  */
+
+import { correctedEventsMax } from '../../../../../protocol/auctions/retractions.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { correctedEventsMax } from '../../../../../protocol/retractions.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'

@@ -10,9 +10,9 @@
  */
 
 import { added, count, flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
+import { nextFallAfter } from '../../../../../protocol/auctions/price-schedule.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
-import { hasLotPrefix, lotOfId } from '../../../../../protocol/lots.ts'
-import { nextFallAfter } from '../../../../../protocol/price-schedule.ts'
+import { hasLotPrefix, lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import { refuseMissing } from '../../../core/refuse.ts'

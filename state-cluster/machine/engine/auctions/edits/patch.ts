@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md EDIT1.
  */
 import type { Codec, RecordOf } from '../../../../../lib/wire/codec.ts'
-import { completeTerms } from '../../../../../protocol/formats.ts'
+import { completeTerms } from '../../../../../protocol/auctions/formats.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Patch, patchCodec } from '../../../core/patch-codec.ts'
 import { type AuctionTerms, type LotTerms, lotTermsShape, termsShape } from '../commands.ts'

@@ -5,11 +5,11 @@
  * Source: docs/reference/spec.md EDIT1, EDIT3 to EDIT7.
  */
 
-import { chargesOn } from '../../../../../protocol/charges.ts'
-import { completeTerms } from '../../../../../protocol/formats.ts'
-import { lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
-import { stepsToFloor } from '../../../../../protocol/price-schedule.ts'
-import { noDeadlineMs } from '../../../../../protocol/sale-modes.ts'
+import { completeTerms } from '../../../../../protocol/auctions/formats.ts'
+import { stepsToFloor } from '../../../../../protocol/auctions/price-schedule.ts'
+import { chargesOn } from '../../../../../protocol/sales/charges.ts'
+import { lotOfId, placeOfLot } from '../../../../../protocol/sales/lots.ts'
+import { noDeadlineMs } from '../../../../../protocol/sales/sale-modes.ts'
 import type { DomainState, Rejected, RejectionCode } from '../../../core/domain.ts'
 import { refuseByTime } from '../../../core/refuse.ts'
 import type { Auction } from '../auction.ts'

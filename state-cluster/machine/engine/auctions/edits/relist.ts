@@ -6,7 +6,7 @@
  *
  * Source: docs/reference/spec.md EDIT8.
  */
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction } from '../auction.ts'
 import { tellSale } from '../sales/follow-lot.ts'

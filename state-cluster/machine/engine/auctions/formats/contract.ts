@@ -6,7 +6,7 @@
  *
  * Source: the rules of docs/reference/spec.md that the titles name.
  */
-import type { OwnTerms } from '../../../../../protocol/formats.ts'
+import type { OwnTerms } from '../../../../../protocol/auctions/formats.ts'
 import { isPublic } from '../../../core/streams.ts'
 import { Sale } from '../../../testing/sale.ts'
 import { violationsOf } from '../../../violations.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { applyEvent, askingBidAt } from '../../../../../clients/core/auction-state.ts'
 import { Random } from '../../../../../lib/runtime/random.ts'
-import type { AuctionView } from '../../../../../protocol/auction-view.ts'
+import type { AuctionView } from '../../../../../protocol/auctions/auction-view.ts'
 import { publicEventFrame, wireView } from '../../../../../server/engine/frames/frames.ts'
 import { isPublic } from '../../../core/streams.ts'
 import { Sale, startMs } from '../../../testing/sale.ts'

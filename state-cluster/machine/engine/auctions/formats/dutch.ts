@@ -8,9 +8,9 @@
  * Invariant: a bidder never pays more than the amount of its bid, nor more than the price at that moment.
  * Source: docs/reference/spec.md DUTCH1–DUTCH6.
  */
-import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
+import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
+import { type PriceSchedule, priceAt, stepsToFloor } from '../../../../../protocol/auctions/price-schedule.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
-import { type PriceSchedule, priceAt, stepsToFloor } from '../../../../../protocol/price-schedule.ts'
 import type { AuctionTerms } from '../commands.ts'
 import type { AuctionFacts, Format } from './format.ts'
 

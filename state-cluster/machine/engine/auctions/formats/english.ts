@@ -6,7 +6,7 @@
  *
  * Source: docs/reference/spec.md BID3–BID10, BUYNOW2; docs/reference/protocol.md "English auction rules".
  */
-import { buyNowFault } from '../../../../../protocol/formats.ts'
+import { buyNowFault } from '../../../../../protocol/auctions/formats.ts'
 import type { Format } from './format.ts'
 import { proxyBidding } from './proxy-bidding.ts'
 

@@ -3,15 +3,15 @@
  *
  * The core handles everything else: deduplication, status, deadlines, events, outbox entries, standings and
  * the price clock. lifecycle.ts and place-bid.ts apply a format's decisions. Format-specific ("own") terms
- * are described in protocol/formats.ts.
+ * are described in protocol/auctions/formats.ts.
  *
  * Invariant: a format only reads an auction. A price that moves by the clock is a function of `atMs`.
  * Source: CONTRIBUTING.md; formats/contract.ts, which every format passes.
  */
-import type { OwnTerms } from '../../../../../protocol/formats.ts'
+import type { OwnTerms } from '../../../../../protocol/auctions/formats.ts'
+import type { PriceSchedule } from '../../../../../protocol/auctions/price-schedule.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount, IncrementTable } from '../../../../../protocol/money.ts'
-import type { PriceSchedule } from '../../../../../protocol/price-schedule.ts'
 import type { RejectionCode } from '../../../core/domain.ts'
 import type { Versions } from '../bid-versions.ts'
 import type { AuctionTerms, BidKind } from '../commands.ts'

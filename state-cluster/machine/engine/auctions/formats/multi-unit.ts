@@ -7,7 +7,7 @@
  * Invariant: no more than the supply is sold, nobody pays more than it bid, and no bid below the reserve counts.
  * Source: docs/reference/spec.md UNITS1–UNITS6; Regulation (EU) 1031/2010 article 7; UK SI 2021/484 regulations 6 and 7.
  */
-import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
+import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import { type Amount, amountMax } from '../../../../../protocol/money.ts'
 import { hashPlain } from '../../../core/plain.ts'
 import type { AuctionTerms } from '../commands.ts'

@@ -5,7 +5,7 @@
  *
  * Source: CONTRIBUTING.md.
  */
-import type { OwnTerms } from '../../../../../protocol/formats.ts'
+import type { OwnTerms } from '../../../../../protocol/auctions/formats.ts'
 import { dutch } from './dutch.ts'
 import { english } from './english.ts'
 import type { Format } from './format.ts'

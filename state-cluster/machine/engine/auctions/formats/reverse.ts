@@ -8,7 +8,7 @@
  * Invariant: an auction is never sold above its reserve.
  * Source: docs/reference/spec.md REVERSE1–REVERSE4, RANK1–RANK6.
  */
-import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
+import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import { stepDown } from '../../../../../protocol/money.ts'
 import type { AuctionTerms } from '../commands.ts'
 import type { BidderFacts, Format } from './format.ts'

@@ -9,7 +9,7 @@
  * Source: docs/reference/spec.md SEALED1–SEALED7, VICKREY1; W. Vickrey, "Counterspeculation, Auctions, and Competitive Sealed Tenders",
  * Journal of Finance 16 (1961).
  */
-import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
+import type { OwnTermsOf } from '../../../../../protocol/auctions/formats.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import type { AuctionTerms } from '../commands.ts'
 import type { AuctionFacts, BidderFacts, Format } from './format.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { noCharges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { noCharges } from '../../../../../protocol/sales/charges.ts'
 import type { Reply, StreamEvent } from '../../../core/domain.ts'
 import { limits } from '../../../core/limits.ts'
 import { streamCodes } from '../../../core/streams.ts'

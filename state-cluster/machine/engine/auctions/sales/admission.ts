@@ -11,10 +11,10 @@
  * Source: docs/reference/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
  */
 
-import { billOf, chargesOn } from '../../../../../protocol/charges.ts'
-import { findPlausibleAmount } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
+import { billOf, chargesOn } from '../../../../../protocol/sales/charges.ts'
+import { findPlausibleAmount } from '../../../../../protocol/sales/guest-terms.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import type { BidderFacts } from '../formats/format.ts'

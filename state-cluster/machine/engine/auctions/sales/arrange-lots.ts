@@ -11,7 +11,7 @@
  * Invariant: a lot with a public bid never closes earlier, and no step depends on a hidden bid.
  * Source: docs/reference/spec.md SCHEDULE3 to SCHEDULE5.
  */
-import { lotIdOf, numberAtPlace } from '../../../../../protocol/lots.ts'
+import { lotIdOf, numberAtPlace } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import { mergeAfter } from '../../../core/ordered-set.ts'
 import { publishAct } from '../../house/acts.ts'

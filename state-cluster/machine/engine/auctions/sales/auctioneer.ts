@@ -13,8 +13,8 @@
 
 import { added, mark, number, text, word } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, CommandOf, Rejected, Reply, RequestRules } from '../../../core/domain.ts'
 import { refuse, refuseByTime } from '../../../core/refuse.ts'

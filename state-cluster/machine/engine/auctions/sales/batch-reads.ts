@@ -17,7 +17,13 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../../protocol/ids.ts'
-import { lotIdOf, lotOfId, lotsPerBatchMax, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
+import {
+  lotIdOf,
+  lotOfId,
+  lotsPerBatchMax,
+  numberAtPlace,
+  placeOfLot,
+} from '../../../../../protocol/sales/lots.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type AuctionTerms, bySchedule, privateFields } from '../commands.ts'

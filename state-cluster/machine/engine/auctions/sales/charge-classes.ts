@@ -11,7 +11,7 @@ import {
   type ValueOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import type { ChargeClass } from '../../../../../protocol/charges.ts'
+import type { ChargeClass } from '../../../../../protocol/sales/charges.ts'
 
 const buyerRates = {
   name: text(),

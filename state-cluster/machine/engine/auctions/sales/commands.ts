@@ -22,8 +22,8 @@ import {
   type VariantOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import type { Charges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { Charges } from '../../../../../protocol/sales/charges.ts'
 import { accepted, type CommandOf } from '../../../core/domain.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { reason } from '../../house/acts.ts'

@@ -8,9 +8,9 @@
  */
 
 import { added, id, mark } from '../../../../../lib/wire/codec.ts'
-import { chargesFault, hasFineTaxRate, hasTaxRules } from '../../../../../protocol/charges.ts'
 import type { SaleId } from '../../../../../protocol/ids.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
+import { chargesFault, hasFineTaxRate, hasTaxRules } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { CommandOf, Reply } from '../../../core/domain.ts'
 import type { FeatureName } from '../../../core/features.ts'

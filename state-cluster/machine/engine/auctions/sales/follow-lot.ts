@@ -7,8 +7,8 @@
  * Source: docs/reference/spec.md SALE5, PADDLE3.
  */
 
-import { lotOfId } from '../../../../../protocol/lots.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction } from '../auction.ts'
 import { visibleCount } from '../visibility.ts'

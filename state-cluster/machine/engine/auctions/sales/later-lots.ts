@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/spec.md SALE13.
  */
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction } from '../auction.ts'
 import { followsSchedule } from './schedule.ts'

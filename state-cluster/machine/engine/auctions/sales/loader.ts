@@ -8,7 +8,7 @@
 
 import { corrupt } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { Row } from '../../../core/changes.ts'
 import type { DomainState, RowLoader } from '../../../core/domain.ts'
 import { noteClaims } from './admission.ts'

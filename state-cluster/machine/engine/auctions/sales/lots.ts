@@ -6,8 +6,8 @@
  * Source: docs/reference/spec.md SALE2, SALE3.
  */
 
-import { findClass } from '../../../../../protocol/charges.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { findClass } from '../../../../../protocol/sales/charges.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState, Rejected } from '../../../core/domain.ts'
 import type { Limits } from '../../../core/limits.ts'
 import { refuse } from '../../../core/refuse.ts'

@@ -14,7 +14,7 @@ import { added, count, flag, id, mark, number, optional } from '../../../../../l
 import type { SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
-import { findRehearsalOf } from '../../../../../protocol/practice.ts'
+import { findRehearsalOf } from '../../../../../protocol/sales/practice.ts'
 import { declareCommand, runOnce } from '../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'

@@ -16,7 +16,7 @@ import {
   text,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { type Read, readLimit, readOfGroup } from '../../../core/read.ts'
 import { aliasOf } from '../auction.ts'

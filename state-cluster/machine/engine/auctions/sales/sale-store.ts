@@ -2,7 +2,7 @@
 
 import type { Plain } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
+import { lotOfId, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import { type Changes, DroppedRows, Stored } from '../../../core/changes.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import type { Auction } from '../auction.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { noCharges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { noCharges } from '../../../../../protocol/sales/charges.ts'
 import type { Command, Reply } from '../../../core/domain.ts'
 import { featureNumbers } from '../../../core/feature-numbers.ts'
 import { knownFeatures } from '../../../core/features.ts'

@@ -2,7 +2,7 @@
  * A sale, its paddles and their deposits, with the rows that store them.
  *
  * A sale has terms that apply to all its lots, an ordered list of lots, and a paddle for each bidder. A lot
- * is an ordinary auction whose id names its sale (protocol/lots.ts).
+ * is an ordinary auction whose id names its sale (protocol/sales/lots.ts).
  *
  * Invariant: a paddle's `place` is its index in `paddles` + 1. Its `claims` cover the unfinished lots on
  * which it has bid; they are derived from the auctions and are not stored.
@@ -25,10 +25,10 @@ import {
   type ValueOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import type { Charges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { isLotNumber, lotIdOf, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import type { Charges } from '../../../../../protocol/sales/charges.ts'
+import { isLotNumber, lotIdOf, numberAtPlace, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import { Stored } from '../../../core/changes.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import type { Auction } from '../auction.ts'
@@ -192,7 +192,7 @@ export class Sale extends Stored {
   lastAutomatic: number | undefined
   /** The last number that was given from the range `selfPaddlesFrom`. */
   lastSelfNumber: number | undefined
-  /** The sort keys of the lots (protocol/lots.ts). */
+  /** The sort keys of the lots (protocol/sales/lots.ts). */
   readonly lots = new OrderedSet<string>()
   /** The sort keys of those lots that are not published yet. */
   readonly drafts = new OrderedSet<string>()

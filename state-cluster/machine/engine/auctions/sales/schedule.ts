@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/spec.md SCHEDULE1 to SCHEDULE6.
  */
-import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
+import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import { isWithin, type Limits } from '../../../core/limits.ts'
 import type { Auction } from '../auction.ts'

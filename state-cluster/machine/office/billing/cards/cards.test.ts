@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
-import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { payWithinMs } from '../../../../../protocol/office/billing/card-terms.ts'
 import { EntryContext } from '../../../apply-context.ts'
 import { CardRoom } from '../../../testing/cards.ts'
 import { lot, saleId } from '../../../testing/room.ts'

@@ -10,10 +10,10 @@
  */
 
 import { added, count, flag, mark, optional, word } from '../../../../../lib/wire/codec.ts'
-import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
-import { isPractice } from '../../../../../protocol/practice.ts'
+import { payWithinMs } from '../../../../../protocol/office/billing/card-terms.ts'
+import { isPractice } from '../../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../../core/command.ts'
 import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, CommandOf } from '../../../core/domain.ts'

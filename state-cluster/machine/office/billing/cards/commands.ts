@@ -4,8 +4,11 @@
  * All but `resolve_problem` come from servers and services, which have checked who asks. Each of them can be repeated.
  */
 import { flag, id, integer, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
-import { providerIdLengthMax, providerReasonLengthMax } from '../../../../../protocol/billing/card-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import {
+  providerIdLengthMax,
+  providerReasonLengthMax,
+} from '../../../../../protocol/office/billing/card-terms.ts'
 import { accepted } from '../../../core/domain.ts'
 import { recordId } from '../ids.ts'
 import { attemptView, providerPaymentView, returnView } from './view.ts'

@@ -5,9 +5,9 @@
  * purchase of that lot. Source: docs/reference/spec.md CARD4, CARD5, CARD8.
  */
 
-import { judgePayment, type PaymentState } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import { judgePayment, type PaymentState } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { sumGross } from '../invoices/shares.ts'

@@ -4,7 +4,7 @@
  * The text has lot numbers with commas between them. `=` is a standalone auction, and a final `*` means that lots were left out.
  */
 import type { AuctionId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 
 /** Keeps an event below 16 kB. */
 export const packedLotsLength = 10_000

@@ -7,8 +7,8 @@
  */
 
 import { optional } from '../../../../../lib/wire/codec.ts'
-import type { ResolutionAction } from '../../../../../protocol/billing/card-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { ResolutionAction } from '../../../../../protocol/office/billing/card-terms.ts'
 import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, BookEvent, CommandOf, DomainState, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'

@@ -13,8 +13,8 @@ import {
   text,
   type ValueOf,
 } from '../../../../../lib/wire/codec.ts'
-import { providerIdLengthMax } from '../../../../../protocol/billing/card-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { providerIdLengthMax } from '../../../../../protocol/office/billing/card-terms.ts'
 import { type Changes, type Row, Stored } from '../../../core/changes.ts'
 import { OrderedSet } from '../../../core/ordered-set.ts'
 

@@ -4,8 +4,9 @@
  * The fee is the register's entry `platformId`, so it reaches every group as a consignor's terms do.
  * Source: docs/reference/spec.md SELLER1, SELLER2.
  */
-import { platformId } from '../../../../../protocol/billing/marketplace-terms.ts'
+
 import type { AuctionId } from '../../../../../protocol/ids.ts'
+import { platformId } from '../../../../../protocol/office/billing/marketplace-terms.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { findAccount } from './accounts.ts'

@@ -21,7 +21,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { placedEvent } from '../../../core/events.ts'
 import { readOfGroup } from '../../../core/read.ts'

@@ -19,8 +19,8 @@ import {
   text,
   type ValueOf,
 } from '../../../../../lib/wire/codec.ts'
-import { applyBands, basisPointsMax, premiumBandsMax } from '../../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { applyBands, basisPointsMax, premiumBandsMax } from '../../../../../protocol/sales/charges.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import { foldWords, nameKey } from '../../../engine/buyers/contact.ts'

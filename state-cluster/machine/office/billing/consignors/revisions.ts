@@ -26,7 +26,7 @@ const change = message('change', {
 })
 type Change = ValueOf<typeof change>
 
-/** The fields mean the same as in protocol/billing/consignors.ts. */
+/** The fields mean the same as in protocol/office/billing/consignors.ts. */
 export const revisionView = message('revision', {
   version: count,
   previousAt: count,

@@ -7,7 +7,7 @@
  */
 
 import { mark, optional } from '../../../../../lib/wire/codec.ts'
-import { chargesFault, noCharges } from '../../../../../protocol/charges.ts'
+import { chargesFault, noCharges } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { type Consignor, consignorRecord } from './register.ts'

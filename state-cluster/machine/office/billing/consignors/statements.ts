@@ -14,11 +14,11 @@
  */
 
 import { added, count, flag, id, mark, number, optional, text } from '../../../../../lib/wire/codec.ts'
-import { isTaxRate } from '../../../../../protocol/charges.ts'
-import { isNonce } from '../../../../../protocol/commitments.ts'
+import { isNonce } from '../../../../../protocol/auctions/commitments.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { commitToStatement } from '../../../../../protocol/ledger/statement.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { isTaxRate } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
 import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'

@@ -5,10 +5,10 @@
  */
 
 import { added, count, id, list, message, number, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
-import { noPosition } from '../../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
-import { isPractice } from '../../../../../protocol/practice.ts'
+import { noPosition } from '../../../../../protocol/office/billing/position-terms.ts'
+import { isPractice } from '../../../../../protocol/sales/practice.ts'
 import type { Book, BookPart } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
 import { findAccount } from '../consignors/accounts.ts'

@@ -10,12 +10,12 @@
  */
 
 import { added, id, integer, mark, optional, text, word } from '../../../../../lib/wire/codec.ts'
+import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
 import {
   invoiceTextLengthMax,
   paymentReferenceLengthMax,
-} from '../../../../../protocol/billing/invoice-terms.ts'
-import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
-import { amountMax } from '../../../../../protocol/money.ts'
+} from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { declareCommand } from '../../../core/command.ts'
 import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'

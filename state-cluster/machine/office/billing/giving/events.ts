@@ -15,13 +15,13 @@ import {
   text,
   type VariantOf,
 } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import {
   appealLevelsMax,
   givingTextLengthMax,
   givingTitleLengthMax,
   itemUnitsMax,
-} from '../../../../../protocol/billing/giving-terms.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+} from '../../../../../protocol/office/billing/giving-terms.ts'
 import type { ByType } from '../../../core/command.ts'
 import { onlyStaff } from '../concerns.ts'
 import { bookEvent } from '../events.ts'

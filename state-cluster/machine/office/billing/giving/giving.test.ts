@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { doubleTapMs } from '../../../../../protocol/billing/giving-terms.ts'
-import { noCharges } from '../../../../../protocol/charges.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { doubleTapMs } from '../../../../../protocol/office/billing/giving-terms.ts'
+import { noCharges } from '../../../../../protocol/sales/charges.ts'
 import { GivingRoom, idOf } from '../../../testing/giving.ts'
 import { lot, saleId, standard } from '../../../testing/room.ts'
 import { findDebt } from '../debts.ts'
@@ -185,5 +185,7 @@ it('GIVE6: progress is the same whatever the hidden amounts are', () => {
     return givingReads.lotProgress.run([room.group.source], { bookId: saleId })
   }
   const withoutBids = [{ id: lot('6'), lot: '6', title: 'Hamper', openingBid: 300 }]
-  expect([play(2_000), play(7_000)]).toEqual([1, 2].map(() => expect.objectContaining({ bids: 4_200, lots: 7, withoutBids })))
+  expect([play(2_000), play(7_000)]).toEqual(
+    [1, 2].map(() => expect.objectContaining({ bids: 4_200, lots: 7, withoutBids })),
+  )
 })

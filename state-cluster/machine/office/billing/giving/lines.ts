@@ -3,9 +3,10 @@
  *
  * Source: docs/reference/spec.md GIVE4, GIVE5.
  */
-import { billOf, noCharges } from '../../../../../protocol/charges.ts'
+
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import { billOf, noCharges } from '../../../../../protocol/sales/charges.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import { disclosureOf } from '../../../engine/auctions/sales/joining.ts'
 import type { Paddle, Sale } from '../../../engine/auctions/sales/sales.ts'

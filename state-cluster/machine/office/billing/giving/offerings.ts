@@ -7,7 +7,7 @@
  */
 
 import { optional } from '../../../../../lib/wire/codec.ts'
-import { appealsMax, saleItemsMax } from '../../../../../protocol/billing/giving-terms.ts'
+import { appealsMax, saleItemsMax } from '../../../../../protocol/office/billing/giving-terms.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { declareBookCommand } from '../book-commands.ts'
 import { recordId } from '../ids.ts'

@@ -14,8 +14,8 @@ import {
   doubleTapMs,
   itemUnitsMax,
   pledgesPerPersonMax,
-} from '../../../../../protocol/billing/giving-terms.ts'
-import { waitingLinesMax } from '../../../../../protocol/billing/invoice-terms.ts'
+} from '../../../../../protocol/office/billing/giving-terms.ts'
+import { waitingLinesMax } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import type { ApplyContext, CommandOf, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import { refuseBlocked } from '../../../engine/auctions/sales/admission.ts'

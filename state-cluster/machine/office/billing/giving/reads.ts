@@ -18,8 +18,8 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import type { Book } from '../book.ts'
@@ -272,7 +272,13 @@ const lotProgress = readOfGroup({
       .map(({ id, terms }) => ({ id, lot: numberOf(id), title: terms.title, openingBid: terms.openingBid }))
     const last = ids[itemsPerPage - 1]
     const lots = ids.filter((id) => state.sales.draftOf(id) === undefined).length
-    return { bids, lots, withoutBids, ...(last && { next: numberOf(last) }), counts: countLots(unended, sold) }
+    return {
+      bids,
+      lots,
+      withoutBids,
+      ...(last && { next: numberOf(last) }),
+      counts: countLots(unended, sold),
+    }
   },
 })
 

@@ -4,9 +4,18 @@
  * Invariant: the shares of all lots and pledges add up to the total of `lotProgress` and `giving`. No result contains a
  * sealed bid, a maximum or a reserve. Source: docs/reference/spec.md FIGURES1, FIGURES2.
  */
-import { count, flag, id, list, message, optional, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import {
+  count,
+  flag,
+  id,
+  list,
+  message,
+  optional,
+  record,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { hasBid } from '../../../engine/auctions/last-bid.ts'
@@ -50,7 +59,8 @@ const lotShares = readOfGroup({
     const shares = ids.flatMap((lotId): LotShare[] => {
       const lot = state.auctions.inMemory(lotId)
       const purchases = listCounted(book, lotId)
-      const isUntouched = lot === undefined ? state.sales.draftOf(lotId) !== undefined : lot.bidders.length === 0
+      const isUntouched =
+        lot === undefined ? state.sales.draftOf(lotId) !== undefined : lot.bidders.length === 0
       if (isUntouched && purchases.length === 0) return []
 
       const share = { id: lotId, amount: sumLotShare(book, forgone, purchases, lot) }

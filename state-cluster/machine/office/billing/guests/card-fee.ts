@@ -6,8 +6,8 @@
  * Events: those of cancel_pledge and donate. Source: docs/reference/spec.md GUEST7.
  */
 import { count } from '../../../../../lib/wire/codec.ts'
-import { feeCoverDescription } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { feeCoverDescription } from '../../../../../protocol/sales/guest-terms.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand, withBook } from '../book-commands.ts'

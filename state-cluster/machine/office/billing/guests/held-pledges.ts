@@ -7,8 +7,8 @@
  * Source: docs/reference/spec.md GUEST4.
  */
 import { count, id, optional, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
-import { findPlausibleAmount } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { findPlausibleAmount } from '../../../../../protocol/sales/guest-terms.ts'
 import type { ByType } from '../../../core/command.ts'
 import type { ApplyContext, Reply } from '../../../core/domain.ts'
 import { join } from '../../../engine/auctions/sales/joining.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { noCharges } from '../../../../../protocol/charges.ts'
+import { noCharges } from '../../../../../protocol/sales/charges.ts'
 import { InvoiceRoom } from '../../../testing/invoices.ts'
 
 const reason = 'A slip'

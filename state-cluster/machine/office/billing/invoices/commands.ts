@@ -12,8 +12,8 @@ import {
   type VariantOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import { invoiceLinesMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { invoiceLinesMax } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { accepted, type CommandOf } from '../../../core/domain.ts'
 import { recordId } from '../ids.ts'
 import { received } from './events.ts'

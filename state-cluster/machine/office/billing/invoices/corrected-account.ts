@@ -1,6 +1,6 @@
 /** What the e-mail about a credit note must know of the rest of the account. Source: docs/reference/spec.md INVOICE17. */
 
-import { sumPositions } from '../../../../../protocol/billing/position-terms.ts'
+import { sumPositions } from '../../../../../protocol/office/billing/position-terms.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { isWithPayer } from '../sent-documents.ts'

@@ -6,9 +6,9 @@
  * Source: docs/reference/spec.md INVOICE1 to INVOICE9.
  */
 
-import type { InvoiceStatus } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import type { InvoiceStatus } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { fail } from '../../../core/assert.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'

@@ -23,14 +23,14 @@ import {
   text,
   word,
 } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
 import {
   invoiceLinesMax,
   invoiceTextLengthMax,
   waitingLinesMax,
-} from '../../../../../protocol/billing/invoice-terms.ts'
-import { billOf, noCharges } from '../../../../../protocol/charges.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { amountMax } from '../../../../../protocol/money.ts'
+} from '../../../../../protocol/office/billing/invoice-terms.ts'
+import { billOf, noCharges } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, CommandOf, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'

@@ -11,11 +11,11 @@
  */
 
 import { added, count, flag, mark, optional, text } from '../../../../../lib/wire/codec.ts'
+import { amountMax } from '../../../../../protocol/money.ts'
 import {
   invoiceTextLengthMax,
   paymentReferenceLengthMax,
-} from '../../../../../protocol/billing/invoice-terms.ts'
-import { amountMax } from '../../../../../protocol/money.ts'
+} from '../../../../../protocol/office/billing/invoice-terms.ts'
 import type { Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'

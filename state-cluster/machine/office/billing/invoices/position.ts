@@ -5,6 +5,9 @@
  * money in the same order as issue.ts: prepayments, then credit, then the deposit. So issuing an invoice changes no position.
  * Source: docs/reference/spec.md INVOICE22.
  */
+
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { Amount } from '../../../../../protocol/money.ts'
 import {
   addPositions,
   type InvoicePosition,
@@ -12,9 +15,7 @@ import {
   type Position,
   sumNextInvoice,
   sumPositions,
-} from '../../../../../protocol/billing/position-terms.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { Amount } from '../../../../../protocol/money.ts'
+} from '../../../../../protocol/office/billing/position-terms.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { listPrepaid } from '../cards/cover.ts'

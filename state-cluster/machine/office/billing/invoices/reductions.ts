@@ -3,8 +3,9 @@
  *
  * Source: docs/reference/spec.md INVOICE14, INVOICE15.
  */
-import type { LinePart } from '../../../../../protocol/billing/invoice-terms.ts'
+
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { LinePart } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { type InvoiceLineAdded, type LineReduced, lineReduced } from './events.ts'

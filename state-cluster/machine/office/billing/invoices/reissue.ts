@@ -8,7 +8,10 @@
  */
 
 import { integer, optional, text } from '../../../../../lib/wire/codec.ts'
-import { invoiceTextLengthMax, waitingLinesMax } from '../../../../../protocol/billing/invoice-terms.ts'
+import {
+  invoiceTextLengthMax,
+  waitingLinesMax,
+} from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { declareBookCommand } from '../book-commands.ts'
 import { recordId } from '../ids.ts'

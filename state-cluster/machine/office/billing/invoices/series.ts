@@ -8,7 +8,7 @@
 
 import { added, count, type Plain, record } from '../../../../../lib/wire/codec.ts'
 import { timelineOf } from '../../../../../protocol/ids.ts'
-import { isPractice } from '../../../../../protocol/practice.ts'
+import { isPractice } from '../../../../../protocol/sales/practice.ts'
 import { Stored } from '../../../core/changes.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'

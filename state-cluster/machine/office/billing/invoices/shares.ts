@@ -3,8 +3,8 @@
  *
  * Source: docs/reference/spec.md INVOICE14.
  */
-import { type LinePart, lineParts } from '../../../../../protocol/billing/invoice-terms.ts'
-import { computeTax } from '../../../../../protocol/charges.ts'
+import { type LinePart, lineParts } from '../../../../../protocol/office/billing/invoice-terms.ts'
+import { computeTax } from '../../../../../protocol/sales/charges.ts'
 import type { AppliedClass } from '../../../engine/auctions/sales/charge-classes.ts'
 
 export type Share = Readonly<Record<LinePart | 'tax', number>>

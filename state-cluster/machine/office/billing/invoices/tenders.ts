@@ -8,9 +8,9 @@
  */
 
 import { added, flag, id, optional, text } from '../../../../../lib/wire/codec.ts'
-import { paymentReferenceLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { paymentReferenceLengthMax } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'

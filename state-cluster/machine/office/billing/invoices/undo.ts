@@ -8,9 +8,9 @@
  */
 
 import { flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
-import { invoiceTextLengthMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { invoiceTextLengthMax } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { compact } from '../../../core/compact.ts'
 import type { ApplyContext, CommandOf, Rejected } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'

@@ -1,4 +1,4 @@
-/** The results of invoice reads. The fields mean the same as in protocol/billing/invoices.ts. */
+/** The results of invoice reads. The fields mean the same as in protocol/office/billing/invoices.ts. */
 import {
   added,
   count,

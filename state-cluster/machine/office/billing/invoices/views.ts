@@ -1,8 +1,8 @@
 /** Builds the views of invoices and accounts. */
 
-import { sumPositions } from '../../../../../protocol/billing/position-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { sumPositions } from '../../../../../protocol/office/billing/position-terms.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { compact } from '../../../core/compact.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { findOwnRow } from '../../../engine/auctions/sales/party.ts'

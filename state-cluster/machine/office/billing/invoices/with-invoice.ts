@@ -1,6 +1,7 @@
 /** Finds the invoice that a command names, and its lines. */
-import { invoiceRecordsMax } from '../../../../../protocol/billing/invoice-terms.ts'
+
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { invoiceRecordsMax } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'

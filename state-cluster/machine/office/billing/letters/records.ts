@@ -11,12 +11,12 @@ import {
   type VariantOf,
   word,
 } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import {
   letterTextLengthMax,
   recipientsPerMailing,
   type WordedKind,
-} from '../../../../../protocol/billing/letter-terms.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+} from '../../../../../protocol/office/billing/letter-terms.ts'
 import type { ByType } from '../../../core/command.ts'
 import { accepted } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'

@@ -10,8 +10,8 @@
  */
 
 import { flag, id } from '../../../../../lib/wire/codec.ts'
-import { isLetterDue, isLetterOutdated } from '../../../../../protocol/billing/letter-terms.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
+import { isLetterDue, isLetterOutdated } from '../../../../../protocol/office/billing/letter-terms.ts'
 import type { ApplyContext, BookEvent, DomainState, OutboxKind } from '../../../core/domain.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'

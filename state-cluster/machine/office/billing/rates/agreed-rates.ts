@@ -4,8 +4,8 @@
  * Source: docs/reference/spec.md RATES1.
  */
 import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
-import { applyBands, type Charges } from '../../../../../protocol/charges.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import { applyBands, type Charges } from '../../../../../protocol/sales/charges.ts'
 import type { ByType } from '../../../core/command.ts'
 import type { Auction, Bidder } from '../../../engine/auctions/auction.ts'
 import { charges } from '../../../engine/auctions/sales/commands.ts'

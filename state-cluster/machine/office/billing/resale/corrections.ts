@@ -9,10 +9,10 @@
  */
 
 import { added, count, flag, id, optional, record, text } from '../../../../../lib/wire/codec.ts'
-import { purchasesPerStep } from '../../../../../protocol/billing/resale-terms.ts'
-import { findClass } from '../../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
+import { purchasesPerStep } from '../../../../../protocol/office/billing/resale-terms.ts'
+import { findClass } from '../../../../../protocol/sales/charges.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'

@@ -12,9 +12,9 @@
  */
 
 import { count, flag, id, mark, optional } from '../../../../../lib/wire/codec.ts'
-import { offersPerLotMax } from '../../../../../protocol/billing/resale-terms.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import { offersPerLotMax } from '../../../../../protocol/office/billing/resale-terms.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'

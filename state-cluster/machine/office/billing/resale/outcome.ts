@@ -7,8 +7,8 @@
  * Source: docs/reference/spec.md RESALE7.
  */
 
+import type { Holding } from '../../../../../protocol/auctions/lot-outcome.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { Holding } from '../../../../../protocol/lot-outcome.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'

@@ -15,7 +15,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
 import { type Auction, isUnnamed } from '../../../engine/auctions/auction.ts'
 import { hasBid } from '../../../engine/auctions/last-bid.ts'

@@ -11,7 +11,13 @@
 
 import { count, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId } from '../../../../../protocol/ids.ts'
-import { hasLotPrefix, isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
+import {
+  hasLotPrefix,
+  isLotNumber,
+  lotIdOf,
+  lotOfId,
+  placeOfLot,
+} from '../../../../../protocol/sales/lots.ts'
 import type { CommandOf, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'

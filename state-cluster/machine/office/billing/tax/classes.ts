@@ -3,9 +3,10 @@
  *
  * Source: docs/reference/spec.md TAX1 to TAX3.
  */
-import { billOf, type Charges, findClass, type LotCharges } from '../../../../../protocol/charges.ts'
+
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
+import { billOf, type Charges, findClass, type LotCharges } from '../../../../../protocol/sales/charges.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { AuctionTerms } from '../../../engine/auctions/commands.ts'
 import { type AppliedClass, appliedClass } from '../../../engine/auctions/sales/charge-classes.ts'

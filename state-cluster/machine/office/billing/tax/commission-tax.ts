@@ -3,8 +3,9 @@
  *
  * Source: docs/reference/spec.md TAX5.
  */
-import { computeIncludedTax, computeTax, findCommissionTax } from '../../../../../protocol/charges.ts'
+
 import type { Amount } from '../../../../../protocol/money.ts'
+import { computeIncludedTax, computeTax, findCommissionTax } from '../../../../../protocol/sales/charges.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import type { AppliedClass, ChargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import type { Book } from '../book.ts'

@@ -3,9 +3,10 @@
  *
  * Source: docs/reference/spec.md TAX5.
  */
-import { computeTax } from '../../../../../protocol/charges.ts'
+
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, amountMax } from '../../../../../protocol/money.ts'
+import { computeTax } from '../../../../../protocol/sales/charges.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import { type ChargedTax, countShownTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import type { Book } from '../book.ts'

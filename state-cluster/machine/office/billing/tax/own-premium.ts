@@ -4,8 +4,8 @@
  * Source: docs/reference/spec.md TAX8.
  */
 import { id, integer, optional, type VariantOf } from '../../../../../lib/wire/codec.ts'
-import { basisPointsMax } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { basisPointsMax } from '../../../../../protocol/sales/charges.ts'
 import type { Book, BookPart } from '../book.ts'
 import { bookEvent } from '../events.ts'
 

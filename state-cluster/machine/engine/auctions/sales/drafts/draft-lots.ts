@@ -10,8 +10,8 @@
 
 import { text } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
-import { hasLotPrefix, isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
+import { hasLotPrefix, isLotNumber, lotIdOf } from '../../../../../../protocol/sales/lots.ts'
 import { declareCommand, runOnce } from '../../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'

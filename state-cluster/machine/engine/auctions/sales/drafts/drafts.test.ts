@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { mayCostMore, noCharges } from '../../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../../../../protocol/ids.ts'
+import { mayCostMore, noCharges } from '../../../../../../protocol/sales/charges.ts'
 import type { Command } from '../../../../core/domain.ts'
 import { limits } from '../../../../core/limits.ts'
 import { buildDraftCommand, draftCommandKinds } from '../../../../testing/drafts.ts'

@@ -11,8 +11,13 @@
  */
 
 import { added, type Codec } from '../../../../../../lib/wire/codec.ts'
-import { chargesOn, hasFineTaxRate, hasTaxRules, mayCostMore } from '../../../../../../protocol/charges.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
+import {
+  chargesOn,
+  hasFineTaxRate,
+  hasTaxRules,
+  mayCostMore,
+} from '../../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'

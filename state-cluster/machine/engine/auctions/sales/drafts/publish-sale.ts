@@ -10,7 +10,7 @@
 
 import { id } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'

@@ -18,8 +18,8 @@ import {
   type ValueOf,
 } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
+import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../../core/domain.ts'
 import { hashPlain, hexOf } from '../../../../core/plain.ts'
 import { readOfGroup } from '../../../../core/read.ts'

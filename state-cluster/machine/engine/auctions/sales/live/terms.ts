@@ -5,7 +5,7 @@
  * Source: docs/reference/spec.md LIVE1, LIVE2.
  */
 import { type IncrementTable, incrementTableFault } from '../../../../../../protocol/money.ts'
-import { incrementsForMode, uncalledAtMs } from '../../../../../../protocol/sale-modes.ts'
+import { incrementsForMode, uncalledAtMs } from '../../../../../../protocol/sales/sale-modes.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'
 import type { SaleTerms } from '../commands.ts'
 

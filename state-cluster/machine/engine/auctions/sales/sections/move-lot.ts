@@ -1,6 +1,6 @@
 /** The terms that a published lot takes from its new section. Source: docs/reference/spec.md SECTION4. */
 import { defaultIncrements, flattenTable } from '../../../../../../protocol/money.ts'
-import { uncalledAtMs } from '../../../../../../protocol/sale-modes.ts'
+import { uncalledAtMs } from '../../../../../../protocol/sales/sale-modes.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'
 import type { TermsPatch } from '../../edits/patch.ts'
 import type { SaleTerms } from '../commands.ts'

@@ -4,7 +4,7 @@
  *
  * Source: docs/reference/spec.md SECTION1, SECTION2, SECTION6.
  */
-import { sectionIdPattern, sectionsMax } from '../../../../../../protocol/sale-modes.ts'
+import { sectionIdPattern, sectionsMax } from '../../../../../../protocol/sales/sale-modes.ts'
 import type { DomainState } from '../../../../core/domain.ts'
 import { isWithin, type Limits } from '../../../../core/limits.ts'
 import type { Auction } from '../../auction.ts'

@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md WHOLE2 to WHOLE5.
  */
 
-import { lotOfId } from '../../../../../../protocol/lots.ts'
+import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
 import type { ApplyContext, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
 import { publishAct } from '../../../house/acts.ts'

@@ -1,0 +1,106 @@
+/**
+ * The terms of an auction in request bodies: for creating it, and for editing it.
+ *
+ * Source: docs/reference/protocol.md, "HTTP".
+ */
+import { z } from 'zod'
+import * as limits from '../limits.ts'
+import { privateFields } from '../sales/sale-terms.ts'
+import { sectionId } from '../sales/sections.ts'
+import {
+  amount,
+  className,
+  currency,
+  durationMs,
+  formatTerms,
+  increments,
+  integer,
+  line,
+  softClose,
+  subjectId,
+  tags,
+  timestampMs,
+} from '../values/fields.ts'
+import { detailsFault } from './lot-details.ts'
+
+const itemError = `must be JSON of at most ${limits.itemLengthMax} characters`
+
+const item = z
+  .json()
+  .refine((given) => JSON.stringify(given).length <= limits.itemLengthMax, { error: itemError })
+
+/** The terms of a new auction. */
+export const auctionTerms = {
+  title: line(limits.titleLengthMax),
+  tags: tags(limits.tagsPerAuctionMax).default([]),
+  openingBid: amount,
+  currency: currency.exactOptional(),
+  durationMs,
+  opensAt: timestampMs.exactOptional(),
+  reserve: amount.exactOptional(),
+  reserveVisibility: z
+    .enum(['status', 'hidden'], { error: 'must be status or hidden' })
+    .exactOptional()
+    .describe(
+      '`status` shows everyone that there is a reserve and whether it is met; `hidden` shows nothing',
+    ),
+  buyNow: amount.exactOptional(),
+  increments: increments.exactOptional(),
+  bidsOnLadder: z
+    .boolean({ error: 'must be true or false' })
+    .exactOptional()
+    .describe(
+      'Prices must fall on the steps of the increment table; a maximum between two steps is rounded down',
+    ),
+  softClose: softClose.exactOptional(),
+  format: line(40).exactOptional().describe('The auction format. Default: `english`'),
+  formatTerms: formatTerms.exactOptional().describe('Format-specific terms (`formats.ts`)'),
+  item: item.exactOptional(),
+  private: privateFields.exactOptional(),
+}
+
+/** A lot's `item`, in which the members that clients display must be well formed (lot-details.ts). */
+const itemOfLot = item.superRefine((given, context) => {
+  const fault = detailsFault(given)
+  if (fault !== undefined) context.addIssue({ code: 'custom', message: `must describe a lot: ${fault}` })
+})
+
+/** The additional terms of a lot. */
+export const lotTerms = {
+  item: itemOfLot.exactOptional(),
+  section: sectionId.exactOptional().describe('The section that gives the lot its mode and times'),
+  lotFee: amount.exactOptional().describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),
+  chargeClass: className
+    .exactOptional()
+    .describe("One of the sale's charge classes, which replaces the sale's tax"),
+  related: z
+    .array(subjectId, { error: 'must be an array of subjects' })
+    .max(limits.relatedMax, { error: `must have at most ${limits.relatedMax} subjects` })
+    .exactOptional()
+    .describe('Accounts related to the consignor. Their bids on this lot are rejected'),
+}
+
+type Removable<Shape extends z.ZodRawShape> = {
+  readonly [Name in keyof Shape]: z.ZodExactOptional<z.ZodNullable<Shape[Name]>>
+}
+
+/** Makes every field optional, and lets null remove it. */
+function removable<Shape extends z.ZodRawShape>(shape: Shape): Removable<Shape> {
+  const fields = Object.entries(shape).map(([name, field]) => [name, z.nullable(field).exactOptional()])
+  return Object.fromEntries(fields) as Removable<Shape>
+}
+
+/** The fields of an edit: those of a new auction or lot, each optional. */
+export const termsChanges = {
+  ...removable({ ...lotTerms, ...auctionTerms, tags: tags(limits.tagsPerAuctionMax) }),
+  title: auctionTerms.title.exactOptional(),
+  openingBid: amount.exactOptional(),
+  currency: auctionTerms.currency,
+  durationMs: durationMs.nullable().exactOptional().describe("Null makes a lot follow its sale's schedule"),
+}
+
+export const version = integer(1, Number.MAX_SAFE_INTEGER, '')
+  .exactOptional()
+  .describe(
+    'The version that you edited. If it is no longer current, the request is refused with `state_changed`',
+  )

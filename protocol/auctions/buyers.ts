@@ -1,0 +1,38 @@
+/** Schemas of a buyer's own record and watch list. Source: docs/reference/protocol.md, "HTTP". */
+import { z } from 'zod'
+import { nameLengthMax } from '../limits.ts'
+import { contactFields, emailStatus, language } from '../values/contact-fields.ts'
+import { auctionId, count, line, list } from '../values/fields.ts'
+
+const flag = z.boolean({ error: 'must be true or false' })
+
+/** Body of PATCH /buyers/ID. An absent field stays as it is. */
+export const buyerChanges = z.object({
+  name: line(nameLengthMax).exactOptional(),
+  ...contactFields,
+  mailOptOut: flag
+    .exactOptional()
+    .describe('Stops notices by e-mail. Sign-in codes, invoices and statements are still sent'),
+  vouch: flag
+    .exactOptional()
+    .describe('Staff only, together with `email`: the address is known to be right, so it receives notices'),
+})
+
+/** Part of the responses that describe a buyer. Each field is absent until it is set. */
+export const contactDetails = {
+  email: z.string().exactOptional().describe('In lower case, with an international domain in its ASCII form'),
+  emailStatus: emailStatus
+    .exactOptional()
+    .describe('An unverified address receives only codes and invitations'),
+  phone: z.string().exactOptional(),
+  postalAddress: z.string().exactOptional(),
+  language: language.exactOptional(),
+  mailOptOut: z.literal(true).exactOptional().describe('The buyer has stopped notices by e-mail'),
+}
+
+/** 200 of GET /buyers/ID/watching. */
+export const watchListBody = z.strictObject({
+  auctionIds: list(auctionId).describe('The oldest entry first'),
+  limit: count.describe('How many auctions the list can hold'),
+})
+export type WatchListBody = z.infer<typeof watchListBody>

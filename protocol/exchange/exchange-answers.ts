@@ -1,0 +1,119 @@
+/**
+ * Response schemas for the exchange: markets, books, accounts and orders. `operations/exchange.ts` assigns
+ * them to routes.
+ *
+ * Prices are in minor units of the quote asset per lot, and quantities are in lots.
+ * Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
+ */
+import { z } from 'zod'
+import { count, instantMs, list, rejectionCode } from '../values/fields.ts'
+import { levels, phase, side, timeInForce } from './exchange.ts'
+
+const bookFields = {
+  id: z.string(),
+  base: z.string(),
+  quote: z.string(),
+  tick: count,
+  lotUnits: count,
+  makerPpm: count,
+  takerPpm: count,
+  staticBandPpm: count,
+  dynamicBandPpm: count,
+  volatilityMs: count,
+  protectionPpm: count,
+  phase,
+  seq: count,
+  lastPrice: count.exactOptional().describe('Absent before the first trade'),
+  reference: count.exactOptional(),
+  reopensAt: instantMs.exactOptional().describe('When a volatility auction ends'),
+  plan: list(z.strictObject({ at: instantMs, phase })),
+}
+
+/** A book as listed by GET /markets. */
+const bookBody = z.strictObject(bookFields)
+export type BookBody = z.infer<typeof bookBody>
+
+/** 200 of GET /books/:id. */
+export const bookWithLevels = z.strictObject({ ...bookFields, bids: levels, asks: levels })
+export type BookWithLevels = z.infer<typeof bookWithLevels>
+
+/** 200 of GET /books/:id/candles. */
+export const candlesBody = z.strictObject({
+  candles: list(z.tuple([instantMs, count, count, count, count, count]).readonly()).describe(
+    'Start of the minute, open, high, low and close prices, and volume in lots',
+  ),
+})
+export type CandlesBody = z.infer<typeof candlesBody>
+
+const marketBody = z.strictObject({ id: z.string(), assets: list(z.string()), books: list(bookBody) })
+export type MarketBody = z.infer<typeof marketBody>
+
+/** 200 of GET /markets. */
+export const marketsBody = z.strictObject({ markets: list(marketBody) })
+export type MarketsBody = z.infer<typeof marketsBody>
+
+/** The public view of a resting order. */
+const restingOrder = z.strictObject({ orderId: count, side, price: count, quantity: count })
+export type RestingOrder = z.infer<typeof restingOrder>
+
+/** 200 of GET /books/:id/orders. Each page reflects a different moment, and order-book.ts merges them. */
+export const ordersBody = z.strictObject({
+  seq: count.describe('Sequence number of the last event reflected in this page'),
+  phase,
+  lastPrice: count.describe('0 if there has been no trade'),
+  cursor: z.string().describe('On the first page: the cursor at which to continue with the stream `book/ID`'),
+  orders: list(restingOrder),
+  next: z.string().exactOptional().describe('Pass as `after` to get the next page; absent on the last page'),
+})
+export type OrdersBody = z.infer<typeof ordersBody>
+
+const ownOrder = z.strictObject({
+  orderId: count,
+  side,
+  price: count,
+  quantity: count,
+  bookId: z.string(),
+  session: count,
+  number: count,
+  left: count.describe('Unfilled lots; `quantity` is the total'),
+  timeInForce,
+  expiresAt: instantMs.exactOptional(),
+  stopPrice: count.exactOptional(),
+})
+export type OwnOrderBody = z.infer<typeof ownOrder>
+
+/** 200 of POST /orders and /orders/replace. */
+export const orderPlaced = z.strictObject({
+  orderId: count,
+  left: count,
+  repeated: z.literal(true).exactOptional().describe('The number was already used, so nothing was done'),
+})
+/** 200 of POST /orders/cancel and /orders/cancel-all. */
+export const ordersCancelled = z.strictObject({ count })
+export type OrderAnswer = z.infer<typeof orderPlaced> | z.infer<typeof ordersCancelled>
+
+/** One result for each request of a batch, in order. `code` is the reason for a refusal. */
+export const batchAnswers = list(
+  z.union([orderPlaced, ordersCancelled, z.strictObject({ code: rejectionCode })]),
+)
+export type BatchAnswers = z.infer<typeof batchAnswers>
+/** 200 of POST /orders/batch. */
+export const batchBody = z.strictObject({ answers: batchAnswers })
+export type BatchBody = z.infer<typeof batchBody>
+
+/** The response to an operator's change to a market, book or account. */
+export const done = z.strictObject({ done: z.literal(true) })
+
+/** 200 of GET /accounts/MARKET. */
+export const accountBody = z.strictObject({
+  marketId: z.string(),
+  subject: z.string(),
+  group: count,
+  suspended: z.boolean(),
+  seq: count,
+  numbers: list(count).describe('The highest number that was used in each session'),
+  balances: list(z.strictObject({ asset: z.string(), available: count, held: count })),
+  orders: list(ownOrder),
+  next: count.exactOptional(),
+})
+export type AccountBody = z.infer<typeof accountBody>

@@ -1,0 +1,188 @@
+/**
+ * Response schemas for after-sale orders.
+ *
+ * Amounts are in minor units of `currency`, and times are in epoch ms. An order can be read by its buyer, its
+ * seller and operators. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
+ */
+import { z } from 'zod'
+import { count, instantMs, line, list } from '../values/fields.ts'
+import { paymentProviders } from './billing/card-terms.ts'
+import { paymentMethods } from './billing/invoice-terms.ts'
+import { orderMarks, orderSteps } from './order-marks.ts'
+
+/** Who carries out a step of an order. `simulated` moves neither money nor goods, and `staff` mark the step by hand. */
+const orderProvider = z.enum(paymentProviders)
+export type OrderProvider = z.infer<typeof orderProvider>
+
+const simulated = z
+  .literal(true)
+  .exactOptional()
+  .describe('At least one step is simulated, and moves neither money nor goods')
+
+const orderDelivery = z.strictObject({
+  method: z.enum(['shipping', 'pick-up']).describe("`pick-up` if the buyer's record has no postal address"),
+  name: z.string().exactOptional(),
+  address: z.string().exactOptional().describe('For the buyer, and for staff who may see the buyer'),
+})
+export type OrderDelivery = z.infer<typeof orderDelivery>
+
+/** Describes how a lot reaches its buyer. `buyer` is absent if the buyer has no record. */
+export function describeDelivery(buyer?: {
+  readonly name: string
+  readonly postalAddress?: string
+}): OrderDelivery {
+  if (buyer === undefined) return { method: 'pick-up' }
+  const { name, postalAddress: address } = buyer
+  return address ? { method: 'shipping', name, address } : { method: 'pick-up', name }
+}
+
+/** 200 of GET /after-sale/orders/:id. */
+export const saleOrderBody = z.strictObject({
+  id: z.string(),
+  state: z.string(),
+  purchaseId: z.string().exactOptional().describe('The purchase that this order copies'),
+  commandId: z
+    .string()
+    .exactOptional()
+    .describe('The CreateOrder command that started the order. `auctionId` then names no auction'),
+  item: z.string().exactOptional().describe('What was sold, for an order that a command started'),
+  unpaidReason: z
+    .enum(['pending', 'declined', 'needs_buyer', 'no_card', 'no_consent', 'parked'])
+    .exactOptional()
+    .describe('Why the provider has not taken the payment. The invoice can still be paid in another way'),
+  auctionId: z.string(),
+  sellerId: z.string(),
+  buyerId: z.string(),
+  buyerName: z.string().exactOptional().describe('For the buyer, and for staff who may see the buyer'),
+  buyerAddress: z.string().exactOptional().describe('The postal address, for the same readers'),
+  currency: z.string(),
+  hammerPrice: count,
+  premium: count,
+  tax: count,
+  fee: count,
+  total: count,
+  quantity: count,
+  trackingNumber: z.string().exactOptional(),
+  reason: z.string().exactOptional().describe('Why the order was cancelled or is being returned'),
+  delivery: orderDelivery.exactOptional(),
+  providers: z
+    .strictObject({
+      payment: orderProvider.exactOptional(),
+      packing: orderProvider.exactOptional(),
+      delivery: orderProvider.exactOptional(),
+    })
+    .exactOptional()
+    .describe('Who carried out each step, or will'),
+  simulated,
+  testPayment: z
+    .literal(true)
+    .exactOptional()
+    .describe("Paid in Stripe's test mode, so no money moved. `simulated` is then set too"),
+  waitsForStaff: z
+    .literal(true)
+    .exactOptional()
+    .describe('The next step has no provider, so staff must mark it'),
+  path: list(z.strictObject({ event: z.string(), from: z.string(), at: instantMs })).describe(
+    "The order's events, in the sequence that the order service received them",
+  ),
+})
+export type SaleOrderBody = z.infer<typeof saleOrderBody>
+
+/** POST /after-sale/orders/:id/mark */
+export const orderMarkRequest = z.object({
+  status: z.enum(orderMarks, { error: `must be one of ${orderMarks.join(', ')}` }),
+  method: z
+    .enum(paymentMethods, { error: `must be one of ${paymentMethods.join(', ')}` })
+    .exactOptional()
+    .describe('For `paid`. Default: transfer'),
+  trackingNumber: line(200).exactOptional().describe('For `delivered`'),
+  reason: line(200).exactOptional().describe('For `failed`. The buyer sees it'),
+  step: z
+    .enum(orderSteps, { error: `must be one of ${orderSteps.join(', ')}` })
+    .exactOptional()
+    .describe('For `failed`: the request is refused if the order has moved on. Default: the current step'),
+})
+export type OrderMarkRequest = z.infer<typeof orderMarkRequest>
+/** A mark with the id of its order and of the member of staff. */
+export type StaffMark = OrderMarkRequest & { readonly id: string; readonly by: string }
+export type MarkOutcome = { readonly order: SaleOrderBody } | { readonly conflict: string }
+
+/** 200 of GET /after-sale/orders, newest first. */
+export const saleOrdersBody = z.strictObject({ orders: list(saleOrderBody) })
+export type SaleOrdersBody = z.infer<typeof saleOrdersBody>
+
+/** 200 of GET /after-sale/parked, longest stuck first. */
+export const parkedOrdersBody = z.strictObject({
+  parked: list(
+    z.strictObject({
+      id: z.string(),
+      service: z.string().describe('Present if the order is stuck'),
+      state: z.string(),
+      reason: z
+        .string()
+        .exactOptional()
+        .describe('Absent if the order is waiting for an event that is in flight'),
+      since: instantMs,
+    }),
+  ),
+})
+export type ParkedOrdersBody = z.infer<typeof parkedOrdersBody>
+
+/** 200 of POST /after-sale/orders/:id/retry. */
+export const orderRetriedBody = z.strictObject({
+  id: z.string(),
+  services: list(z.string()).describe('The services that will retry'),
+})
+export type OrderRetriedBody = z.infer<typeof orderRetriedBody>
+
+/** 200 of GET /after-sale/orders/:id/saga. */
+export const orderSagaBody = z.strictObject({
+  id: z.string(),
+  status: z.enum(['running', 'completed', 'compensating', 'compensated']),
+  waitsFor: z.string().exactOptional().describe('The service that must act next'),
+  simulated,
+  steps: list(
+    z.strictObject({
+      event: z.string(),
+      from: z.string(),
+      at: instantMs,
+      detail: z
+        .string()
+        .exactOptional()
+        .describe('A payment id, refund id, stock place, tracking number or reason'),
+    }),
+  ),
+})
+export type OrderSagaBody = z.infer<typeof orderSagaBody>
+
+/** 200 of GET /after-sale/totals. */
+export const orderTotalsBody = z.strictObject({
+  from: instantMs,
+  to: instantMs,
+  simulated,
+  totals: list(
+    z.strictObject({
+      currency: z.string(),
+      event: z.string(),
+      orders: count.describe('Orders created in the period that have had this event'),
+      total: z.string().describe('Their value in minor units, as decimal digits: a sum may exceed 2^53'),
+    }),
+  ),
+})
+export type OrderTotalsBody = z.infer<typeof orderTotalsBody>
+
+/** 200 of POST /after-sale/offers/:id/answer. */
+export const offerBody = z.strictObject({
+  id: z.string().describe('Also the id of the order, once the offer is accepted'),
+  status: z.enum(['open', 'accepted', 'declined', 'expired']),
+  auctionId: z.string(),
+  currency: z.string(),
+  hammerPrice: count,
+  total: count,
+  expiresAt: instantMs,
+})
+export type OfferBody = z.infer<typeof offerBody>
+
+/** 200 of GET /after-sale/offers, newest first. */
+export const offersBody = z.strictObject({ offers: list(offerBody) })
+export type OffersBody = z.infer<typeof offersBody>

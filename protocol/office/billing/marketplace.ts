@@ -1,0 +1,123 @@
+/** Requests and responses of a marketplace: its fee, its sellers, and the events that its site gets. Source: docs/guides/marketplace.md. */
+import { z } from 'zod'
+import type { AuctionId, SubjectId } from '../../ids.ts'
+import type { Amount } from '../../money.ts'
+import { amount, auctionId, count, currency, instantMs, subjectId } from '../../values/fields.ts'
+import { consignorBody, statementBody } from './consignors.ts'
+
+const fee = consignorBody.shape.commission
+  .nullable()
+  .describe('What the platform keeps of each hammer price. With null, nothing is booked as owed to sellers')
+
+export const platformFeeBody = z.object({ fee })
+export type PlatformFeeBody = z.output<typeof platformFeeBody>
+
+export const sellerBody = z.object({ id: subjectId, name: z.string() })
+export const sellersBody = z.object({ sellers: z.array(sellerBody) })
+export type SellersBody = z.output<typeof sellersBody>
+
+export const sellerStatementsBody = z.object({
+  statements: z.array(statementBody).describe('One for each auction or sale, whose id is in `saleId`'),
+  next: count.exactOptional(),
+})
+export type SellerStatementsBody = z.output<typeof sellerStatementsBody>
+
+const recordId = z.string().exactOptional()
+
+export const moneyEventKinds = [
+  'purchase_recorded',
+  'purchase_voided',
+  'invoice_issued',
+  'invoice_credited',
+  'payment_recorded',
+  'payment_undone',
+  'refund_recorded',
+  'refund_undone',
+  'payout_recorded',
+  'payout_undone',
+  'repayment_recorded',
+  'repayment_undone',
+] as const
+
+const moneyEvent = z.object({
+  id: z.string().describe('The same in the stream and in every delivery'),
+  kind: z.enum(moneyEventKinds),
+  at: instantMs,
+  bookId: z.string().describe('The id of the sale, or of the standalone auction'),
+  sellerId: subjectId,
+  currency,
+  amount: amount.describe('The total of the purchase, invoice or credit note, or the money that moved'),
+  payerId: subjectId.exactOptional(),
+  auctionId: auctionId.exactOptional(),
+  purchaseId: recordId,
+  commission: amount.exactOptional().describe("A purchase's platform fee or commission"),
+  invoiceId: recordId,
+  paymentId: recordId,
+  payoutId: recordId,
+  consignorId: subjectId.exactOptional().describe('The seller or consignor of a payout'),
+  method: z.string().exactOptional(),
+})
+export type MoneyEvent = z.output<typeof moneyEvent>
+
+export const lotEventKinds = ['sold', 'unsold', 'outbid'] as const
+
+interface LotFacts {
+  /** The same in every delivery. */
+  readonly id: string
+  /** Epoch ms. */
+  readonly at: number
+  readonly auctionId: AuctionId
+}
+
+interface SaleFacts {
+  /** The subject of the buyer's token. */
+  readonly bidderId: SubjectId
+  /** The hammer price of all the buyer's units, without charges. */
+  readonly price: Amount
+  readonly currency: string
+  readonly purchaseId?: string
+}
+
+/** What a site's webhook learns about a lot. A correction undoes one sale and makes another. */
+export type LotEvent = LotFacts &
+  (
+    | ({ readonly kind: 'sold'; readonly quantity: number } & SaleFacts)
+    | { readonly kind: 'unsold'; readonly reason: 'passed' | 'cancelled' }
+    | ({ readonly kind: 'unsold'; readonly reason: 'undone' } & SaleFacts)
+    | {
+        readonly kind: 'outbid'
+        readonly bidderId: SubjectId
+        readonly price: Amount
+        readonly currency: string
+      }
+  )
+
+/** The `data` of a delivery to a site's webhook. */
+export type SiteEvent = LotEvent | MoneyEvent
+
+const allKinds = [...lotEventKinds, ...moneyEventKinds] as const
+
+export const siteEventKinds = z
+  .array(z.enum(allKinds, { error: `must be one of ${allKinds.join(', ')}` }), {
+    error: 'must be an array of event kinds',
+  })
+  .min(1, { error: 'must name at least one kind' })
+  .max(allKinds.length, { error: `must name at most ${allKinds.length} kinds` })
+  .describe('The kinds of events that the webhook gets. Without it, a new webhook gets all events of money')
+
+export const moneyEventsBody = z.object({ events: z.array(moneyEvent), next: z.string(), isEnd: z.boolean() })
+export type MoneyEventsBody = z.output<typeof moneyEventsBody>
+
+export const siteWebhookBody = z.object({
+  id: z.string(),
+  url: z.string(),
+  kinds: siteEventKinds.exactOptional(),
+  secret: z
+    .string()
+    .exactOptional()
+    .describe('Signs each delivery. Only in the response that adds the webhook'),
+  failures: count.describe('The attempts that have failed in a row'),
+  lastError: z.string().exactOptional(),
+})
+export type SiteWebhookBody = z.output<typeof siteWebhookBody>
+export const siteWebhooksBody = z.object({ webhooks: z.array(siteWebhookBody) })

@@ -1,0 +1,60 @@
+/**
+ * A payer's position: what may be asked of them, what goes back, and what is neither. The state machine computes it
+ * (office/billing/invoices/position.ts). This file does not import zod, so pages and the state machine can load it.
+ */
+import { type Amount, addCapped } from '../../money.ts'
+
+export interface Position {
+  readonly toAsk: Amount
+  readonly toRefund: Amount
+  readonly writtenOff: Amount
+  /** A debt in the books that nobody is asked or charged for until staff decide. */
+  readonly waiting: Amount
+}
+
+/** One invoice's share of its payer's position. Its balance is `toAsk + waiting - toRefund - carried`. */
+export interface InvoicePosition extends Position {
+  /** Credit that the payer's next invoice will use. */
+  readonly carried: Amount
+}
+
+export const noPosition: Position = { toAsk: 0, toRefund: 0, writtenOff: 0, waiting: 0 }
+
+export const addPositions = (one: Position, other: Position): Position => ({
+  toAsk: addCapped(one.toAsk, other.toAsk),
+  toRefund: addCapped(one.toRefund, other.toRefund),
+  writtenOff: addCapped(one.writtenOff, other.writtenOff),
+  waiting: addCapped(one.waiting, other.waiting),
+})
+
+export const sumPositions = (positions: readonly Position[]): Position =>
+  positions.reduce(addPositions, noPosition)
+
+/** The one figure that a page shows: positive if it is asked for, and negative if it goes back. */
+export const netPosition = ({ toAsk, toRefund }: Position): number => toAsk - toRefund
+
+/** A write-off is the house's own affair and releases nobody, so the payer's pages, mail and PDFs still show the debt. */
+export const toPayerView = <Given extends Position>(position: Given): Given => ({
+  ...position,
+  toAsk: addCapped(position.toAsk, position.writtenOff),
+  writtenOff: 0,
+})
+
+/** The position of a balance that nothing else affects. */
+export const toPlainPosition = (balance: number, writtenOff: Amount = 0): Position => ({
+  toAsk: Math.max(0, balance),
+  toRefund: Math.max(0, -balance),
+  writtenOff,
+  waiting: 0,
+})
+
+/** The total of the next invoice. A discount that exceeds the rest waits for a later purchase. */
+export function sumNextInvoice(lines: readonly { readonly total: number }[]): Amount {
+  let total = lines.reduce((sum, line) => addCapped(sum, Math.max(0, line.total)), 0)
+  for (const line of lines) if (line.total < 0 && -line.total <= total) total += line.total
+  return total
+}
+
+/** The part of a debt on a customer's account that needs money: it neither waits for staff, nor will credit in its own sale pay it. */
+export const measureUnmet = (debt: { amount: number; waiting?: Amount; carried?: Amount }): Amount =>
+  Math.max(0, debt.amount - (debt.waiting ?? 0) - (debt.carried ?? 0))

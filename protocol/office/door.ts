@@ -1,0 +1,115 @@
+/** Schemas of check-in and self-checkout. Source: docs/reference/spec.md GUEST1 to GUEST7. */
+
+import { z } from 'zod'
+import { paddleNumberMax, searchLengthMax } from '../limits.ts'
+import { amount, count, currency, instantMs, integer, list, saleId, subjectId } from '../values/fields.ts'
+import { savedCardBody } from './billing/cards.ts'
+import { pledgeBody } from './billing/giving.ts'
+import { invoiceLineBody } from './billing/invoices.ts'
+import { positionBody } from './billing/position.ts'
+import { personAddedBody } from './guests.ts'
+
+const text = z.string({ error: 'must be text' })
+const flag = z.boolean({ error: 'must be true or false' })
+
+export const doorGuestBody = personAddedBody.extend({
+  arrivedAt: instantMs.exactOptional(),
+  insteadOf: text.exactOptional().describe('The name of the guest whose seat this substitute has taken'),
+  replacedBy: text.exactOptional().describe("The name of the substitute who has taken this guest's seat"),
+})
+export type DoorGuestBody = z.infer<typeof doorGuestBody>
+
+/** 200 of GET /sales/:id/door. */
+export const doorBody = z.strictObject({
+  expected: count.describe('People whose paddle is approved or waiting, unless a substitute has their seat'),
+  arrived: count,
+  guests: list(doorGuestBody).describe(
+    'The first 30 matches: an exact paddle, then names, then parties and tables',
+  ),
+  hasMore: flag,
+  waitingPaddles: list(doorGuestBody).describe('The first 30'),
+  waitingPledges: list(pledgeBody).describe('The first 100. Empty without the permission `pledges.enter`'),
+})
+export type DoorBody = z.infer<typeof doorBody>
+
+const billBody = z.strictObject({
+  id: saleId,
+  title: text,
+  currency,
+  lines: list(invoiceLineBody).describe('Everything that the guest has bought or pledged, invoiced or not'),
+  balance: z.int().describe('What the guest owes now, without `feeCover`. Negative if a refund is due'),
+  position: positionBody,
+  settled: z.int().describe('What payments, deposits, credits and write-offs take off the sum of the lines'),
+  credited: amount.exactOptional().describe('The part of `settled` that comes from credit notes'),
+  depositToRefund: amount
+    .exactOptional()
+    .describe('The part of the deposit that goes back, once every lot has ended. It is not in `position`'),
+  feeCover: amount
+    .exactOptional()
+    .describe('The donation that would cover the card fee. Absent if it is not offered'),
+  unpaidCover: amount.describe('Such a donation from a payment that was not finished. It is among the lines'),
+  card: z.enum(['offered', 'pending', 'off']).describe('`pending`: a card payment waits for the bank'),
+  hasUninvoiced: flag,
+  mayWinMore: flag.describe('The guest leads an open lot, or has a sealed or absentee bid'),
+  collection: text.exactOptional(),
+  paymentInstructions: text.exactOptional(),
+})
+export type BillBody = z.infer<typeof billBody>
+
+const cardSaleBody = z.strictObject({ id: saleId, title: text, card: savedCardBody.exactOptional() })
+export type CardSaleBody = z.infer<typeof cardSaleBody>
+
+/** 200 of GET /buyers/:id/bills. */
+export const billsBody = z.strictObject({
+  bills: list(billBody).describe('One for each sale. Of the settled ones, the last 20'),
+  cardSales: list(cardSaleBody)
+    .exactOptional()
+    .describe('The current sales for which the caller can save a card, or has. Absent if there is none'),
+})
+export type BillsBody = z.infer<typeof billsBody>
+
+/** 200 of POST /sales/:id/self-checkout. */
+export const checkedOutBody = billBody.extend({
+  invoiceId: text
+    .exactOptional()
+    .describe('The open invoice to pay with `wholeBill`. Absent if nothing is owed'),
+})
+export type CheckedOutBody = z.infer<typeof checkedOutBody>
+
+export const doorQuery = z.object({
+  q: text
+    .max(searchLengthMax, { error: `must be at most ${searchLengthMax} characters` })
+    .exactOptional()
+    .describe('A paddle number, or letters of a name, address, phone number, party or table'),
+  show: z.enum(['arrived', 'awaited'], { error: 'must be arrived or awaited' }).exactOptional(),
+})
+
+const detail = text.exactOptional().describe('An empty text removes it')
+
+export const doorBodies = {
+  /** POST /sales/:id/arrivals */
+  checkIn: z.object({
+    bidderId: subjectId,
+    paddle: integer(1, paddleNumberMax, '').exactOptional().describe('The number on the printed paddle'),
+    name: text.exactOptional(),
+    email: detail,
+    phone: detail,
+    table: detail,
+    substitute: flag
+      .exactOptional()
+      .describe(
+        'Checks in a new person with these details, who takes the paddle number, table and party of `bidderId`. Without it, the details correct that guest',
+      ),
+    approve: flag.exactOptional().describe('Approves a paddle that is waiting'),
+    again: flag
+      .exactOptional()
+      .describe('Corrects a guest who has arrived. Without it, that is refused with 409'),
+  }),
+  /** POST /sales/:id/self-checkout */
+  checkOut: z.object({
+    balance: amount.exactOptional().describe('The balance that the guest saw. If it has changed, 409'),
+    coverFee: flag
+      .exactOptional()
+      .describe('Adds `feeCover` as a donation. Default: false, which removes an unpaid one'),
+  }),
+} as const

@@ -1,0 +1,176 @@
+/** E-mail: the bodies of the mail routes, and the message that carries a notice from the outbox to the notifier. */
+import { z } from 'zod'
+import { lineOf, notificationId, type OutboxPosition } from '../auctions/notifications.ts'
+import type { SubjectId } from '../ids.ts'
+import { email, language } from '../values/contact-fields.ts'
+import { instantMs, saleId, subjectId } from '../values/fields.ts'
+import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
+
+/** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
+export const signInCodeKind = 'SIGN_IN_CODE'
+
+export const mailBodies = {
+  /** POST /buyers/ID/invitation */
+  inviteBuyer: z.object({
+    saleId: saleId.exactOptional().describe('The sale to invite the person to'),
+  }),
+  /** POST /mail/retry */
+  retryMail: z.object({}),
+  /** POST /mail/test */
+  sendTestMail: z.object({ to: email, language: language.default('en') }),
+}
+
+export const invitationQueued = z.strictObject({ queued: z.literal(true) })
+
+export const testMailResult = z.strictObject({
+  sent: z.boolean().describe('Whether the mail server accepted the message'),
+  reason: z.string().exactOptional().describe('Why it was not sent'),
+})
+export type TestMailResult = z.infer<typeof testMailResult>
+
+const mailQuota = z.strictObject({
+  limit: z.int().describe('MARTILLO_MAIL_DAILY_QUOTA'),
+  used: z.int().describe('Messages that this process sent in the last 24 hours'),
+  billingLeft: z.int().describe('Further invoices and statements that the quota would not delay'),
+  noticesLeft: z.int().describe('Further invitations and notices that the quota would not delay'),
+})
+
+const pauseCause = z.enum(['login', 'limit', 'sender'])
+
+export const mailSending = z.strictObject({
+  localUrl: z
+    .string()
+    .exactOptional()
+    .describe('The address in mailed links, if it does not work from the internet'),
+  pausedBy: pauseCause.exactOptional().describe('What the mail server refuses, while e-mail is paused'),
+  quota: mailQuota.exactOptional(),
+})
+export type MailSending = z.infer<typeof mailSending>
+
+export const mailRetry = z.strictObject({
+  running: z.boolean(),
+  retried: z.int().describe('Messages that were sent, or put back on the queue'),
+  dropped: z.int().describe('Notices that are no longer true, or whose recipient gets no e-mail'),
+  failed: z.int().describe('Messages that failed again, and stay in the list'),
+  reason: z.string().exactOptional().describe('The latest failure'),
+})
+export type MailRetry = z.infer<typeof mailRetry>
+
+export const mailStatus = z.strictObject({
+  configured: z.boolean(),
+  from: z.string().exactOptional(),
+  waiting: z.int().exactOptional().describe('Messages that wait for their turn in this process'),
+  paused: z
+    .strictObject({ cause: pauseCause, reason: z.string(), since: instantMs })
+    .exactOptional()
+    .describe('The mail server refuses the account. Messages wait until it accepts one again'),
+  quota: mailQuota.exactOptional(),
+  retry: mailRetry.exactOptional().describe('The latest POST /mail/retry on this server'),
+  failures: z
+    .array(
+      z.strictObject({
+        id: z
+          .string()
+          .describe(
+            'Pass it to POST /dead-letters to retry or drop the message, unless it is a sign-in code',
+          ),
+        kind: z.string().describe(`One of ${[...mailKinds, signInCodeKind].join(', ')}`),
+        buyerId: subjectId,
+        name: z.string().exactOptional(),
+        reason: z.string(),
+        at: instantMs,
+        retrying: z.boolean().describe('True while sending is still retried. Otherwise it was given up'),
+      }),
+    )
+    .describe('The latest 100, newest first. Those that were given up are left out while `retry` is running'),
+})
+export type MailStatus = z.infer<typeof mailStatus>
+
+/** Stands in for the webhook URL of a message that goes by e-mail. The address itself is looked up at delivery. */
+export const mailEndpoint = 'mailto:'
+
+/** Marks a message to a donor of lots, who has no record that could be removed. It is not a valid id. */
+export const donorSigner = '~donor'
+
+/** Watchers are reminded this long before a lot closes. */
+export const closingNoticeMs = 10 * 60_000
+
+/** A closing time that moves by less than this is no news. */
+export const closingToleranceMs = 60_000
+
+/** A lot's closing time as a reminder stated it, and how often the lot had been extended by then. */
+export interface ToldClose {
+  readonly closesAt: number
+  readonly extensions: number
+}
+
+/** Whether a watcher must be told the lot's closing time again. The time that a soft close adds is no news. */
+export function hasCloseMoved(
+  told: ToldClose,
+  lot: ToldClose & { readonly softClose?: { readonly extensionMs: number } },
+): boolean {
+  const movedMs = lot.closesAt - told.closesAt
+  const softCloseMs = (lot.extensions - told.extensions) * (lot.softClose?.extensionMs ?? 0)
+  return movedMs <= -closingToleranceMs || movedMs - softCloseMs >= closingToleranceMs
+}
+
+/** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */
+export const lotsRememberedByMail = 500
+
+/** What the queue holds for one e-mail. It has no name or address. */
+export interface MailNotice {
+  readonly kind: MailKind
+  readonly recipient: SubjectId
+  /** The lot, invoice or offer. For an invitation, a paddle or a statement, the sale. */
+  readonly about?: string
+  /** For WON_AUCTION and WIN_REPRICED, in minor units. */
+  readonly price?: number
+  readonly atMs: number
+  /** The deployment's public URL, without a trailing slash. */
+  readonly baseUrl: string
+  readonly unsubscribeUrl: string
+  /** For INVOICE, while card payments are on: the page that pays it. */
+  readonly payUrl?: string
+  /** For INVITATION: the part of its link that signs the recipient in, once. */
+  readonly invitationKey?: string
+  /** For INVITATION to a sale: a card can be saved for it. */
+  readonly offersCard?: true
+  /** For REMINDER: the same, by invoice id. */
+  readonly payUrls?: Readonly<Record<string, string | undefined>>
+  /** For a letter: the place of its cause in the book that `about` names. For a notice about a lot: the lot's `seq` at the time. */
+  readonly seq?: number
+}
+
+interface MailEvent {
+  readonly specversion: '1.0'
+  readonly id: string
+  readonly source: string
+  readonly type: 'martillo.mail.v1'
+  readonly data: MailNotice
+}
+
+/** A notice on its way to the queue. It travels like a notification to a webhook of its own. */
+export interface MailMessage {
+  readonly id: string
+  readonly recipient: SubjectId
+  readonly endpoint: typeof mailEndpoint
+  readonly line: string
+  /** Holds the recipient's full id, because `line` may be shortened. */
+  readonly signers: readonly string[]
+  readonly event: MailEvent
+}
+
+/**
+ * Outbid notices are limited to one per minute, so they get a queue of their own and delay no other message. Invoices
+ * have one too, so that they never wait behind a notice for which the daily quota has no room.
+ */
+export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailMessage {
+  const { recipient } = data
+  const queue = isAlwaysSent(data.kind) ? '~billing' : '~mail'
+  const line = lineOf(recipient, data.kind === 'OUTBID' ? '~outbid' : queue)
+  const id = notificationId(place, line)
+  const source = `/groups/${place.groupId}`
+  const event = { specversion: '1.0', id, source, type: 'martillo.mail.v1', data } as const
+  const signers = data.kind === 'DONOR_THANKS' ? [donorSigner, recipient] : [recipient]
+  return { id, recipient, endpoint: mailEndpoint, line, signers, event }
+}

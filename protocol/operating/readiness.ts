@@ -1,0 +1,21 @@
+/** The checks that "Ready for guests?" and `martillo doctor` share. See docs/operating/setup.md. */
+import { z } from 'zod'
+import { instantMs } from '../values/fields.ts'
+
+const readinessCheck = z.strictObject({
+  name: z.enum(['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space']),
+  state: z.enum(['well', 'warning', 'fault']),
+  code: z
+    .string()
+    .describe('Names the result, such as `mail_failing`. Show `text` for a code that you do not know'),
+  text: z.string().describe('The result in English, and what to do about it'),
+  detail: z.string().describe('The address, number, time or reason within `text`, or an empty string'),
+})
+export type ReadinessCheck = z.infer<typeof readinessCheck>
+
+/** 200 of GET /house/readiness. */
+export const readiness = z.strictObject({
+  checks: z.array(readinessCheck),
+  auctionTime: instantMs.describe('The time by which lots close'),
+})
+export type Readiness = z.infer<typeof readiness>

@@ -1,0 +1,61 @@
+/**
+ * The staff's view of lots: each as it would be sent to create it, with its reserve and private fields.
+ *
+ * Source: docs/reference/protocol.md, "Sales".
+ */
+import { z } from 'zod'
+import { auctionStatus } from '../auctions/auction-view.ts'
+import { nextPage } from '../http/http-answers.ts'
+import {
+  amount,
+  count,
+  currency,
+  formatTerms,
+  increments,
+  instantMs,
+  list,
+  softClose,
+  subjectId,
+} from '../values/fields.ts'
+
+/** 200 of GET /auctions/:id/terms. */
+export const staffTermsBody = z.strictObject({
+  lot: z.string().exactOptional().describe('Absent if the auction is not a lot of a sale'),
+  title: z.string(),
+  tags: z.array(z.string()),
+  openingBid: amount,
+  currency,
+  durationMs: count.exactOptional().describe("Absent if the lot follows the sale's schedule"),
+  opensAt: instantMs.exactOptional(),
+  reserve: amount.exactOptional().describe('Only for the seller and operators'),
+  reserveVisibility: z.enum(['status', 'hidden']).exactOptional(),
+  buyNow: amount.exactOptional(),
+  increments: increments.exactOptional(),
+  bidsOnLadder: z.boolean().exactOptional(),
+  softClose: softClose.exactOptional(),
+  format: z.string(),
+  formatTerms: formatTerms.exactOptional(),
+  item: z.json().exactOptional(),
+  section: z.string().exactOptional(),
+  chargeClass: z.string().exactOptional(),
+  lotFee: amount.exactOptional(),
+  related: z.array(subjectId).exactOptional(),
+  private: z.record(z.string(), z.string()).exactOptional(),
+  version: count,
+  status: auctionStatus.describe('For a draft, the status that the lot would have if it were published now'),
+  hasBids: z.boolean().describe('Whether the lot has a public bid. Sealed and absentee bids do not count'),
+})
+export type StaffTermsBody = z.infer<typeof staffTermsBody>
+
+const catalogueEntry = staffTermsBody.extend({ lot: z.string() })
+export type CatalogueEntry = z.infer<typeof catalogueEntry>
+
+/** 200 of GET /sales/:id/catalogue. */
+export const catalogueBody = z.strictObject({
+  lots: list(catalogueEntry),
+  showsReserves: z.boolean().describe('False for auctioneers, whose entries have no `reserve`'),
+  next: nextPage.describe(
+    'Number of the last lot; pass as `after` to get the next page. Absent on the last page',
+  ),
+})
+export type CatalogueBody = z.infer<typeof catalogueBody>
