@@ -3,8 +3,15 @@ import { missedTargets } from './commit-targets.ts'
 import type { Figure } from './rounds.ts'
 
 const figure = (name: string, inFlight: number, more: Partial<Figure>): Figure => ({
-  ...{ name, inFlight, perSecond: 1_000, p50Ms: 1, p99Ms: 10, cpuMicros: 60 },
-  ...{ leastPerSecond: 0, mostPerSecond: 0, ...more },
+  name,
+  inFlight,
+  perSecond: 1_000,
+  p50Ms: 1,
+  p99Ms: 10,
+  cpuMicros: 60,
+  leastPerSecond: 0,
+  mostPerSecond: 0,
+  ...more,
 })
 
 test('targets are judged by their ratios, and not without their peer', () => {

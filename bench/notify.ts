@@ -135,7 +135,10 @@ async function measure(
     () => receiver.waitsMs.length >= perBid * accepted - auctionIds.length || performance.now() > endMs,
   )
   const run = {
-    ...{ house: kind, perMinute, accepted, notifications: receiver.waitsMs.length },
+    house: kind,
+    perMinute,
+    accepted,
+    notifications: receiver.waitsMs.length,
     waits: spreadOf(receiver.waitsMs),
     arrivedPerMinute: Math.round((60_000 * receiver.waitsMs.length) / (receiver.lastMs - beganMs)),
   }

@@ -46,14 +46,12 @@ export const fixRole = defineRole({
               ? {}
               : { tls: { cert: await textOf(fixTlsCertFile), key: await textOf(fixTlsKeyFile) } }
           return await Acceptor.listen({
-            ...{
-              host,
-              port: fixPort,
-              connectionsMax: fixSessionsMax,
-              clock,
-              logger,
-              transport: nodeTransport,
-            },
+            host,
+            port: fixPort,
+            connectionsMax: fixSessionsMax,
+            clock,
+            logger,
+            transport: nodeTransport,
             ...tls,
             urls: [first, ...others],
             folder: join(config.folder.dataDir, 'fix'),

@@ -70,7 +70,12 @@ async function furnish(url: string, operatorToken: string): Promise<{ known: Kno
   await operator.runMarket('/accounts', { marketId: 'nyx', subject: 'sam' })
   for (const asset of ['USD', 'GOLD'])
     await operator.runMarket('/transfers', {
-      ...{ id: asset, marketId: 'nyx', subject: 'sam', asset, amount: 1_000_000, direction: 'deposit' },
+      id: asset,
+      marketId: 'nyx',
+      subject: 'sam',
+      asset,
+      amount: 1_000_000,
+      direction: 'deposit',
     })
   const auctionIds = [auction.id, sealed.id, lot.id]
   const people = ['ann', 'sam']

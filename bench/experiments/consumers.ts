@@ -69,7 +69,11 @@ async function confirm(count: number, confirmations: number): Promise<ConsumersR
     }
     const { notifier: config } = loadConfig({ notifier: notifierConfig }, { env: {}, overrides })
     const notifier = await startNotifier({
-      ...{ config, dataFolder, clock: systemClock, logger: silentLogger, random: Math.random },
+      config,
+      dataFolder,
+      clock: systemClock,
+      logger: silentLogger,
+      random: Math.random,
       metrics: createMetrics({ withProcess: false }),
     })
     const publish = (from: number, number: number): Promise<void> =>
@@ -143,7 +147,11 @@ const nameOf = (at: number): string => `buyer-${at % buyers}`
 
 function confirmationTo(at: number, endpoint: string) {
   return notificationMessage({
-    ...{ timeline: 0, groupId: 0 as GroupId, position: at + 1, atMs: Date.now(), endpoint },
+    timeline: 0,
+    groupId: 0 as GroupId,
+    position: at + 1,
+    atMs: Date.now(),
+    endpoint,
     data: { kind: 'NEW_BID', recipient: nameOf(at) as SubjectId, price: at + 1 },
   })
 }

@@ -22,8 +22,13 @@ export const smallLots = idsOf('small', 1_500)
 function* soldLot(auctionId: AuctionId, bidders: number): Generator<Command> {
   const requestId = auctionId as string as RequestId
   const terms = {
-    ...{ title: auctionId, tags: [], format: 'english', currency: 'EUR', openingBid: 100 },
-    ...{ durationMs: dayMs, increments: [{ from: 0, step: 1 }] },
+    title: auctionId,
+    tags: [],
+    format: 'english',
+    currency: 'EUR',
+    openingBid: 100,
+    durationMs: dayMs,
+    increments: [{ from: 0, step: 1 }],
   }
   yield { type: 'create_auction', subject: seller, requestId, auctionId, serverId, terms }
   for (let at = 0; at < bidders; at++) {

@@ -2,9 +2,19 @@ import { expect, it } from 'vitest'
 import { compareEvenings } from './room.ts'
 
 const minute = {
-  ...{ ms: 60_000, cpuMs: 20_000, generatorCpuMs: 12_000, ownBytes: 2 ** 28, bytes: 1_000 },
-  ...{ requests: {}, failedReads: 0, failures: {}, staleConnections: 0 },
-  ...{ bids: 900, rejectedBids: 0, bidP99Ms: 20, lateP99Ms: 5 },
+  ms: 60_000,
+  cpuMs: 20_000,
+  generatorCpuMs: 12_000,
+  ownBytes: 2 ** 28,
+  bytes: 1_000,
+  requests: {},
+  failedReads: 0,
+  failures: {},
+  staleConnections: 0,
+  bids: 900,
+  rejectedBids: 0,
+  bidP99Ms: 20,
+  lateP99Ms: 5,
 }
 
 function compare(pages: object, bare: object = {}) {

@@ -78,7 +78,10 @@ async function replay(file: string, options: ReplayOptions, io: Io): Promise<voi
     if (target.isJson)
       printJson(io, {
         ...(flow.name !== undefined && { name: flow.name }),
-        ...{ messages, trades, ms, sha256 },
+        messages,
+        trades,
+        ms,
+        sha256,
         ...(right !== undefined && { expected: right, isRight }),
       })
     else {
@@ -151,7 +154,11 @@ async function replayOne(flow: Flow, operator: HouseHttp, target: Target, speed:
   const progress = new ProgressLine(io)
   const beganMs = performance.now()
   const replay = new FlowReplay({
-    ...{ bookId, http: operator, traders: { buy, sell }, speed, signal: io.signal },
+    bookId,
+    http: operator,
+    traders: { buy, sell },
+    speed,
+    signal: io.signal,
     onSent: (count) =>
       progress.show(() => {
         const perSecond = Math.round((count * 1_000) / (performance.now() - beganMs))

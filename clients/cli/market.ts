@@ -119,7 +119,9 @@ function registerBook(market: Command, done: Act): void {
     .action((id: string, options: BookOptions) => {
       const ppm = (name: string, text: string): number => readInteger(name, text, 0, 500_000)
       const body: HttpRequestOf<'createBook'> = {
-        ...{ id, base: options.base, quote: options.quote },
+        id,
+        base: options.base,
+        quote: options.quote,
         ...(options.tick !== undefined && { tick: readQuantityOf(options.tick, options.quote) }),
         lotUnits: readInteger('--lot-units', options.lotUnits, 1, Number.MAX_SAFE_INTEGER),
         makerPpm: ppm('--maker-ppm', options.makerPpm),
@@ -179,7 +181,11 @@ function registerAccounts(market: Command, done: Act): void {
       .action(
         (marketId: string, subject: string, amount: string, asset: string, options: TransferOptions) => {
           const body: HttpRequestOf<'moveFunds'> = {
-            ...{ id: options.id, marketId, subject: subject as SubjectId, asset, direction },
+            id: options.id,
+            marketId,
+            subject: subject as SubjectId,
+            asset,
+            direction,
             amount: readQuantityOf(amount, asset),
           }
           return done(options, (api) => api.moveFunds({ body }))

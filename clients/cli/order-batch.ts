@@ -96,7 +96,10 @@ function readLine([verb = '', ...words]: readonly string[], quote: string, numbe
       `not understood: ${rest.join(' ')} (a price, then gtc, day, ioc or fok, then post-only)`,
     )
   return {
-    ...{ type: 'place_order', number, side: verb, quantity: positive('lots', first) },
+    type: 'place_order',
+    number,
+    side: verb,
+    quantity: positive('lots', first),
     ...(price !== undefined && { price: readQuantityOf(price, quote) }),
     ...(timeInForce !== undefined && { timeInForce }),
     ...(isPostOnly && { postOnly: true }),

@@ -106,7 +106,9 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
   const { quote } = await target.http(target.givenToken).book(bookId, 0)
   const http = target.http(await tokenOf(target, options))
   const order = {
-    ...{ bookId, side, quantity: readInteger('lots', lots, 1, Number.MAX_SAFE_INTEGER) },
+    bookId,
+    side,
+    quantity: readInteger('lots', lots, 1, Number.MAX_SAFE_INTEGER),
     ...(price !== undefined && { price: readQuantityOf(price, quote) }),
     ...(stop !== undefined && { stopPrice: readQuantityOf(stop, quote) }),
     ...(timeInForce !== undefined && { timeInForce }),

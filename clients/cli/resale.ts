@@ -248,7 +248,9 @@ async function makeOffer({ http, io, options, target }: Session, id = '', amount
   const { currency } = await http.auction(readAuctionId(id))
   const offer = await resale.makeOffer(http, id, {
     price: readAmount(amount, currency),
-    ...{ ...pickBuyer(options), ...pickExpiry(options), ...pickReason(options) },
+    ...pickBuyer(options),
+    ...pickExpiry(options),
+    ...pickReason(options),
     ...(quantity !== undefined && {
       quantity: readInteger('--quantity', quantity, 1, Number.MAX_SAFE_INTEGER),
     }),

@@ -135,7 +135,12 @@ async function listBuyers(
   const buyers = [...new Map(purchases.map((one) => [one.paddle, one])).values()]
     .sort((a, b) => a.paddle - b.paddle)
     .map(({ bidderId: account, paddle, name, email, phone, postalAddress: address }) => ({
-      ...{ account, paddle, name, email, phone, address },
+      account,
+      paddle,
+      name,
+      email,
+      phone,
+      address,
     }))
   if (target.isJson) {
     for (const one of buyers) printJson(io, one)

@@ -15,16 +15,39 @@ const auctionId = 'k7q2mxa4tzlc5v3w6r1p'
 
 const auctionAt = (seq: number, id = auctionId, epoch = 1) =>
   ({
-    ...{ id, title: 'A clock', tags: [], item: null, format: 'english', currency: 'EUR', status: 'open' },
-    ...{ openingBid: 100, price: null, askingBid: 100, bidCount: 0, highBidder: null, reserve: 'none' },
-    ...{ buyNow: 900, opensAt: 1_700_000_000_000, closesAt: 1_900_000_000_000, extensions: 0 },
-    ...{ seq, epoch, owner: 'server-1', sellerId: 'sam' },
+    id,
+    title: 'A clock',
+    tags: [],
+    item: null,
+    format: 'english',
+    currency: 'EUR',
+    status: 'open',
+    openingBid: 100,
+    price: null,
+    askingBid: 100,
+    bidCount: 0,
+    highBidder: null,
+    reserve: 'none',
+    buyNow: 900,
+    opensAt: 1_700_000_000_000,
+    closesAt: 1_900_000_000_000,
+    extensions: 0,
+    seq,
+    epoch,
+    owner: 'server-1',
+    sellerId: 'sam',
   }) as unknown as AuctionView
 
 const placeAt = (seq: number) => ({ auctionId, seq, epoch: 1, serverTime: Date.now() })
 const bidAt = (seq: number) => ({
-  ...{ type: 'bid_placed', ...placeAt(seq), price: 100 * seq, askingBid: 100 * seq + 50, bidCount: seq },
-  ...{ highBidder: 'bidder-1', bidder: 'bidder-1', reserve: 'none' },
+  type: 'bid_placed',
+  ...placeAt(seq),
+  price: 100 * seq,
+  askingBid: 100 * seq + 50,
+  bidCount: seq,
+  highBidder: 'bidder-1',
+  bidder: 'bidder-1',
+  reserve: 'none',
 })
 
 /** Answers a subscription with a snapshot. */
@@ -45,7 +68,13 @@ async function watching(house: ScriptedHouse, driver: Driver, seq: number): Prom
 
 const bid = { do: 'bid', auctionId, amount: 500, requestId: 'r-1' } as const
 const accepted = (replyTo: number, status = 'winning') => ({
-  ...{ type: 'bid_accepted', replyTo, requestId: 'r-1', auctionId, seq: 1, price: 100, askingBid: 150 },
+  type: 'bid_accepted',
+  replyTo,
+  requestId: 'r-1',
+  auctionId,
+  seq: 1,
+  price: 100,
+  askingBid: 150,
   you: { status, maxBid: 500 },
 })
 const moment = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
@@ -277,9 +306,16 @@ const watchingScenarios: readonly Scenario[] = [
       const { auction } = await driver.hear('event', { seq: 4 })
       deepEqual(auction, {
         ...auctionAt(4),
-        ...{ price: 200, askingBid: 250, bidCount: 2, highBidder: 'bidder-1', buyNow: null },
-        ...{ closesAt: 1_900_000_060_000, extensions: 1 },
-        ...{ status: 'sold', hammerPrice: 200, winner: 'bidder-1' },
+        price: 200,
+        askingBid: 250,
+        bidCount: 2,
+        highBidder: 'bidder-1',
+        buyNow: null,
+        closesAt: 1_900_000_060_000,
+        extensions: 1,
+        status: 'sold',
+        hammerPrice: 200,
+        winner: 'bidder-1',
       })
     },
   },
@@ -302,7 +338,8 @@ const bidding: readonly Scenario[] = [
       driver.tell({ ...bid, requestId: 'r-2' })
       const second = await line.next('place_bid')
       line.send({
-        ...{ type: 'bid_rejected', replyTo: second.id },
+        type: 'bid_rejected',
+        replyTo: second.id,
         requestId: 'r-2',
         auctionId,
         code: 'bid_too_low',

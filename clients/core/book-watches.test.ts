@@ -33,15 +33,14 @@ function scene() {
     watches.onSubscribed({ type: 'book_subscribed', replyTo: sent.length, bookId, depth: 10 })
   const snapshot = (seq: number, bids: Levels, asks: Levels): void =>
     watches.onFrame({
-      ...{
-        type: 'book_snapshot',
-        ...of,
-        seq,
-        phase: 'continuous',
-        lastPrice: 0,
-        checksum: checksumOf(bids, asks),
-      },
-      ...{ bids: [...bids] as [number, number][], asks: [...asks] as [number, number][] },
+      type: 'book_snapshot',
+      ...of,
+      seq,
+      phase: 'continuous',
+      lastPrice: 0,
+      checksum: checksumOf(bids, asks),
+      bids: [...bids] as [number, number][],
+      asks: [...asks] as [number, number][],
     })
   const change = (seq: number, changes: Partial<ServerFrameOf<'book_changed'>>): void =>
     watches.onFrame({ type: 'book_changed', ...of, seq, bids: [], asks: [], trades: [], ...changes })

@@ -42,7 +42,11 @@ afterEach(async () => {
 
 const listen = (more: Partial<AcceptorOptions> = {}): Promise<Acceptor> =>
   Acceptor.listen({
-    ...{ host: '127.0.0.1', port: 0, connectionsMax: 100, clock: systemClock, transport: nodeTransport },
+    host: '127.0.0.1',
+    port: 0,
+    connectionsMax: 100,
+    clock: systemClock,
+    transport: nodeTransport,
     logger: createLogger({ level: 'silent', role: 'fix' }),
     urls: [house.server.url],
     folder,
@@ -509,14 +513,12 @@ describe('connections', () => {
     }
     await act('/accounts', { marketId, subject: 'cem' })
     await act('/transfers', {
-      ...{
-        id: `${marketId}-cem`,
-        marketId,
-        subject: 'cem',
-        asset: 'USD',
-        amount: 1_000,
-        direction: 'deposit',
-      },
+      id: `${marketId}-cem`,
+      marketId,
+      subject: 'cem',
+      asset: 'USD',
+      amount: 1_000,
+      direction: 'deposit',
     })
     const token = await house.tokenFor('cem', 'bidder')
     const cem = new FixClient({ port: acceptor.port, market, token })

@@ -128,14 +128,23 @@ export async function openSession(
     const end = (reason: string): void => session.end(reason)
     const account = await Account.open(
       {
-        ...{ house, store: file, clock, onEnd: end },
+        house,
+        store: file,
+        clock,
+        onEnd: end,
         reports: { marketId, session: number, log: file.log, quoteOf },
         onReport: (at, fields) => sender.event(at, fields),
       },
       isReset,
     )
     const trader = new Trader({
-      ...{ account, books, clock, house, marketId, session: number, store: file },
+      account,
+      books,
+      clock,
+      house,
+      marketId,
+      session: number,
+      store: file,
       usedTo: usedTo(owner, number),
       hasRoom: () => sender.hasRoom,
       nowMs: () => clock.nowMs(),
@@ -152,7 +161,13 @@ export async function openSession(
       },
     })
     const session: FixSession = new FixSession({
-      ...{ account, client, clock, marketId, sender, store: file, heartbeatMs: seconds * 1_000 },
+      account,
+      client,
+      clock,
+      marketId,
+      sender,
+      store: file,
+      heartbeatMs: seconds * 1_000,
       onMessage: (message, at) => trader.take(message, at),
       unfinished: () => trader.orders.oldest,
       onReset: () => trader.orders.forgetNumbers(),

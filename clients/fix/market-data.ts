@@ -111,7 +111,13 @@ export class MarketData {
     }
     const none = { bids: [], asks: [] }
     const subscription: Subscription = {
-      ...{ id, book, kinds, sent: undefined, latest: none, trades: [], isLate: false },
+      id,
+      book,
+      kinds,
+      sent: undefined,
+      latest: none,
+      trades: [],
+      isLate: false,
       end: () => undefined,
     }
     this.#subscriptions.set(book.id, subscription)

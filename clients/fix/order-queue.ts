@@ -320,12 +320,10 @@ export class OrderQueue {
     if (message.get(tag.tradingSessionId) !== undefined)
       return reject(6, 'TradingSessionID (336) is not supported')
     const outcome = await house.session.trade({
-      ...{
-        type: 'cancel_orders',
-        marketId,
-        session,
-        upTo: Math.max(1, this.#usedTo, account.reports.highest),
-      },
+      type: 'cancel_orders',
+      marketId,
+      session,
+      upTo: Math.max(1, this.#usedTo, account.reports.highest),
       ...(book !== undefined && { bookId: book.id }),
       ...(side !== undefined && { side }),
     })

@@ -120,7 +120,11 @@ async function readStanding(cluster: Cluster, purchase: PurchaseView | undefined
       : undefined
   const isRefundDue = (invoice?.balance ?? 0) < 0 || payments.some(({ spare }) => spare > 0)
   return {
-    ...{ status, purchaseId, payerId, due, hasConsent },
+    status,
+    purchaseId,
+    payerId,
+    due,
+    hasConsent,
     ...(attempt?.purchaseId === purchaseId && attempt.kind === 'charge' && { attempt }),
     ...(card && { card: { customerId: card.customerId, cardId: card.cardId, livemode: card.livemode } }),
     ...(status === 'void' && { isRefundDue }),
@@ -159,14 +163,17 @@ export function connectBooks(cluster: Cluster, nameOrder: NameOrder): Books {
         return standing?.payments.find((one) => one.reference === name)
       }
       const report = {
-        ...{
-          bookId,
-          purchaseId: purchase?.id,
-          payerId: order.buyerId as SubjectId,
-          lots: [auctionId],
-          attemptId,
-        },
-        ...{ provider, amount, currency: order.currency, livemode, method, by: by as SubjectId | undefined },
+        bookId,
+        purchaseId: purchase?.id,
+        payerId: order.buyerId as SubjectId,
+        lots: [auctionId],
+        attemptId,
+        provider,
+        amount,
+        currency: order.currency,
+        livemode,
+        method,
+        by: by as SubjectId | undefined,
       }
       const { payment } = await recordProviderPayment(cluster, { ...report, reference: name })
       const isOthers = provider === 'http' && purchase && (payment.purchaseId ?? purchase.id) !== purchase.id

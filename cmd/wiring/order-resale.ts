@@ -27,8 +27,14 @@ function describeOffer(offer: OfferView | undefined): BookOffer | undefined {
   if (offer === undefined) return undefined
   const { auctionId, bidderId, currency, fee, premium, price, purchaseId, status, tax } = offer
   return {
-    ...{ id: offer.offerId, auctionId, bidderId, currency, purchaseId, expiresAt: offer.expiresAtMs },
-    ...{ hammerPrice: price, total: price + premium + tax + fee },
+    id: offer.offerId,
+    auctionId,
+    bidderId,
+    currency,
+    purchaseId,
+    expiresAt: offer.expiresAtMs,
+    hammerPrice: price,
+    total: price + premium + tax + fee,
     status: status === 'withdrawn' ? 'expired' : status,
   }
 }

@@ -54,8 +54,18 @@ type SaleEvent = Extract<StreamEvent, { readonly type: 'sale_made' | 'sale_undon
 async function readSale(cluster: Cluster, event: SaleEvent): Promise<Sale> {
   const { atMs, auctionId, currency, epoch, hammerPrice, payeeId, payerId, purchaseId, sellerId, seq } = event
   const sale = {
-    ...{ auctionId, seq, epoch, atMs, sellerId, currency, purchaseId, payerId, payeeId },
-    ...{ buyerId: event.winnerId, hammer: hammerPrice, quantity: 1 },
+    auctionId,
+    seq,
+    epoch,
+    atMs,
+    sellerId,
+    currency,
+    purchaseId,
+    payerId,
+    payeeId,
+    buyerId: event.winnerId,
+    hammer: hammerPrice,
+    quantity: 1,
   }
   if (event.type === 'sale_undone') {
     const purchase = purchaseId === undefined ? undefined : await cluster.read(reads.purchase, { purchaseId })

@@ -53,7 +53,11 @@ export async function openTraces(
   const notes = new NoteLimit({ clock, everyMs: notedEveryMs, kindsMax: 1 })
   const { otlpTraces } = await import('../../lib/runtime/otlp.ts')
   return otlpTraces({
-    ...{ endpoint, every, protocol, service, random: Math.random },
+    endpoint,
+    every,
+    protocol,
+    service,
+    random: Math.random,
     onLost(count, error) {
       lost.add(count)
       const omitted = notes.pass('lost')

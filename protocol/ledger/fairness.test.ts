@@ -3,7 +3,9 @@ import { fairnessOf } from './fairness.ts'
 
 it('LEDGER12: a bid that counted after later arrivals is an inversion, by the largest distance', () => {
   const bid = (seq: number, atMs: number, serverId: string, waitMs: number) => ({
-    ...{ type: 'bid_placed', seq, atMs },
+    type: 'bid_placed',
+    seq,
+    atMs,
     arrival: { serverId, waitMs, clockErrorMs: serverId === 'far' ? -40 : 1 },
   })
   const events = [

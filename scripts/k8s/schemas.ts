@@ -74,8 +74,14 @@ export function unknownFields(objects: readonly K8sObject[]): readonly string[] 
     return `export const object${at}: ${type} = ${JSON.stringify(object)}`
   })
   const compilerOptions = {
-    ...{ strict: true, noEmit: true, skipLibCheck: true, types: [] },
-    ...{ target: 'es2023', module: 'esnext', moduleResolution: 'bundler', paths: { '*': [`${packages}/*`] } },
+    strict: true,
+    noEmit: true,
+    skipLibCheck: true,
+    types: [],
+    target: 'es2023',
+    module: 'esnext',
+    moduleResolution: 'bundler',
+    paths: { '*': [`${packages}/*`] },
   }
   try {
     writeFileSync(join(folder, 'objects.ts'), lines.join('\n'))

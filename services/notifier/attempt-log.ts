@@ -96,7 +96,12 @@ function attemptOf(
   const { status, tookMs: ms = 0 } = result
   return {
     // The query string may contain the receiver's secret.
-    ...{ at: clock.nowMs(), id, recipient, endpoint: endpoint.replace(/[?#].*/, ''), attempt: receives, ms },
+    at: clock.nowMs(),
+    id,
+    recipient,
+    endpoint: endpoint.replace(/[?#].*/, ''),
+    attempt: receives,
+    ms,
     ...(status === undefined ? {} : { status }),
     ...(result.ok ? {} : { fault: result.detail }),
   }

@@ -33,12 +33,10 @@ async function failingHouse(queue?: LocalQueueEndpoint) {
   const dataFolder = mkdtempSync(join(tmpdir(), 'martillo-by-hand-'))
   ends.push(() => rmSync(dataFolder, { recursive: true }))
   const overrides = {
-    ...{
-      webhookAttemptsMax: 1,
-      webhookBackoffBaseMs: 0,
-      webhookPrivateAddresses: 'allow',
-      notifierStopGraceMs: 0,
-    },
+    webhookAttemptsMax: 1,
+    webhookBackoffBaseMs: 0,
+    webhookPrivateAddresses: 'allow',
+    notifierStopGraceMs: 0,
     ...(queue && {
       sqsQueueUrl: localQueueUrl(queue, 'notification-events.fifo'),
       sqsEndpointUrl: queue.endpoint,
@@ -88,7 +86,10 @@ describe('attempts', () => {
     }, 60_000)
     const ofBen = attempts.find(({ recipient }) => recipient === 'ben')
     expect(ofBen).toMatchObject({
-      ...{ id: '0-3-ben', endpoint: receiver.endpoint('ben'), attempt: 1, status: 500 },
+      id: '0-3-ben',
+      endpoint: receiver.endpoint('ben'),
+      attempt: 1,
+      status: 500,
       fault: 'the receiver answered 500',
     })
     expect(Math.abs((ofBen?.at ?? 0) - Date.now())).toBeLessThan(60_000)

@@ -39,7 +39,9 @@ function consuming(verdictOf: (message: ReceivedMessage) => Verdict | Promise<Ve
   }
   const parts = { clock, logger: silentLogger }
   const consumer = new Consumer({
-    ...{ ...parts, visibilityTimeoutS: 30, random: () => 0 },
+    ...parts,
+    visibilityTimeoutS: 30,
+    random: () => 0,
     lines: new DeliveryQueues({ ...parts, delivery, deliveriesMax: 4, messagesMax, leavesOnFault: true }),
     queue: {
       receive: (_, stop) =>

@@ -56,7 +56,11 @@ function letterOf(
   const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
   const known = { id: textOf(event?.id), kind: textOf(event?.data?.kind) }
   return {
-    ...{ ...known, atMs, reason, recipient, body },
+    ...known,
+    atMs,
+    reason,
+    recipient,
+    body,
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(signers === undefined ? {} : { signers }),
   }
@@ -121,7 +125,8 @@ async function lettersIn(path: string): Promise<readonly DeadLetter[]> {
       settledAt.set(settled, Math.max(at, settledAt.get(settled) ?? 0))
     } else {
       const message = {
-        ...{ body, groupId: recipient },
+        body,
+        groupId: recipient,
         ...(endpoint === undefined ? {} : { endpoint }),
         ...(signers === undefined ? {} : { signers }),
       }

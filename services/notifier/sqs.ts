@@ -178,8 +178,10 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
     },
     async receive({ holdS, waitS }, stop) {
       const command = new ReceiveMessageCommand({
-        ...{ QueueUrl: url, MaxNumberOfMessages: batchEntriesMax },
-        ...{ WaitTimeSeconds: waitS, VisibilityTimeout: holdS },
+        QueueUrl: url,
+        MaxNumberOfMessages: batchEntriesMax,
+        WaitTimeSeconds: waitS,
+        VisibilityTimeout: holdS,
         MessageAttributeNames: [endpointAttribute, retryAttribute, signersAttribute],
         MessageSystemAttributeNames: ['ApproximateReceiveCount', 'MessageGroupId', 'MessageDeduplicationId'],
       })
@@ -272,7 +274,10 @@ function lettersOver(
     async holdLetters(holdS) {
       if (QueueUrl === undefined) return []
       const command = new ReceiveMessageCommand({
-        ...{ QueueUrl, MaxNumberOfMessages: batchEntriesMax, VisibilityTimeout: holdS, WaitTimeSeconds: 1 },
+        QueueUrl,
+        MaxNumberOfMessages: batchEntriesMax,
+        VisibilityTimeout: holdS,
+        WaitTimeSeconds: 1,
         MessageSystemAttributeNames: ['SentTimestamp', 'MessageGroupId', 'MessageDeduplicationId'],
         MessageAttributeNames: [endpointAttribute, reasonAttribute, signersAttribute],
       })

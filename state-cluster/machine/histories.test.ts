@@ -370,12 +370,23 @@ function bidders(): EntryTuple[] {
   for (const [at, bidder] of bidders.entries())
     for (const [step, kind] of (['received', 'refunded', 'forfeited'] as const).entries())
       one.ask({
-        ...{ type: 'record_deposit', ...by('sam'), operator: false, saleId, bidderId: bidder as SubjectId },
-        ...{ kind, amount: 900 * (3 - step) - 100 * at, reference: `${bidder}-${step}`, reason: 'as agreed' },
+        type: 'record_deposit',
+        ...by('sam'),
+        operator: false,
+        saleId,
+        bidderId: bidder as SubjectId,
+        kind,
+        amount: 900 * (3 - step) - 100 * at,
+        reference: `${bidder}-${step}`,
+        reason: 'as agreed',
       })
   const block = (bidderId: string, isBlocked: boolean, reason = 'unpaid') =>
     one.ask({
-      ...{ type: 'block_bidder', ...by('root'), bidderId: bidderId as SubjectId, isBlocked, isAct: true },
+      type: 'block_bidder',
+      ...by('root'),
+      bidderId: bidderId as SubjectId,
+      isBlocked,
+      isAct: true,
       reason,
     })
   for (const [round, blocked] of ['ann', 'bob', 'ann'].entries()) {
@@ -397,8 +408,16 @@ function exchange(): EntryTuple[] {
   const serverId = 's1' as ServerId
   const traders = ['ann', 'bob', 'eve', 'sam'] as SubjectId[]
   const terms = {
-    ...{ base: 'GOLD', quote: 'USD', tick: 5, lotUnits: 10, makerPpm: 1_234, takerPpm: 25_678 },
-    ...{ staticBandPpm: 200_000, dynamicBandPpm: 30_000, volatilityMs: 900, protectionPpm: 50_000 },
+    base: 'GOLD',
+    quote: 'USD',
+    tick: 5,
+    lotUnits: 10,
+    makerPpm: 1_234,
+    takerPpm: 25_678,
+    staticBandPpm: 200_000,
+    dynamicBandPpm: 30_000,
+    volatilityMs: 900,
+    protectionPpm: 50_000,
   }
   one.ask({ type: 'enlist_server', serverId })
   one.ask({ type: 'create_market', marketId, feesTo: 'house' as SubjectId, by })
@@ -437,7 +456,12 @@ function exchange(): EntryTuple[] {
     else {
       const force = random.pick(['gtc', 'gtc', 'gtc', 'day', 'gtd', 'ioc', 'fok'] as const)
       one.ask({
-        ...{ type: 'place_order', ...of, isBuy: random.chance(0.5), price, quantity, force },
+        type: 'place_order',
+        ...of,
+        isBuy: random.chance(0.5),
+        price,
+        quantity,
+        force,
         selfTrade: random.pick(['cancel_newest', 'cancel_oldest', 'cancel_both', 'decrement'] as const),
         ...(force === 'gtd' && { untilMs: one.atMs + 2_000 }),
         ...(random.chance(0.1) && { stopPrice: 5 * (95 + random.below(11)) }),

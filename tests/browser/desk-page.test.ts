@@ -42,12 +42,16 @@ async function openSale(mode?: 'live') {
   const token = await tokenOf('abe', 'seller')
   const seller = houseHttp(house.url, token)
   const sale = await seller.createSale({
-    ...{ title: 'Clocks', currency: 'EUR' },
+    title: 'Clocks',
+    currency: 'EUR',
     ...(mode ? { mode } : { needsApproval: true }),
   })
   for (let lot = 1; lot <= lotCount; lot++)
     await seller.createLot(sale.id, {
-      ...{ lot: String(lot), title: `Clock ${lot}`, tags: [], openingBid: 10_000 },
+      lot: String(lot),
+      title: `Clock ${lot}`,
+      tags: [],
+      openingBid: 10_000,
       ...(mode ? lot === 4 && { reserve: 15_000 } : { durationMs: dayMs, opensAt: Date.now() + dayMs }),
     })
   const ann = houseHttp(house.url, await tokenOf('ann', 'bidder'))
@@ -55,7 +59,10 @@ async function openSale(mode?: 'live') {
     await bidder.enterSale(sale.id)
   const idOf = (lot: number) => lotIdOf(sale.id, String(lot))
   return {
-    ...{ token, seller, idOf, saleId: sale.id },
+    token,
+    seller,
+    idOf,
+    saleId: sale.id,
     ann,
     bidOnline: (lot: number, amount: number) => ann.placeBid({ auctionId: idOf(lot), amount, kind: 'exact' }),
     listPurchases: async () =>

@@ -38,7 +38,12 @@ async function traderOn(name: string, locale: string): Promise<{ page: Page; tok
     ['GOLD', 500],
   ] as const)
     await operator.runMarket('/transfers', {
-      ...{ id: `${name}-${asset}`, marketId, subject, asset, amount, direction: 'deposit' },
+      id: `${name}-${asset}`,
+      marketId,
+      subject,
+      asset,
+      amount,
+      direction: 'deposit',
     })
   const page = await (await browser.newContext({ locale })).newPage()
   page.setDefaultTimeout(120_000)

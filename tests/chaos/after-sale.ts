@@ -197,18 +197,18 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
     const found = await resales.audit(scene.urlOf('orders'), parties.acts)
     const { cancelled, delivered, invoices, missing, money, twice } = found
     counts = {
-      ...{
-        orders: market.sales.length,
-        delivered,
-        cancelled,
-        missing,
-        twice,
-        faults,
-        askedAgain: parties.repeats,
-      },
+      orders: market.sales.length,
+      delivered,
+      cancelled,
+      missing,
+      twice,
+      faults,
+      askedAgain: parties.repeats,
       ...resales.counts,
       invoices,
-      ...{ moneyTaken: money.taken, moneyDelivered: money.delivered, moneyRefunded: money.refunded },
+      moneyTaken: money.taken,
+      moneyDelivered: money.delivered,
+      moneyRefunded: money.refunded,
     }
     missed.push(...found.faults.slice(0, 20))
     if (missed.length === 0) await untilReported(scene)

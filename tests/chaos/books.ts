@@ -31,8 +31,12 @@ async function openMarket({ load }: Scene): Promise<void> {
     await act('/accounts', { marketId, subject })
     for (const asset of ['GOLD', 'USD'])
       await act('/transfers', {
-        ...{ id: `${subject}-${asset}`, marketId, subject, asset },
-        ...{ amount: 1e12, direction: 'deposit' },
+        id: `${subject}-${asset}`,
+        marketId,
+        subject,
+        asset,
+        amount: 1e12,
+        direction: 'deposit',
       })
   }
   await act(`/books/${bookId}/phase`, { phase: 'continuous' })

@@ -197,7 +197,9 @@ interface Outcome {
 function newOutcome(): Outcome {
   const counts: Record<string, number> = {}
   return {
-    ...{ counts, missed: [], findings: [] },
+    counts,
+    missed: [],
+    findings: [],
     count(name, by = 1) {
       counts[name] = (counts[name] ?? 0) + by
     },
@@ -300,13 +302,11 @@ export const notifications: Drill = {
       receivers.close()
     }
     return {
-      ...{
-        drill: 'notifications',
-        passed: missed.length === 0 && findings.length === 0,
-        seed,
-        counts,
-        missed,
-      },
+      drill: 'notifications',
+      passed: missed.length === 0 && findings.length === 0,
+      seed,
+      counts,
+      missed,
       findings: findings.slice(0, findingsShownMax),
     }
   },

@@ -53,8 +53,14 @@ export class Watcher {
         }),
     }
     this.session = new Session({
-      ...{ url: urls[0] as string, otherUrls: urls.slice(1), token: () => token, transport },
-      ...{ clock: systemClock, random: Math.random, newId: randomUUID, backoff: { baseMs: 10, topMs: 200 } },
+      url: urls[0] as string,
+      otherUrls: urls.slice(1),
+      token: () => token,
+      transport,
+      clock: systemClock,
+      random: Math.random,
+      newId: randomUUID,
+      backoff: { baseMs: 10, topMs: 200 },
     })
   }
 

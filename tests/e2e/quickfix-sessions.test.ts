@@ -91,7 +91,11 @@ async function runCase(name: string): Promise<void> {
     if (acceptor === undefined || [...connections.values()].every(({ client }) => client.isClosed)) {
       await stop()
       acceptor = await Acceptor.listen({
-        ...{ host: '127.0.0.1', port: 0, connectionsMax: 10, clock, transport: nodeTransport },
+        host: '127.0.0.1',
+        port: 0,
+        connectionsMax: 10,
+        clock,
+        transport: nodeTransport,
         logger: createLogger({ level: 'silent', role: 'fix' }),
         urls: [house.server.url],
         folder: mkdtempSync(join(folder, 'gateway-')),

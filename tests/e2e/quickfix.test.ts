@@ -160,18 +160,14 @@ async function openMarket(market: string) {
   const config = join(folder, `${market}.cfg`)
   const dictionary = process.env['QUICKFIX_DICTIONARY']
   const settings = {
-    ...{
-      ConnectionType: 'initiator',
-      ReconnectInterval: 1,
-      HeartBtInt: 5,
-      FileStorePath: join(folder, `${market}-store`),
-    },
-    ...{
-      StartTime: '00:00:00',
-      EndTime: '00:00:00',
-      SocketConnectHost: '127.0.0.1',
-      SocketConnectPort: port,
-    },
+    ConnectionType: 'initiator',
+    ReconnectInterval: 1,
+    HeartBtInt: 5,
+    FileStorePath: join(folder, `${market}-store`),
+    StartTime: '00:00:00',
+    EndTime: '00:00:00',
+    SocketConnectHost: '127.0.0.1',
+    SocketConnectPort: port,
     ...(dictionary === undefined
       ? { UseDataDictionary: 'N' }
       : { UseDataDictionary: 'Y', DataDictionary: dictionary }),

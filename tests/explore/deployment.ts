@@ -206,7 +206,11 @@ export class Deployment {
     const { mail, stripe } = this.services
     const dataDir = join(this.#folder, `data-${this.#copies++}`)
     return new Station({
-      ...{ name: 'server', dataDir, logFile: `${dataDir}.log`, address: '127.0.0.1', port: 0 },
+      name: 'server',
+      dataDir,
+      logFile: `${dataDir}.log`,
+      address: '127.0.0.1',
+      port: 0,
       argv: [this.#main, 'start', '--json', '--port', '0', '--data', dataDir],
       env: {
         ...withoutInherited,

@@ -22,8 +22,15 @@ const tick = 5
 const patienceMs = 700
 
 const terms = {
-  ...{ base: 'GOLD', quote: 'USD', tick, lotUnits: 1, ...fees },
-  ...{ staticBandPpm: 0, dynamicBandPpm: 150_000, volatilityMs: 2_000, protectionPpm: 50_000 },
+  base: 'GOLD',
+  quote: 'USD',
+  tick,
+  lotUnits: 1,
+  ...fees,
+  staticBandPpm: 0,
+  dynamicBandPpm: 150_000,
+  volatilityMs: 2_000,
+  protectionPpm: 50_000,
 }
 
 interface Trader {
@@ -121,8 +128,14 @@ export class Traders {
     if (roll < 40)
       return { type: 'replace_order', subject, bookId, session: 0, number, order: older, price, quantity }
     const order: PlaceOrder = {
-      ...{ type: 'place_order', subject, bookId, session: 0, number },
-      ...{ isBuy: random.chance(0.5), price, quantity },
+      type: 'place_order',
+      subject,
+      bookId,
+      session: 0,
+      number,
+      isBuy: random.chance(0.5),
+      price,
+      quantity,
       force: random.pick(['gtc', 'gtc', 'gtc', 'day', 'ioc', 'fok'] as const),
       selfTrade: random.pick(['cancel_newest', 'cancel_oldest', 'cancel_both', 'decrement'] as const),
       ...(random.chance(0.1) && { stopPrice: tick * (95 + random.below(11)) }),

@@ -712,7 +712,10 @@ export class Workload {
     const requestId = this.#requestId()
     this.#submit(subject, {
       type: 'edit_auction',
-      ...{ subject, requestId, operator, auctionId: lot.id as AuctionId },
+      subject,
+      requestId,
+      operator,
+      auctionId: lot.id as AuctionId,
       patch: drawPatch(lot, random, `Lot ${requestId}`),
       ...(random.chance(0.4) && { version: lot.version }),
       ...(random.chance(0.9) && { reason: 'a typo' }),

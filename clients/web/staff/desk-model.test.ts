@@ -13,8 +13,16 @@ function lot(number: number, status: AuctionView['status'], more: Partial<Auctio
   const times = { opensAt: number * 1_000, closesAt: number * 1_000 + 500 }
   const money = { currency: 'USD', openingBid: 100, price: null, askingBid: 100 }
   return {
-    ...{ id: id(number), title: `Lot ${number}`, format: 'english', reserve: 'none', status, seq: 1 },
-    ...{ bidCount: 0, highBidder: null, ...times, ...money },
+    id: id(number),
+    title: `Lot ${number}`,
+    format: 'english',
+    reserve: 'none',
+    status,
+    seq: 1,
+    bidCount: 0,
+    highBidder: null,
+    ...times,
+    ...money,
     ...more,
   } as AuctionView
 }

@@ -35,8 +35,13 @@ export class RoomGuest {
     this.#saleId = saleId
     this.#app = {
       ...connect({ url, identity: identityOf(token), keep: sessionStore }),
-      ...{ say: ignore, go: ignore, signOut: ignore, rename: ignore },
-      ...{ ask: async () => true, signIn: () => false, signInWith: async () => undefined },
+      say: ignore,
+      go: ignore,
+      signOut: ignore,
+      rename: ignore,
+      ask: async () => true,
+      signIn: () => false,
+      signInWith: async () => undefined,
     }
     void loadOrganisation(this.#app.http)
     let stop: (() => void) | undefined

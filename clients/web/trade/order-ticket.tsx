@@ -30,8 +30,12 @@ export function OrderTicket({ book, trader, price }: OrderTicketProps): JSX.Elem
   const readTyped = () =>
     readOrder(
       {
-        ...{ side: side.value, price: price.value, lots: lots.value, stopPrice: stopPrice.value },
-        ...{ force: force.value, isPostOnly: isPostOnly.value },
+        side: side.value,
+        price: price.value,
+        lots: lots.value,
+        stopPrice: stopPrice.value,
+        force: force.value,
+        isPostOnly: isPostOnly.value,
       },
       book,
       locale,

@@ -111,7 +111,10 @@ export function readOrder(
   return {
     ok: true,
     order: {
-      ...{ bookId: book.id, side: typed.side, quantity: lots, ...prices },
+      bookId: book.id,
+      side: typed.side,
+      quantity: lots,
+      ...prices,
       ...(rests && { timeInForce: typed.force }),
       ...(rests && typed.isPostOnly && { postOnly: true as const }),
     },

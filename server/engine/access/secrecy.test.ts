@@ -210,7 +210,12 @@ async function writeEverything(scene: Scene): Promise<void> {
       if (path.endsWith('/close') && !mayClose(path)) continue
       const fields: Record<string, unknown> = {
         ...terms,
-        ...{ lot: '9', bidderId: 'ann', status: 'approved', reference: 'last', text: 'Going', byMs: 1_000 },
+        lot: '9',
+        bidderId: 'ann',
+        status: 'approved',
+        reference: 'last',
+        text: 'Going',
+        byMs: 1_000,
         auctionId: random.pick(bidOn),
         amount: 30_000 + random.below(150_000),
         paddle: 1 + random.below(2),

@@ -141,7 +141,10 @@ describe('the exchange', () => {
     const numbers = async (): Promise<unknown> =>
       (await house.ask(`/accounts/${marketOf(bookId)}`, { token: ann })).body['numbers']
     const requests = Array.from({ length: 50 }, (_, at) => ({
-      ...{ number: at + 1, side: 'buy', price: 900, quantity: 1 },
+      number: at + 1,
+      side: 'buy',
+      price: 900,
+      quantity: 1,
     }))
     const trader = await client({ token: ann })
     trader.send({ type: 'batch_orders', id: 1, bookId, requests })

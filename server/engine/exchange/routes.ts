@@ -88,7 +88,8 @@ function marketHandlers({ cluster }: ExchangeContext) {
     },
     configureAccount: (call, { reason, suspended, ...account }) =>
       act(account.marketId, {
-        ...{ type: 'configure_account', ...account },
+        type: 'configure_account',
+        ...account,
         ...(suspended !== undefined && { isSuspended: suspended }),
         by: senderOf(call, reason),
       }),
@@ -154,7 +155,10 @@ async function listOrders({
   const { isEnd, lastPrice, orders, phase, position, seq, timeline } = page
   const last = orders.at(-1)
   const answer: OrdersBody = {
-    ...{ seq, phase, lastPrice, cursor: writeCursor([{ timeline, position }]) },
+    seq,
+    phase,
+    lastPrice,
+    cursor: writeCursor([{ timeline, position }]),
     orders: orders.map(restingOrder),
     ...(isEnd || last === undefined ? {} : { next: writePlace(placeOf(last)) }),
   }

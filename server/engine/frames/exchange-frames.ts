@@ -132,7 +132,13 @@ export function restingOrder({ isBuy, orderId, price, quantity }: RestingOrderVi
 export function accountBody(marketId: string, subject: SubjectId, view: AccountView): AccountBody {
   const { balances, group, isSuspended, next, numbers, orders, seq } = view
   return {
-    ...{ marketId, subject, group, suspended: isSuspended, seq, numbers, balances },
+    marketId,
+    subject,
+    group,
+    suspended: isSuspended,
+    seq,
+    numbers,
+    balances,
     orders: orders.map(ownOrder),
     ...(next === undefined ? {} : { next }),
   }
@@ -141,7 +147,15 @@ export function accountBody(marketId: string, subject: SubjectId, view: AccountV
 function ownOrder(order: OwnOrder): OwnOrderBody {
   const { bookId, force, isBuy, left, number, orderId, price, quantity, session, stopPrice, untilMs } = order
   return {
-    ...{ orderId, bookId, session, number, side: sideOf(isBuy), price, quantity, left, timeInForce: force },
+    orderId,
+    bookId,
+    session,
+    number,
+    side: sideOf(isBuy),
+    price,
+    quantity,
+    left,
+    timeInForce: force,
     ...(untilMs === 0 ? {} : { expiresAt: untilMs }),
     ...(stopPrice === 0 ? {} : { stopPrice }),
   }
@@ -217,7 +231,12 @@ export function orderCommand(
   const { expiresAt, postOnly, price = 0, quantity, selfTrade, side, stopPrice } = asked
   const { timeInForce: force = price === 0 ? 'ioc' : 'gtc' } = asked
   return {
-    ...{ type, ...of, isBuy: side === 'buy', price, quantity, force },
+    type,
+    ...of,
+    isBuy: side === 'buy',
+    price,
+    quantity,
+    force,
     ...(selfTrade !== undefined && { selfTrade }),
     ...(expiresAt !== undefined && { untilMs: expiresAt }),
     ...(stopPrice !== undefined && { stopPrice }),

@@ -427,8 +427,14 @@ describe('the publisher', () => {
     const set = (endpointId: string, more: object): Promise<Reply> =>
       bench.propose({
         type: 'set_endpoint',
-        ...{ buyerId: 'ann' as SubjectId, endpointId, url: `https://ann.example/${endpointId}` },
-        ...{ kinds: [], isPaused: false, secret: 1, formerForMs: 0, ...more },
+        buyerId: 'ann' as SubjectId,
+        endpointId,
+        url: `https://ann.example/${endpointId}`,
+        kinds: [],
+        isPaused: false,
+        secret: 1,
+        formerForMs: 0,
+        ...more,
       })
     await set('all', {})
     await set('all', { secret: 2, formerForMs: 60_000 })

@@ -499,7 +499,12 @@ export class Publisher {
 
   #startLine(name: string, last: Promise<boolean>, isMail: boolean): Line {
     const line = {
-      ...{ last, count: 0, newest: new Map(), isBehind: false, isMail, firstSinceMs: 0 },
+      last,
+      count: 0,
+      newest: new Map(),
+      isBehind: false,
+      isMail,
+      firstSinceMs: 0,
       cancel: () => undefined,
     }
     this.#lines.set(name, line)

@@ -58,7 +58,11 @@ export async function readLotVersions(
     if (event.type !== 'terms_recorded') return []
     const { atMs: at, buyNow, currency, item, openingBid, reason, title, version = 1 } = event
     return {
-      ...{ version, at, title, currency, openingBid },
+      version,
+      at,
+      title,
+      currency,
+      openingBid,
       item: item === undefined ? null : JSON.parse(item),
       ...(buyNow !== undefined && { buyNow }),
       ...(reason !== undefined && { reason }),

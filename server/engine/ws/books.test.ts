@@ -80,8 +80,16 @@ class Bench {
   async open(): Promise<void> {
     const marketId = 'm'
     const terms = {
-      ...{ base: 'GOLD', quote: 'USD', tick: 1, lotUnits: 1, makerPpm: 0, takerPpm: 0 },
-      ...{ staticBandPpm: 0, dynamicBandPpm: 0, volatilityMs: 0, protectionPpm: 0 },
+      base: 'GOLD',
+      quote: 'USD',
+      tick: 1,
+      lotUnits: 1,
+      makerPpm: 0,
+      takerPpm: 0,
+      staticBandPpm: 0,
+      dynamicBandPpm: 0,
+      volatilityMs: 0,
+      protectionPpm: 0,
     }
     await this.#act({ type: 'create_market', marketId, feesTo: 'house' as SubjectId })
     await this.#act({ type: 'create_book', bookId, terms })
@@ -90,8 +98,13 @@ class Bench {
       for (const asset of ['GOLD', 'USD']) {
         const transferId = `${subject}-${asset}`
         await this.#act({
-          ...{ type: 'move_funds', transferId, marketId, subject, asset },
-          ...{ amount: 1e12, isDeposit: true },
+          type: 'move_funds',
+          transferId,
+          marketId,
+          subject,
+          asset,
+          amount: 1e12,
+          isDeposit: true,
         })
       }
     }
@@ -117,7 +130,9 @@ class Bench {
   connect(depth: number): Watching {
     const socket = this.#carrier.socket()
     const session = sessionOn(socket, {
-      ...{ bufferedBytesMax, queuedBytesMax, closing: () => undefined },
+      bufferedBytesMax,
+      queuedBytesMax,
+      closing: () => undefined,
       defer: (work) => this.#deferred.push(work),
     })
     const one = { socket, session, book: new LevelBook(), read: 0, wrong: 0 }

@@ -228,21 +228,17 @@ export class Books {
 
   #begin(id: string): Watched {
     const watched: Watched = {
-      ...{
-        id,
-        groupId: this.#context.cluster.groupOf(id as AuctionId),
-        watchers: new Map(),
-        unwatchedMs: 0,
-        shown: new Map(),
-      },
-      ...{
-        book: new OrderBook(),
-        isLive: false,
-        hasNewPhase: false,
-        trades: [],
-        isDue: false,
-        isSwept: false,
-      },
+      id,
+      groupId: this.#context.cluster.groupOf(id as AuctionId),
+      watchers: new Map(),
+      unwatchedMs: 0,
+      shown: new Map(),
+      book: new OrderBook(),
+      isLive: false,
+      hasNewPhase: false,
+      trades: [],
+      isDue: false,
+      isSwept: false,
     }
     this.#books.set(id, watched)
     return watched
@@ -417,7 +413,14 @@ export class Books {
     shown.changes += 1
     const serverTime = this.#context.nowMs()
     shown.change = encodeServerFrame({
-      ...{ type: 'book_changed', bookId, depth, seq: book.seq, serverTime, bids, asks, trades },
+      type: 'book_changed',
+      bookId,
+      depth,
+      seq: book.seq,
+      serverTime,
+      bids,
+      asks,
+      trades,
       ...(hasNewPhase && { phase: book.phase }),
       ...(shown.changes % changesPerChecksum === 0 && { checksum: checksumOf(after.bids, after.asks) }),
     })
@@ -425,7 +428,9 @@ export class Books {
 }
 
 const topOf = (book: OrderBook, depth: number): Top => ({
-  ...{ lastPrice: book.lastPrice, phase: book.phase, seq: book.seq },
+  lastPrice: book.lastPrice,
+  phase: book.phase,
+  seq: book.seq,
   bids: book.levels('buy', depth),
   asks: book.levels('sell', depth),
 })

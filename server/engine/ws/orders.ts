@@ -100,7 +100,10 @@ export class Orders {
       return
     }
     const command: Command = {
-      ...{ type: 'open_session', marketId, subject, session: number },
+      type: 'open_session',
+      marketId,
+      subject,
+      session: number,
       gateway: { serverId, epoch },
     }
     this.#commands.wait(session, frame, cluster.add(groupId, command), this.#opened)

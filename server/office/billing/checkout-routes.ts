@@ -95,7 +95,12 @@ async function searchCheckout(
       ...(account.depositToRefund !== undefined && { depositToRefund: account.depositToRefund }),
       ...markCapped({ balance, total }),
       position,
-      ...{ taxExempt, uninvoiced: { purchases, lines, total }, invoices, deposit, balance, stillBidding },
+      taxExempt,
+      uninvoiced: { purchases, lines, total },
+      invoices,
+      deposit,
+      balance,
+      stillBidding,
     }
   })
   return jsonAnswer(200, {

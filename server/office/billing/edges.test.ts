@@ -60,7 +60,9 @@ async function openSale(terms: object = {}) {
     return auctionId
   }
   return {
-    ...{ id, path, hammer },
+    id,
+    path,
+    hammer,
     async sell(openingBid: number, token?: string, consignor = 'Nobody') {
       const lot = {
         lot: String(++lots),

@@ -63,7 +63,10 @@ async function openSale(terms: object = {}) {
   }
   const issue = async () => (await must<InvoicesBody>(seller, `${path}/invoices`, {})).invoices
   return {
-    ...{ id, path, addLot, issue },
+    id,
+    path,
+    addLot,
+    issue,
     get seller() {
       return seller
     },

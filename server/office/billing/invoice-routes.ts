@@ -152,7 +152,9 @@ async function reissueInvoice(
   const reply = await proposeToBook(call, {
     type: 'reissue_invoice',
     ...onInvoice(call, found),
-    ...{ reason, recipient, keepMs: keepRecipientsMs(config) },
+    reason,
+    recipient,
+    keepMs: keepRecipientsMs(config),
     ...(issuer && { issuer }),
   })
   if (reply.ok) return jsonAnswer(201, await readChanged(call, readRecordId(reply)))

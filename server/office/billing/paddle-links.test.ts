@@ -23,7 +23,13 @@ async function openGala() {
     post('/bids', { auctionId: `${id}:${lot}`, amount, kind }, token)
   const close = (lot: number) => post(`/auctions/${id}:${lot}/close`)
   return {
-    ...{ id, sale, eve, post, get, bid, close },
+    id,
+    sale,
+    eve,
+    post,
+    get,
+    bid,
+    close,
     win: (token: string, lot: number, amount: number) =>
       bid(token, lot, amount, 'exact').then(() => close(lot)),
     look: (token: string, lot: number) => get(`/auctions/${id}:${lot}`, token),

@@ -340,7 +340,9 @@ async function movePayment(
       payerId: toPayerId,
     })
   return await undoPayment(transfers, call, found, {
-    ...{ cause: 'moved' as const, reason, uncollects: uncollect },
+    cause: 'moved' as const,
+    reason,
+    uncollects: uncollect,
     ...(toPayerId && { toPayerId }),
     ...(toInvoiceId && { toInvoiceId }),
     ...(keepsCredit && { keepsCredit }),

@@ -95,8 +95,12 @@ export function readPurpose(metadata: Metadata): Purpose | undefined {
   let lots = ''
   for (let part = 0; metadata[nameLotsKey(part)] !== undefined; part++) lots += metadata[nameLotsKey(part)]
   return {
-    ...{ bookId, payerId: payerId as SubjectId, lots: lots.slice(0, packedLotsLength) },
-    ...{ attemptId: own(attempt_id), invoiceId: own(invoice_id), purchaseId: own(purchase_id) },
+    bookId,
+    payerId: payerId as SubjectId,
+    lots: lots.slice(0, packedLotsLength),
+    attemptId: own(attempt_id),
+    invoiceId: own(invoice_id),
+    purchaseId: own(purchase_id),
   }
 }
 

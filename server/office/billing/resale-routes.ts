@@ -98,7 +98,11 @@ export function resaleHandlers(context: ResaleContext) {
       if (!isId(idOf(call))) return problemAnswer('auction_not_found')
       const auctionId = idOf(call) as AuctionId
       const reply = await proposeToBook(call, {
-        ...{ type: 'offer_lot', ...onBook(call, book), auctionId, expiresInMs, ...body },
+        type: 'offer_lot',
+        ...onBook(call, book),
+        auctionId,
+        expiresInMs,
+        ...body,
         ...(accepted === true && { isAccepted: true }),
       })
       return reply.ok ? offerAnswer(context, call, reply, 'staff', 201) : resaleRefusal(reply)
@@ -271,13 +275,11 @@ async function sellSecond(
   if (!isId(idOf(call))) return problemAnswer('auction_not_found')
   if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
   const reply = await proposeToBook(call, {
-    ...{
-      type: 'offer_second',
-      ...onBook(call, book),
-      auctionId: idOf(call) as AuctionId,
-      expiresInMs,
-      ...body,
-    },
+    type: 'offer_second',
+    ...onBook(call, book),
+    auctionId: idOf(call) as AuctionId,
+    expiresInMs,
+    ...body,
     ...(accepted === true && { isAccepted: true }),
   })
   return reply.ok ? offerAnswer(context, call, reply, 'staff', 201) : resaleRefusal(reply)
@@ -320,10 +322,20 @@ function offerBody(offer: OfferView): PurchaseOffer {
     id: offer.offerId,
     kind: offer.isSecond ? 'second_one' : offer.replaces === undefined ? 'after_sale' : 'second_chance',
     ...(lot !== undefined && { saleId: bookId as SaleId, lot }),
-    ...{ auctionId, title: offer.title, bidderId, quantity: offer.quantity },
+    auctionId,
+    title: offer.title,
+    bidderId,
+    quantity: offer.quantity,
     ...(paddle !== undefined && { paddle }),
-    ...{ currency, price, premium, tax, fee, total: price + premium + tax + fee },
-    ...{ status: offer.status, at: offer.atMs, expiresAt: offer.expiresAtMs },
+    currency,
+    price,
+    premium,
+    tax,
+    fee,
+    total: price + premium + tax + fee,
+    status: offer.status,
+    at: offer.atMs,
+    expiresAt: offer.expiresAtMs,
     ...(endedAtMs !== undefined && { endedAt: endedAtMs }),
     ...(purchaseId !== undefined && { purchaseId }),
   }
@@ -337,7 +349,8 @@ async function describeToStaff(
 ): Promise<PurchaseOffer[]> {
   const nameOf = await readNames(context, call, bookId, offers)
   return offers.map((offer) => ({
-    ...{ ...offerBody(offer), ...nameOf(offer.bidderId) },
+    ...offerBody(offer),
+    ...nameOf(offer.bidderId),
     ...(offer.replaces !== undefined && { replaces: offer.replaces }),
   }))
 }

@@ -48,7 +48,9 @@ test('staff see the underbidder and send an offer, which only that bidder can re
   expect((await post(`${offer}/answer`, { accept: true }, ann)).body).toMatchObject({ status: 'accepted' })
   expect(await live()).toMatchObject([{ payerId: 'ann', total: 1_300, via: 'second_chance' }])
   expect((await get(`/auctions/${lot}`, bob)).body).toMatchObject({
-    ...{ hammerPrice: 1_000, winner: 'bidder-1', you: { status: 'lost' } },
+    hammerPrice: 1_000,
+    winner: 'bidder-1',
+    you: { status: 'lost' },
     atClose: { hammerPrice: 100_000, winner: 'bidder-2' },
   })
   expect(await house.ask(offer, { method: 'DELETE', token: seller })).toMatchObject({

@@ -66,7 +66,11 @@ export function relistAuction(
   { reserve, ...changes }: RelistRequest,
 ): Promise<Reply> {
   return send(cluster, {
-    ...{ type: 'relist_auction', ...sender, ...changes, auctionId, serverId },
+    type: 'relist_auction',
+    ...sender,
+    ...changes,
+    auctionId,
+    serverId,
     newId: findIdInGroup(cluster, sender, auctionId),
     ...(reserve === null ? { dropsReserve: true } : reserve !== undefined && { reserve }),
   } as BookCommand)
@@ -117,7 +121,13 @@ export async function offerSecondChance(
   if (winner === undefined) return undefined
   const { bidderId, price, quantity } = winner
   const reply = await send(cluster, {
-    ...{ type: 'offer_lot', auctionId, bidderId, price, quantity, expiresInMs, replaces: purchaseId },
+    type: 'offer_lot',
+    auctionId,
+    bidderId,
+    price,
+    quantity,
+    expiresInMs,
+    replaces: purchaseId,
     ...(await actAsSeller(cluster, bookId, 'second chance', purchaseId, price)),
     reason: 'Automatic: the payment was refused',
   })
@@ -160,7 +170,12 @@ export async function sellToBidder(
   if (purchase === undefined) return undefined
   const { auctionId, bookId } = purchase
   const reply = await send(cluster, {
-    ...{ type: 'offer_lot', auctionId, bidderId, price, replaces: purchaseId, isAccepted: true },
+    type: 'offer_lot',
+    auctionId,
+    bidderId,
+    price,
+    replaces: purchaseId,
+    isAccepted: true,
     ...(await actAsSeller(cluster, bookId, 'sell', purchaseId, price)),
     expiresInMs: offerDurationMsDefault,
     reason: 'Automatic: the payment was refused',

@@ -79,7 +79,13 @@ async function readBill(
   const feeCover =
     takesCard && sale && (cardFee || asksForGifts) ? computeFeeCover(balance, findCardFee(sale.terms)) : 0
   const bill: BillBody = {
-    ...{ id: id as SaleId, title, currency, lines, balance, unpaidCover, mayWinMore },
+    id: id as SaleId,
+    title,
+    currency,
+    lines,
+    balance,
+    unpaidCover,
+    mayWinMore,
     settled: capSum(
       lines.reduce(
         (sum, { total }) => sum + BigInt(total),

@@ -69,7 +69,13 @@ async function openSale(terms: object = {}) {
     await must('POST', `/auctions/${saleId}:${lot}/close`, {})
   }
   return {
-    ...{ saleId, path, send, must, addLot, hammer, bidder },
+    saleId,
+    path,
+    send,
+    must,
+    addLot,
+    hammer,
+    bidder,
     enter: async (name: string, more: object = {}) =>
       String((await must('POST', '/consignors', { name, commission: flat(10), ...more }))['id']),
     async sell(lot: string, consignor: string, price: number, token = bidder) {

@@ -83,7 +83,9 @@ export function findCommitted(
   const { consignorId, due, settlement } = account
   if (settlement === undefined) return undefined
   const statement = {
-    ...{ saleId, consignorId, currency },
+    saleId,
+    consignorId,
+    currency,
     lots: account.lots.map(({ auctionId, commission, price, purchaseId }) => ({
       auctionId,
       purchaseId,

@@ -68,7 +68,10 @@ async function* prepareMail(
     yield buildMailMessage(
       { timeline, groupId, position },
       {
-        ...{ kind, recipient, atMs, ...mailLinks.buildFor(recipient) },
+        kind,
+        recipient,
+        atMs,
+        ...mailLinks.buildFor(recipient),
         ...(about !== undefined && { about }),
         ...(payUrl !== undefined && { payUrl }),
         ...(email && { invitationKey: mailLinks.signInvitation({ buyerId: recipient, email, atMs }) }),

@@ -132,7 +132,10 @@ test('SELLER4 two servers deliver each event once and in order, although the rec
   const [received, faults]: [string[], unknown[]] = [[], []]
   let attempts = 0
   const sitePoster = {
-    ...{ timeoutMs: 60_000, findFault: () => undefined, deriveSecret: () => '', close: () => undefined },
+    timeoutMs: 60_000,
+    findFault: () => undefined,
+    deriveSecret: () => '',
+    close: () => undefined,
     post: async (_: unknown, id: string) => (++attempts === 2 ? 'status 500' : void received.push(id)),
   }
   const context = {

@@ -162,6 +162,8 @@ function staffTermsBody(found: StaffTerms, showsReserve: boolean): StaffTermsBod
     ...(lotTerms?.fee !== undefined && { lotFee: lotTerms.fee }),
     ...(lotTerms !== undefined && lotTerms.related.length > 0 && { related: [...lotTerms.related] }),
     ...(found.private.length > 0 && { private: Object.fromEntries(found.private) }),
-    ...{ version, status, hasBids },
+    version,
+    status,
+    hasBids,
   }
 }

@@ -127,7 +127,12 @@ async function describeActs(
   const lots = new Map(purchases.map(({ id, lot }) => [id, lot]))
   return acts.map(({ act, actor, amounts, atMs, fields, object = '', person, position, reason }) => {
     const known = {
-      ...{ actor, amounts, fields, person, reason, object: object || undefined },
+      actor,
+      amounts,
+      fields,
+      person,
+      reason,
+      object: object || undefined,
       line: historyLines.get(act),
       actorName: actor && names.get(actor),
       personName: person && names.get(person),

@@ -89,7 +89,11 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     ...(sale.isHidden && { hidden: true }),
     ...(unpublishedLots !== undefined && { unpublishedLots }),
     ...(isStaff(reader, sale) && { auctioneers, permissions: listPermissions(reader, sale) }),
-    ...{ draft: stage === 'draft', version, conditionsVersion, lots, paddles },
+    draft: stage === 'draft',
+    version,
+    conditionsVersion,
+    lots,
+    paddles,
   }
 }
 

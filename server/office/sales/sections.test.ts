@@ -27,7 +27,10 @@ async function openGala(terms: object = {}, ofWine: object = {}) {
   const path = `/sales/${body['id']}`
   const lot = (number: number): string => `/auctions/${body['id']}:${number}`
   const lots = ['wine', undefined, 'wine', undefined, 'stage'].map((section, index) => ({
-    ...{ lot: String(index + 1), title: 'Hamper', openingBid: 1_000, section },
+    lot: String(index + 1),
+    title: 'Hamper',
+    openingBid: 1_000,
+    section,
   }))
   expect((await post(`${path}/lots/batch`, { lots })).body).toMatchObject({ applied: true })
   const token = await house.tokenFor('ann', 'bidder')

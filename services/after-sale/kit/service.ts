@@ -187,7 +187,10 @@ export class Service {
   #startPartitions(): Partitions {
     const { clock, logger, machine, random, silenceMs, url } = this.#options
     return new Partitions({
-      ...{ url, clock, random, silenceMs },
+      url,
+      clock,
+      random,
+      silenceMs,
       canWork: () => this.#writer.isConnected,
       onNotice: (notice) => {
         if (notice === 'due') this.#loops[1]?.wake()

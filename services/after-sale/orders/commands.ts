@@ -66,7 +66,11 @@ export async function handleCommand(
 ): Promise<void> {
   const atMs = clock.nowMs()
   const toEvent = (subject: string, type: OwnType, facts: Facts): Envelope => ({
-    ...{ source: 'sales', subject, number: 1, type, atMs },
+    source: 'sales',
+    subject,
+    number: 1,
+    type,
+    atMs,
     data: Buffer.from(JSON.stringify(facts)),
   })
   const command = decode(body)

@@ -22,8 +22,14 @@ const bookId = 'm:gold'
 const startMs = 1_000
 
 const terms = {
-  ...{ base: 'GOLD', quote: 'USD', tick: 5, lotUnits: 3, makerPpm: 1_234, takerPpm: 25_678 },
-  ...{ staticBandPpm: 0, protectionPpm: 0 },
+  base: 'GOLD',
+  quote: 'USD',
+  tick: 5,
+  lotUnits: 3,
+  makerPpm: 1_234,
+  takerPpm: 25_678,
+  staticBandPpm: 0,
+  protectionPpm: 0,
 }
 
 type NaiveNeed = Pick<NaiveOffer, 'name' | 'isBuy' | 'price' | 'left'>
@@ -227,18 +233,16 @@ export class ExchangePair {
     } = offer
     const answer = this.naive.place({ ...offer, party: Math.min(party, 4) }, this.canPay(subject, offer))
     const reply = this.ask({
-      ...{
-        type: 'place_order',
-        subject,
-        bookId,
-        session: 0,
-        number,
-        isBuy,
-        price,
-        quantity,
-        force,
-        selfTrade,
-      },
+      type: 'place_order',
+      subject,
+      bookId,
+      session: 0,
+      number,
+      isBuy,
+      price,
+      quantity,
+      force,
+      selfTrade,
       ...(stopPrice !== 0 && { stopPrice }),
       ...(untilMs !== 0 && { untilMs }),
       ...(isPostOnly && { isPostOnly }),

@@ -172,7 +172,10 @@ export class BillingStream {
     const { saleId } = this
     for (const subject of bidders) this.queued.push({ type: 'enter_sale', saleId, subject })
     const drawn = {
-      ...{ title: 'Hall', currency: 'USD', needsApproval: false, auctioneers: [] },
+      title: 'Hall',
+      currency: 'USD',
+      needsApproval: false,
+      auctioneers: [],
       charges: this.drawCharges(),
       ...this.some(0.4, { deposit: { least: 1, multiple: 1_000 } }),
       ...this.some(0.1, { limit: 20_000, requiresCard: true }),
@@ -313,7 +316,9 @@ export class BillingStream {
       random.chance(at < lines.length ? 0.5 : 0.05),
     )
     const payment = {
-      ...{ type: 'record_payment', invoiceId, method: random.pick(['cash', 'card']) },
+      type: 'record_payment',
+      invoiceId,
+      method: random.pick(['cash', 'card']),
       ...this.some(0.3, { reference: this.text(), reason: this.text(), balance }),
     }
     const payers = [...bidders, 'sam', 'ann']
@@ -359,12 +364,10 @@ export class BillingStream {
     return random.pick<Fields>([
       { type: 'pay_account', payerId, amount, method: 'cheque', collects: random.chance(0.5), ...credit },
       {
-        ...{
-          type: 'undo_payment',
-          invoiceId: paid?.invoiceId ?? invoiceId,
-          paymentId: paid?.id ?? '',
-          reason,
-        },
+        type: 'undo_payment',
+        invoiceId: paid?.invoiceId ?? invoiceId,
+        paymentId: paid?.id ?? '',
+        reason,
         cause: random.pick(['mistake', 'bounced', 'moved']),
         uncollects: random.chance(0.5),
         ...random.pick<Fields>([{ toPayerId: payerId }, { toInvoiceId: invoiceId }]),
@@ -380,8 +383,14 @@ export class BillingStream {
         ...part,
       },
       {
-        ...{ type: 'add_invoice_line', kind: 'discount', payerId: lot.payerId, lineId: lot.id },
-        ...{ amount, description: reason, isTaxable: true, ...part },
+        type: 'add_invoice_line',
+        kind: 'discount',
+        payerId: lot.payerId,
+        lineId: lot.id,
+        amount,
+        description: reason,
+        isTaxable: true,
+        ...part,
       },
       { type: 'write_off_invoice', invoiceId, isWrittenOff: random.chance(0.7), reason },
       { type: 'note_sent', invoiceIds: [invoiceId], ...this.some(0.5, { consignorId }) },
@@ -422,13 +431,11 @@ export class BillingStream {
     const [reason, price] = [this.text(), this.amount()]
     const offerId = this.recall(book, 'offer_sent', 'offerId')
     const offer = {
-      ...{
-        type: 'offer_lot',
-        ...lot,
-        ...buyer,
-        price,
-        expiresInMs: random.pick([0, 60_000, 60_000, amountMax]),
-      },
+      type: 'offer_lot',
+      ...lot,
+      ...buyer,
+      price,
+      expiresInMs: random.pick([0, 60_000, 60_000, amountMax]),
       ...this.some(0.2, { quantity: random.pick([0, 1, 2, amountMax]), isAccepted: true }),
     }
     const charges = { premium: this.amount(), tax: this.amount(), fee: 0 }
@@ -448,11 +455,9 @@ export class BillingStream {
       },
       { type: 'withdraw_offer', offerId },
       {
-        ...{
-          type: 'relist_auction',
-          ...lot,
-          newId: random.pick([`again${this.serial}`, `again${this.serial}`, ...this.bookIds.slice(-1)]),
-        },
+        type: 'relist_auction',
+        ...lot,
+        newId: random.pick([`again${this.serial}`, `again${this.serial}`, ...this.bookIds.slice(-1)]),
         ...this.some(0.15, { ...changes, dropsReserve: true, durationMs: this.amount() }),
       },
       { type: 'merge_paddles', from: 1 + random.below(4), into: 1 + random.below(3), reason },
@@ -479,7 +484,9 @@ export class BillingStream {
     const consignorId = random.pick(consignorIds)
     const bands = [{ from: 0, basisPoints: random.pick([0, 1_000, 10_000]) }]
     const consignor = {
-      ...{ id: consignorId, origin: consignorId, names: random.chance(0.9) ? [consignorId] : [] },
+      id: consignorId,
+      origin: consignorId,
+      names: random.chance(0.9) ? [consignorId] : [],
       version: (scene.state.consignors.get(consignorId as never)?.version ?? 0) + 1,
       terms: { bands, ...this.some(0.3, { minimum: this.amount() }) },
       ...this.some(0.1, { code: this.text(), ownerId: 'sam' }),
@@ -525,15 +532,23 @@ export class BillingStream {
     const attemptId = this.recall(book, 'attempt_recorded')
     const payment = this.recall(book, 'provider_payment_recorded', random.pick(['id', 'reference']))
     const paid = {
-      ...{ type: 'record_provider_payment', ...target, payerId, provider, amount, method: 'card' },
-      ...{ reference: this.text(), currency: random.chance(0.95) ? 'USD' : 'EUR' },
+      type: 'record_provider_payment',
+      ...target,
+      payerId,
+      provider,
+      amount,
+      method: 'card',
+      reference: this.text(),
+      currency: random.chance(0.95) ? 'USD' : 'EUR',
       lots: random.pick(['', book.purchase(purchaseId)?.lot ?? '', this.text()]),
       ...this.some(0.3, { attemptId }),
       ...(provider === 'stripe' && amount % 3 > 0 && { livemode: amount % 3 === 1 }),
       ...this.some(0.03, { bookId: 'forgotten' }),
     }
     const returned = {
-      ...{ type: 'record_return', payment, amount },
+      type: 'record_return',
+      payment,
+      amount,
       status: random.pick(['pending', 'succeeded', 'failed', 'open', 'won', 'lost']),
       ...this.some(0.6, {
         reference: `return ${random.below(6)}`,
@@ -571,7 +586,8 @@ export class BillingStream {
         ...(amount % 2 === 0 && { asksAgain: true }),
       },
       {
-        ...{ type: 'resolve_problem', problemId: random.chance(0.2) ? invoiceId : problemId },
+        type: 'resolve_problem',
+        problemId: random.chance(0.2) ? invoiceId : problemId,
         action: random.pick(['apply', 'refund', 'refunded', 'dismiss']),
         ...this.some(0.6, { invoiceId, note: this.text() }),
       },

@@ -175,7 +175,9 @@ export class CatalogueStream {
     if (!this.hasSections) return {}
     const { random } = this
     const wine = {
-      ...{ id: 'wine', title: 'Wine', mode: 'silent' },
+      id: 'wine',
+      title: 'Wine',
+      mode: 'silent',
       ...(random.chance(0.8) && { closesAtMs: this.soon(30_000) + 10_000 }),
       ...(random.chance(0.3) && { opensAtMs: this.soon(9_000) }),
       ...(random.chance(0.4) && { extendsTogether: true }),

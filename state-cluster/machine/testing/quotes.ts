@@ -9,8 +9,16 @@ import type { Command } from '../core/domain.ts'
 const marketId = 'm'
 const bookId = 'm:gold'
 const terms = {
-  ...{ base: 'GOLD', quote: 'USD', tick: 1, lotUnits: 1, makerPpm: 0, takerPpm: 0 },
-  ...{ staticBandPpm: 0, dynamicBandPpm: 0, volatilityMs: 0, protectionPpm: 0 },
+  base: 'GOLD',
+  quote: 'USD',
+  tick: 1,
+  lotUnits: 1,
+  makerPpm: 0,
+  takerPpm: 0,
+  staticBandPpm: 0,
+  dynamicBandPpm: 0,
+  volatilityMs: 0,
+  protectionPpm: 0,
 }
 
 /** The commands that open the market and fund the traders. Apply them in order. */

@@ -282,8 +282,12 @@ export class Stream {
       }
       case 17:
         return {
-          ...{ type: 'block_bidder', subject, requestId, bidderId: this.random.pick(subjects) as SubjectId },
-          ...{ isBlocked: amount % 3 === 0, isAct: true },
+          type: 'block_bidder',
+          subject,
+          requestId,
+          bidderId: this.random.pick(subjects) as SubjectId,
+          isBlocked: amount % 3 === 0,
+          isAct: true,
         }
       case 6:
         return this.chance(3) ? { type: 'remove_sale', ...own, operator } : { type: 'enter_sale', ...own }
@@ -323,8 +327,13 @@ export class Stream {
     if (this.chance(4)) return { type: 'remove_endpoint', buyerId, endpointId }
     return {
       type: 'set_endpoint',
-      ...{ buyerId, endpointId, url: 'https://buyer.example/more', isPaused: this.chance(3) },
-      ...{ kinds: this.chance(2) ? [] : ['OUTBID'], secret: 1 + this.random.below(3), formerForMs: 60_000 },
+      buyerId,
+      endpointId,
+      url: 'https://buyer.example/more',
+      isPaused: this.chance(3),
+      kinds: this.chance(2) ? [] : ['OUTBID'],
+      secret: 1 + this.random.below(3),
+      formerForMs: 60_000,
     }
   }
 

@@ -107,8 +107,13 @@ export function lotCommandBody(
   if (!path.startsWith('/auctions/:id/') && !('auctionId' in shape)) return undefined
   const number = (): number => (random.chance(0.7) ? 1_000 * (1 + random.below(30)) : pickEdge(random, 1))
   const fields = {
-    ...{ auctionId, amount: number(), byMs: number(), paddle: pick(random, [1, 2, number()]) },
-    ...{ text: 'Going once', commitment: 'b'.repeat(64), nonce: 'a'.repeat(32) },
+    auctionId,
+    amount: number(),
+    byMs: number(),
+    paddle: pick(random, [1, 2, number()]),
+    text: 'Going once',
+    commitment: 'b'.repeat(64),
+    nonce: 'a'.repeat(32),
   }
   return Object.fromEntries(Object.entries(fields).filter(([name]) => name in shape))
 }

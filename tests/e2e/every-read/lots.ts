@@ -120,8 +120,13 @@ export async function createLots(server: Server, states: readonly LotState[], no
     for (const state of states) {
       const steps: readonly string[] = stepsByState[state]
       const id = await create(standalone.includes(name) ? '/auctions' : `/sales/${saleId}/lots`, {
-        ...{ lot: String(lots.length + 1), title: `${name} ${state}`, tags: ['clocks'] },
-        ...{ format, formatTerms, openingBid: 10_000, durationMs: dayMs },
+        lot: String(lots.length + 1),
+        title: `${name} ${state}`,
+        tags: ['clocks'],
+        format,
+        formatTerms,
+        openingBid: 10_000,
+        durationMs: dayMs,
         ...(steps[0] === 'schedule' && { opensAt: nowMs + dayMs }),
       })
       for (const step of steps)

@@ -144,7 +144,12 @@ export class Player {
     const reserve = isEnglish && this.#random.chance(0.3) ? openingBid + 1_500 : undefined
     const buyNow = isEnglish && this.#random.chance(0.4) ? 77_777 : undefined
     const terms = {
-      ...{ title: `Lot ${++this.#count}`, format, openingBid, reserve, buyNow, durationMs: 86_400_000 },
+      title: `Lot ${++this.#count}`,
+      format,
+      openingBid,
+      reserve,
+      buyNow,
+      durationMs: 86_400_000,
       formatTerms: ownTerms[format as keyof typeof ownTerms],
       ...(consignor && { private: { consignor: consignor.name } }),
     }

@@ -23,7 +23,10 @@ export async function openCardSale(ask: Ask, fake: FakeStripe, terms: object = {
   let lots = 0
   const read = async (invoice: { id: string }) => (await must(`/invoices/${invoice.id}`)) as InvoiceBody
   const sale = {
-    ...{ id: id as string, path, must, read },
+    id: id as string,
+    path,
+    must,
+    read,
     async enter(): Promise<Buyer> {
       const buyer = (await must('/buyers', { name: 'Ann Lee' })) as Buyer
       await must(`${path}/paddle`, {}, buyer.token)

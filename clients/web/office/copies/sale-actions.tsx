@@ -103,7 +103,10 @@ function CopyForm({
     if (atMs !== null && atMs <= app.session.serverNowMs())
       throw new FieldError('time', t`Choose a time that has not passed.`)
     const request = {
-      ...{ title: title.value.trim(), lots: lots.value, guests: guests.value, practice },
+      title: title.value.trim(),
+      lots: lots.value,
+      guests: guests.value,
+      practice,
       ...(lots.value !== 'none' && changes.read()),
       ...(atMs !== null && (isLive ? { opensAt: atMs } : { closesAt: atMs })),
     }

@@ -170,7 +170,12 @@ export function enterDeposit(bookId: string, place: number, deposit: TableRecord
   // A deposit does not record how it was paid.
   const other = what === 'forfeited' ? post(accounts.forfeits, held) : post(accounts.money, held, 'deposits')
   return {
-    ...{ id: `${bookId}/d${place}`, bookId, atMs, currency, reference, personId: bidder as SubjectId },
+    id: `${bookId}/d${place}`,
+    bookId,
+    atMs,
+    currency,
+    reference,
+    personId: bidder as SubjectId,
     description: `Deposit ${what}`,
     postings: [other, post(accounts.deposits, -held, bidder)],
   }

@@ -73,19 +73,23 @@ export function computeTotals({ book, entries, keeper, lots }: SaleRecords): Sal
   const discounts = addUp([debit(accounts.discount), credit(accounts.supplierDiscount)])
   const total = addUp([...Object.values(parts), -discounts])
   return {
-    ...{ saleId: book.id as SaleId, title: book.title, currency: book.currency },
-    ...{ lots: sold + unsold + open, sold, unsold, open, withdrawn },
+    saleId: book.id as SaleId,
+    title: book.title,
+    currency: book.currency,
+    lots: sold + unsold + open,
+    sold,
+    unsold,
+    open,
+    withdrawn,
     ...(lots.length > 0 &&
       sold + unsold > 0 && { sellThroughBasisPoints: Math.round((10_000 * sold) / (sold + unsold)) }),
     buyers: new Set(purchases.map(({ payerId }) => payerId)).size,
-    ...{
-      ...parts,
-      discounts,
-      total,
-      uninvoiced,
-      paid: addUp([total, -outstanding, -writtenOff]),
-      outstanding,
-    },
+    ...parts,
+    discounts,
+    total,
+    uninvoiced,
+    paid: addUp([total, -outstanding, -writtenOff]),
+    outstanding,
     ...(writtenOff !== 0 && { writtenOff }),
     ...(debit(accounts.simulated) !== 0 && { simulated: debit(accounts.simulated) }),
     ...(testPayments !== 0 && { testPayments }),

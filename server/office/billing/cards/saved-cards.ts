@@ -69,7 +69,9 @@ export async function openSetup(
       metadata: mark(link, { book_id: bookId, payer_id: payerId, is_registered: isRegistered }),
       // A card under a customer with a random key is found through its page's event.
       customerId: await findCustomer(link, holder, [...keySuffixes, `-${randomUUID()}`]),
-      ...{ currency, successUrl: backUrl, cancelUrl: backUrl },
+      currency,
+      successUrl: backUrl,
+      cancelUrl: backUrl,
     })
   const page = await open().catch(ignoreMissing)
   // The customer of the saved card is gone, and the card with it.

@@ -31,7 +31,9 @@ async function open({ livemode = true, terms = {}, settings = {}, features = kno
   })
   const ask: Ask = (path, body, token = house.operatorToken) => house.ask(path, { token, body })
   return {
-    ...{ fake, cluster, sale: await openCardSale(ask, fake, terms) },
+    fake,
+    cluster,
+    sale: await openCardSale(ask, fake, terms),
     readPage: async (url = '') => (await house.ask(new URL(url).pathname)).text,
     listKeys: (path: string) =>
       fake.requests.filter((one) => one.method === 'POST' && one.path === path).map(({ key }) => key),

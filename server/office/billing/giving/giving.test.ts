@@ -98,15 +98,13 @@ test('pledges reach the progress, the invoice, the receipt, the pick-up list, th
   await must(`${sale}/item-orders`, { itemId: item.id, quantity: 2 }, bob.token)
   expect((await must(`${sale}/donations?bidderId=${bob.id}`, undefined, ann.token)).donations).toEqual([own])
   expect((await house.ask(`${sale}/progress`)).body).toMatchObject({
-    ...{
-      raised: 42_500,
-      bids: 20_000,
-      donations: 12_500,
-      items: 10_000,
-      goal: 500_000,
-      donors: 2,
-      withoutBids: 2,
-    },
+    raised: 42_500,
+    bids: 20_000,
+    donations: 12_500,
+    items: 10_000,
+    goal: 500_000,
+    donors: 2,
+    withoutBids: 2,
     appeals: [{ raised: 10_000 }],
   })
   const workbook = await fetch(`${house.server.url}${sale}/workbook`, {

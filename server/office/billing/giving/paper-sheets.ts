@@ -104,8 +104,12 @@ export class SalePapers {
     const closes = listCloses(terms)
     const isMixed = sections.some((section) => section.mode !== mode)
     const poster: Placard = {
-      ...{ issuer: issuer.name ?? '', title, caption: mode === undefined || isMixed ? '' : words[mode] },
-      ...{ prompt: words.scanToBid, text: words.howToScan, url: this.#link('sale', this.#sale.id) },
+      issuer: issuer.name ?? '',
+      title,
+      caption: mode === undefined || isMixed ? '' : words[mode],
+      prompt: words.scanToBid,
+      text: words.howToScan,
+      url: this.#link('sale', this.#sale.id),
       facts: closes
         .slice(0, 1)
         .map((atMs) => [
@@ -127,19 +131,15 @@ export class SalePapers {
           : (description[language] ?? Object.values(description)[0])
       return {
         issuer: [issuer.name, this.#sale.terms.title].filter(Boolean).join(' · '),
-        ...{
-          caption: [`${words.lot} ${number}`, section?.title].filter(Boolean).join(' · '),
-          title: view.title,
-          text: toPlainText(text ?? ''),
-          photo,
-          credit: donatedBy && this.#words.donatedBy(donatedBy),
-          conditions: listRestrictions(view),
-        },
-        ...{
-          facts: [...this.#listPrices(view), ...this.#listClose(view)],
-          url: this.#link('auction', view.id),
-          prompt: section?.roomOnly ? this.#words.scanToSee : this.#words.scanToBid,
-        },
+        caption: [`${words.lot} ${number}`, section?.title].filter(Boolean).join(' · '),
+        title: view.title,
+        text: toPlainText(text ?? ''),
+        photo,
+        credit: donatedBy && this.#words.donatedBy(donatedBy),
+        conditions: listRestrictions(view),
+        facts: [...this.#listPrices(view), ...this.#listClose(view)],
+        url: this.#link('auction', view.id),
+        prompt: section?.roomOnly ? this.#words.scanToSee : this.#words.scanToBid,
       }
     })
     return {

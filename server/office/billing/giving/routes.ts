@@ -131,7 +131,11 @@ async function showGiving(call: Call, book: BillingBookView): Promise<HttpAnswer
   const { appeals, donations = sale.terms.mode === 'silent', goal, items } = giving
   const { charges, currency } = sale.terms
   const answer: GivingBody = {
-    ...{ currency, donations, taxBasisPoints: charges.taxBasisPoints, appeals, items },
+    currency,
+    donations,
+    taxBasisPoints: charges.taxBasisPoints,
+    appeals,
+    items,
     ...(goal > 0 && { goal }),
   }
   return jsonAnswer(200, answer)

@@ -185,7 +185,11 @@ function describeDonors(donated: readonly DonatedLot[], purchases: readonly Purc
     const postalAddress = lots.find((lot) => lot.postalAddress)?.postalAddress
     const gifts = lots.map((lot) => ({ title: lot.title, price: sumPrices(sold[lot.id] ?? []) }))
     return {
-      ...{ id, name, gifts, amount: sumPrices(gifts), lotIds: lots.map((lot) => lot.id) },
+      id,
+      name,
+      gifts,
+      amount: sumPrices(gifts),
+      lotIds: lots.map((lot) => lot.id),
       ...(email === undefined ? { obstacle: 'no_address' } : { email }),
       ...(postalAddress && { postalAddress }),
     }

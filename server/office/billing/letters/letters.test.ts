@@ -47,7 +47,9 @@ beforeAll(async () => {
   }
   const notifier = await startNotifier({
     ...loadConfig({ config: notifierConfig }, { env: {}, overrides }),
-    ...{ dataFolder: join(folder, 'notifier'), clock, random: Math.random },
+    dataFolder: join(folder, 'notifier'),
+    clock,
+    random: Math.random,
     buyers: () => buyersIn(cluster, { config: store }),
     logger: createLogger({ level: 'error', role: 'notifier' }),
     metrics: createMetrics({ withProcess: false }),

@@ -131,7 +131,9 @@ async function show(context: Context, call: LetterCall, book: BillingBookView): 
     standard: mailing.wording === undefined,
     currency: book.currency,
     recipients: addressees.map(({ amount, email, id, name, outdatedAmount, owed, queuedAt, status }) => ({
-      ...{ id, amount, status },
+      id,
+      amount,
+      status,
       ...(mailing.kind === 'buyers' && owed ? { owed } : {}),
       ...(name && { name }),
       ...(email && { email }),

@@ -118,7 +118,10 @@ async function rotate(
 
 export function endpointBody({ formerUntilMs, id, isPaused, kinds, url }: Endpoint): EndpointBody {
   return {
-    ...{ id, url, kinds: kinds as NotificationKind[], paused: isPaused },
+    id,
+    url,
+    kinds: kinds as NotificationKind[],
+    paused: isPaused,
     ...(formerUntilMs === 0 ? {} : { formerSecretUntil: formerUntilMs }),
   }
 }

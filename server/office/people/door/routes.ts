@@ -209,7 +209,10 @@ async function checkIn(
   const correction = await planCorrection(call, sale.id, person, details)
   if (correction !== undefined && 'headers' in correction) return correction
   const reply = await sendToBook(call, sale, 'check_in', {
-    ...{ guestId, hasArrived: true, approves, again },
+    guestId,
+    hasArrived: true,
+    approves,
+    again,
     ...(number !== undefined && { number }),
   })
   if (!reply.ok) return explain(reply)

@@ -52,13 +52,11 @@ export async function claimAccount(
   for (const { id } of [kept, ...others]) {
     const reply = await cluster.propose(firstGroup(cluster), {
       type: 'claim_record',
-      ...{
-        buyerId: id,
-        email,
-        nowMs,
-        attemptId: attemptId ?? newRequestId(),
-        hasToken: call.identity?.subject === id,
-      },
+      buyerId: id,
+      email,
+      nowMs,
+      attemptId: attemptId ?? newRequestId(),
+      hasToken: call.identity?.subject === id,
       ...(signsOutOthers && { endsTokens: true }),
       ...(isInvitation && id === kept.id && { invitedAtMs: atMs }),
     })

@@ -38,7 +38,9 @@ class Evening {
     this.#sales = sales
     const create = (name: string, home: string, readsMail = true): Human => ({
       details: { name, email: `${home}@evening${seed}.example.org` },
-      ...{ readsMail, devices: [], records: new Map() },
+      readsMail,
+      devices: [],
+      records: new Map(),
     })
     this.#humans = [
       create('Ann', 'home'),

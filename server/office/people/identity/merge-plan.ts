@@ -115,7 +115,14 @@ async function previewSales(
       purchases,
     } = found
     sales.push({
-      ...{ saleId, title: terms.title, paddle, openLots, contestedLots, purchases, pledges, invoices },
+      saleId,
+      title: terms.title,
+      paddle,
+      openLots,
+      contestedLots,
+      purchases,
+      pledges,
+      invoices,
       ...(formerPaddle !== paddle && { formerPaddle }),
     })
   }

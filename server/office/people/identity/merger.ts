@@ -146,7 +146,12 @@ export class Merger {
     const [bookId, bidderId, isInvoiced] = next
     const [intoId = merge.intoId] = await readFamily(cluster, bidderId)
     const reply = await linkPaddles(cluster, {
-      ...{ subject: merge.actor, requestId: newRequestId(), operator: true, bookId, bidderId, intoId },
+      subject: merge.actor,
+      requestId: newRequestId(),
+      operator: true,
+      bookId,
+      bidderId,
+      intoId,
       isMerge: true,
       reason: 'Two records of one person were merged',
       ...(merge.prefersFrom && bidderId === merge.fromId && { keepsNumber: true }),

@@ -86,7 +86,9 @@ async function inviteStaff(
   const id = (invitedPrefix + buyerIdOf(by.subject, call.requestId, JSON.stringify(member))) as SubjectId
   const reply = await cluster.propose(firstGroup(cluster), {
     type: 'add_staff',
-    ...{ id, ...member, by },
+    id,
+    ...member,
+    by,
     ...(hasVolunteers && body.role === undefined && { hasDefaultRole: true }),
   })
   if (!reply.ok) return problemAnswer(reply.code, { detail: 'the staff list is full: remove someone first' })

@@ -94,13 +94,11 @@ test('COPY1: a copy has every setting and appeal, its times move together, and a
   const next = String((await send()).body['id'])
   expect(await must(`/sales/${next}`)).toEqual({
     ...(await must(`/sales/${id}`)),
-    ...{
-      id: next,
-      title: 'Next',
-      draft: true,
-      closesAt: later + hourMs,
-      sections: [{ ...section, closesAt: later }],
-    },
+    id: next,
+    title: 'Next',
+    draft: true,
+    closesAt: later + hourMs,
+    sections: [{ ...section, closesAt: later }],
   })
   expect((await send()).body).toMatchObject({ id: next, lots: 4 })
   expect((await must(`/sales/${next}/giving`)).appeals).toMatchObject([{ title: 'A roof' }])

@@ -59,7 +59,11 @@ async function copySettings(cluster: Cluster, work: Copying) {
   const reply = await proposeStep(cluster, to, {
     type: 'begin_copy',
     letters: (await Promise.all(letters)).flat(),
-    ...{ saleId: to, sender, from, sellerId: sale.sellerId, giving },
+    saleId: to,
+    sender,
+    from,
+    sellerId: sale.sellerId,
+    giving,
     terms: copySaleTerms(sale.terms, wishes, askedAtMs, await findZone(cluster, sale)),
   })
   return reply.ok ? finishPart(work) : giveUp(work, reply)

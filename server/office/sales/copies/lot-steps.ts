@@ -188,7 +188,12 @@ export async function carrySomeLots<Work extends Carrying>(
     if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
     const reply = await proposeStep(cluster, to, {
       type: 'receive_lot',
-      ...{ saleId: to, sender, moveId, from: id, serverId, private: fields },
+      saleId: to,
+      sender,
+      moveId,
+      from: id,
+      serverId,
+      private: fields,
       terms: copyLotTerms(
         isPractice(to) ? omit(terms, ['reserve', 'hidesReserve']) : terms,
         source.terms,

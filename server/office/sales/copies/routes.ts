@@ -128,7 +128,11 @@ async function copySale(
   const id = identifyWork(work, [sale.id, body])
   const to = `${practice ? practicePrefix : ''}${derive('copy', id)}` as SaleId
   const { refusal, result } = await job.run(id, {
-    ...{ ...work, to, askedAtMs, wishes: body, changes: body },
+    ...work,
+    to,
+    askedAtMs,
+    wishes: body,
+    changes: body,
     ...limitReserves(call, sale),
     lots: lots === 'none' ? [] : lots,
     parts: [

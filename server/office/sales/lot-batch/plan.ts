@@ -152,7 +152,11 @@ export class BatchPlanner {
       result: { lot, outcome: 'added' },
       command: {
         type: 'create_auction',
-        ...{ subject, requestId, serverId, auctionId, terms },
+        subject,
+        requestId,
+        serverId,
+        auctionId,
+        terms,
         ...(fields.length > 0 && { private: fields }),
         ...(closesAt !== undefined && hasCatalogue && !isDraft && { closesAtMs: closesAt }),
         ...pickStaffRole(identityOf(call), sale),

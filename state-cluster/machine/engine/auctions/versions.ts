@@ -21,7 +21,13 @@ export function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auc
     auctionId,
     atMs: context.atMs,
     format: terms.format.name,
-    ...{ sellerId, title, currency, openingBid, durationMs, increments, bidsOnLadder },
+    sellerId,
+    title,
+    currency,
+    openingBid,
+    durationMs,
+    increments,
+    bidsOnLadder,
     ...(own !== undefined && { formatTerms: own }),
     ...(reserve !== undefined && { reserve }),
     ...(buyNow !== undefined && { buyNow }),
@@ -66,7 +72,11 @@ export function recordConditions(context: ApplyContext, sale: Sale, reason?: str
   if (!state.group.has('catalogue') || !isWorthKeeping) return
   context.publish({
     type: 'conditions_recorded',
-    ...{ saleId, atMs, version, currency, charges },
+    saleId,
+    atMs,
+    version,
+    currency,
+    charges,
     ...(conditions !== undefined && { conditions }),
     ...(reason !== undefined && { reason }),
   })

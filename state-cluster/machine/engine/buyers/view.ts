@@ -24,7 +24,9 @@ export function buyerView(state: DomainState, id: SubjectId): BuyerView | undefi
   if (buyer === undefined) return undefined
   const { endpoint, endpoints, interests, name } = buyer
   return {
-    ...{ id: buyer.id, name, interests },
+    id: buyer.id,
+    name,
+    interests,
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(endpoints === undefined ? {} : { endpoints }),
   }

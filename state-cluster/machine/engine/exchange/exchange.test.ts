@@ -17,8 +17,16 @@ import type { OrderPlace, RestingOrder } from './reads.ts'
 
 const bookId = 'm:gold'
 const plain: BookTerms = {
-  ...{ base: 'GOLD', quote: 'USD', tick: 5, lotUnits: 10, makerPpm: 0, takerPpm: 0 },
-  ...{ staticBandPpm: 0, dynamicBandPpm: 0, volatilityMs: 0, protectionPpm: 100_000 },
+  base: 'GOLD',
+  quote: 'USD',
+  tick: 5,
+  lotUnits: 10,
+  makerPpm: 0,
+  takerPpm: 0,
+  staticBandPpm: 0,
+  dynamicBandPpm: 0,
+  volatilityMs: 0,
+  protectionPpm: 100_000,
 }
 
 class Floor {

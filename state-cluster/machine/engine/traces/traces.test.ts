@@ -16,8 +16,12 @@ function sale(): Sale {
 }
 
 const bid = (subject: string, amount: number, requestId: string): Command => ({
-  ...{ type: 'place_bid', kind: 'exact', amount, auctionId: 'a1' as never },
-  ...{ subject: subject as SubjectId, requestId: requestId as RequestId },
+  type: 'place_bid',
+  kind: 'exact',
+  amount,
+  auctionId: 'a1' as never,
+  subject: subject as SubjectId,
+  requestId: requestId as RequestId,
 })
 
 const tracesIn = ({ state }: Sale): readonly (readonly unknown[])[] =>

@@ -114,7 +114,11 @@ function addLot(
   const lotId = lotIdOf(sale.id, number)
   const reply = createAuction(context, {
     type: 'create_auction',
-    ...{ subject: sender.subject, requestId: sender.requestId, serverId, auctionId: lotId, terms },
+    subject: sender.subject,
+    requestId: sender.requestId,
+    serverId,
+    auctionId: lotId,
+    terms,
     private: command.private,
     staffRole: sender.operator ? 'operator' : 'seller',
   })

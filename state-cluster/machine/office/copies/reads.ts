@@ -93,7 +93,10 @@ const paddlesToCopy = readOfGroup({
       const { bidderId, main } = paddle
       const { isTaxExempt, limit, number, status } = main
       return {
-        ...{ bidderId, number, status, hasJoined: disclosureOf(paddle) === 'contact' },
+        bidderId,
+        number,
+        status,
+        hasJoined: disclosureOf(paddle) === 'contact',
         ...(limit !== undefined && { limit }),
         ...(isTaxExempt && { isTaxExempt }),
         ...(main !== paddle && { isPartner: true as const }),

@@ -26,7 +26,9 @@ function play(seed: number): number {
   room.enter(...guests)
   const reserve = 10_000 + sign * random.below(1_500)
   const own = {
-    ...{ format, openingBid: 10_000, increments: [{ from: 0, step: 100 }] },
+    format,
+    openingBid: 10_000,
+    increments: [{ from: 0, step: 100 }],
     ...(format !== 'sealed' && random.chance(0.5) && { bidsOnLadder: true }),
     ...(random.chance(0.6) && { reserve: reserve - (reserve % 100) }),
     ...(format === 'english' && random.chance(0.3) && { buyNow: 11_600 }),

@@ -36,7 +36,11 @@ function settle(room: Room) {
     return standing?.status === 'won' ? { held: { quantity: 1, total: price }, ...standing } : standing
   }
   return {
-    ...{ askingBid, bidCount, highBidder, price, reserve },
+    askingBid,
+    bidCount,
+    highBidder,
+    price,
+    reserve,
     bills: bought.map(({ bidderId, total }) => [bidderId, total]),
     standings: guests.map((guest) => [readStanding(guest), room.paddle(guest)?.exposure]),
   }

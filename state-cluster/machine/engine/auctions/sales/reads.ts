@@ -157,8 +157,14 @@ const deposits = readOfGroup({
     return (
       found && {
         deposits: found.map(({ amount, atMs, kind, number, paddle, reference }) => ({
-          ...{ number, bidderId: paddle.bidderId, paddle: paddle.number },
-          ...{ kind, amount, reference, atMs, disclosure: disclosureOf(paddle) },
+          number,
+          bidderId: paddle.bidderId,
+          paddle: paddle.number,
+          kind,
+          amount,
+          reference,
+          atMs,
+          disclosure: disclosureOf(paddle),
         })),
       }
     )

@@ -644,14 +644,15 @@ describe('the auctioneer', () => {
       opened({ deposit: { least: 500, multiple: 4 }, ...change })
     const paid = (room: Room, reference: string, amount: number, more: object = {}): Reply =>
       room.ask({
-        ...{
-          type: 'record_deposit',
-          ...room.by('sam'),
-          operator: false,
-          saleId,
-          bidderId: 'ann' as SubjectId,
-        },
-        ...{ kind: 'received', amount, reference, ...more },
+        type: 'record_deposit',
+        ...room.by('sam'),
+        operator: false,
+        saleId,
+        bidderId: 'ann' as SubjectId,
+        kind: 'received',
+        amount,
+        reference,
+        ...more,
       } as Command)
 
     it('PADDLE7: the limit of a bidder follows from what it has paid', () => {
@@ -778,13 +779,11 @@ describe('the auctioneer', () => {
     room.accept('ann', 300, 'max', lot('1'))
     const block = (bidderId: string, isBlocked: boolean, reason?: string): Reply =>
       room.ask({
-        ...{
-          type: 'block_bidder',
-          ...room.by('op'),
-          bidderId: bidderId as SubjectId,
-          isBlocked,
-          isAct: true,
-        },
+        type: 'block_bidder',
+        ...room.by('op'),
+        bidderId: bidderId as SubjectId,
+        isBlocked,
+        isAct: true,
         ...(reason !== undefined && { reason }),
       })
     const mark = room.events.length

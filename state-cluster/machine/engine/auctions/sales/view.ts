@@ -52,7 +52,14 @@ export type SaleView = ValueOf<typeof saleViewCodec>
 export function saleView(sale: Sale): SaleView {
   const { conditionsVersion, id, lots, madeMs, paddles, sellerId, stage, terms, version } = sale
   return {
-    ...{ id, sellerId, madeMs, terms, lots: lots.size, paddles: paddles.length, version, conditionsVersion },
+    id,
+    sellerId,
+    madeMs,
+    terms,
+    lots: lots.size,
+    paddles: paddles.length,
+    version,
+    conditionsVersion,
     ...(stage !== undefined && { stage }),
     ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),

@@ -241,7 +241,9 @@ describe('refunds and disputes', () => {
     for (const status of ['failed', 'succeeded', 'pending', 'failed'])
       room.returned('pi_1', 're_1', status, 300, { refundId })
     expect(room.invoices()[0]).toMatchObject({
-      ...{ paid: 1_000, refunded: 0, balance: -300 },
+      paid: 1_000,
+      refunded: 0,
+      balance: -300,
       payments: [{ status: 'succeeded' }, { status: 'failed', reference: 're_1' }],
     })
     expect(listProblems(room)).toEqual(['refund_failed 300', 'overpaid 300'])

@@ -25,7 +25,9 @@ import { viewReturn } from './views.ts'
 import { listHolders, measureRefundable } from './whereabouts.ts'
 
 const decided = (outcome: ReturnDecided['outcome'], record?: Return): Reply => ({
-  ...{ ok: true, type: 'return_decided', outcome },
+  ok: true,
+  type: 'return_decided',
+  outcome,
   ...(record && { record: viewReturn(record) }),
 })
 

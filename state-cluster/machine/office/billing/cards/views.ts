@@ -90,7 +90,9 @@ export function viewStanding(book: Book, purchase: Purchase): PurchaseStanding {
   const attempt = attempts.findLast(({ last }) => isFor(last))
   return compact({
     status: !isLive(purchase) ? 'void' : isHeldBack ? 'parked' : due === 0 ? 'paid' : unpaid,
-    ...{ due, hasConsent, invoiceId },
+    due,
+    hasConsent,
+    invoiceId,
     attempt: attempt && viewAttempt(book, attempt),
     payments: payments
       .filter(

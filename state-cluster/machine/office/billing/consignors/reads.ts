@@ -132,7 +132,14 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
   })
   const revision = findRevision(book, [...account.snapshots, takeSnapshot(book, account)])
   return {
-    ...{ consignorId, lots, sold, commission, expenseTotal, due, paidOut, balance },
+    consignorId,
+    lots,
+    sold,
+    commission,
+    expenseTotal,
+    due,
+    paidOut,
+    balance,
     expenses: [...account.expenses.values()],
     payouts: [...account.payouts],
     ...(terms && { terms }),

@@ -97,7 +97,11 @@ function* listOfInvoice(
       }
     else
       yield {
-        ...{ ...about, kind, method, amount, atMs: Math.min(atMs, act.received?.atMs ?? atMs) },
+        ...about,
+        kind,
+        method,
+        amount,
+        atMs: Math.min(atMs, act.received?.atMs ?? atMs),
         ...compact({ reference: act.reference }),
         ...viewLeg(book, act.id, undone.has(act.id)),
       }
@@ -121,7 +125,10 @@ function* listPayouts(book: Book, personId: SubjectId): Iterable<AccountEntryVie
     else
       yield {
         side: 'statement',
-        ...{ kind, method, amount, atMs: Math.min(atMs, event.received?.atMs ?? atMs) },
+        kind,
+        method,
+        amount,
+        atMs: Math.min(atMs, event.received?.atMs ?? atMs),
         ...(reference !== '' && { reference }),
         ...viewLeg(book, event.id, !standing.has(event.id)),
       }

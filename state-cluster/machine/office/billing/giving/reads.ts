@@ -150,7 +150,13 @@ function viewPledge(book: Book, { line, status }: Pledge): PledgeView {
   } = line
   const invoiceId = invoicesOf(book).placements.get(id)?.invoice.id
   return {
-    ...{ id, description, amount: price, tax, total, bidderId, at },
+    id,
+    description,
+    amount: price,
+    tax,
+    total,
+    bidderId,
+    at,
     ...holderIn(book, bidderId),
     kind: kind === 'item' ? kind : 'donation',
     status:

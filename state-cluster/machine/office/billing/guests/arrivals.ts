@@ -127,7 +127,14 @@ function handOver(context: ApplyContext, paddle: Paddle, command: CheckIn): Repl
   const status = approves ? 'approved' : paddle.status
   if (status === paddle.status && number === paddle.number) return undefined
   return admitBidder(context, {
-    ...{ type: 'admit_bidder', subject, requestId, operator, saleId: sale.id, bidderId, status, number },
+    type: 'admit_bidder',
+    subject,
+    requestId,
+    operator,
+    saleId: sale.id,
+    bidderId,
+    status,
+    number,
     ...(limit !== undefined && { limit }),
   })
 }

@@ -99,8 +99,13 @@ export function carryDiscount(context: ApplyContext, book: Book, old: Purchase, 
       : { price: purchase.tax - purchase.total, tax: 0 - purchase.tax }
   if (price + tax >= 0) return
   book.write(context, invoiceLineAdded, {
-    ...{ id: context.state.books.newId(book, 'l'), payerId: purchase.payerId, kind: 'discount' as const },
-    ...{ description: 'discount', price, tax, total: price + tax },
+    id: context.state.books.newId(book, 'l'),
+    payerId: purchase.payerId,
+    kind: 'discount' as const,
+    description: 'discount',
+    price,
+    tax,
+    total: price + tax,
     taxBasisPoints: tax === 0 ? 0 : (purchase.taxBasisPoints ?? 0),
     ...(purchase.by !== undefined && { by: purchase.by }),
   })

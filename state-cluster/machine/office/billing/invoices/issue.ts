@@ -162,7 +162,10 @@ export function writeInvoice(
     : (inheritDueDate(book, predecessors, lines) ??
       (paymentDays && atMs + Math.min(paymentDays, 365) * 86_400_000))
   const { invoiceId } = book.write(context, invoiceIssued, {
-    ...{ ...number, groupId, payerId, currency: book.header.currency },
+    ...number,
+    groupId,
+    payerId,
+    currency: book.header.currency,
     invoiceId: state.books.newId(book, 'i'),
     purchaseCount: purchases.length,
     lineIds: extras.map(({ id }) => id),
@@ -231,8 +234,15 @@ const addInvoiceLineCommand = declareBookCommand(
         return { ok: false, code: 'over_balance', field: 'tax' }
       const sign = (value: number): number => (kind === 'discount' ? 0 - value : value)
       const { id } = book.write(context, invoiceLineAdded, {
-        ...{ id: context.state.books.newId(book, 'l'), payerId, kind, description, by },
-        ...{ price: sign(amount), tax: sign(bill.tax), total: sign(bill.total), taxBasisPoints: rate },
+        id: context.state.books.newId(book, 'l'),
+        payerId,
+        kind,
+        description,
+        by,
+        price: sign(amount),
+        tax: sign(bill.tax),
+        total: sign(bill.total),
+        taxBasisPoints: rate,
       })
       return { ok: true, type: 'invoice_record', id }
     })

@@ -89,8 +89,12 @@ export function describeDiscount(
 ): NewDiscount {
   const { fee, premium, tax } = share
   return {
-    ...{ payerId: purchase.payerId, kind: 'discount' as const, description: 'discount' },
-    ...{ price: 0 - sumNet(share), tax: 0 - tax, total: 0 - sumGross(share) },
+    payerId: purchase.payerId,
+    kind: 'discount' as const,
+    description: 'discount',
+    price: 0 - sumNet(share),
+    tax: 0 - tax,
+    total: 0 - sumGross(share),
     taxBasisPoints: tax === 0 ? 0 : (purchase.taxBasisPoints ?? 0),
     appliesTo: { lineId: purchase.id, premium, fee, isTaxed },
   }

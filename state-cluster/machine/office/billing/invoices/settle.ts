@@ -147,7 +147,13 @@ export function writeCreditNote(
   reviveDebt(context, book, invoice, total, { reason, ...(positions.length > 0 && { isPassedOn: true }) })
   const isAdjusted = total !== linesTotal || tax !== linesTax
   const written = book.write(context, creditNoteIssued, {
-    ...{ invoiceId, payerId, currency, reason, positions, tax, total },
+    invoiceId,
+    payerId,
+    currency,
+    reason,
+    positions,
+    tax,
+    total,
     ...takeNumber(context.state, 'creditNotes', groupId, book),
     id: context.state.books.newId(book, 'n'),
     ...(isAdjusted && { adjustment: { price: total - tax - (linesTotal - linesTax), tax: tax - linesTax } }),

@@ -41,7 +41,12 @@ const viewShare = (share: Share) => ({ ...toShare(share), total: sumGross(share)
 export function viewLine(line: Line, credited = false, collectedAt?: number): LineView {
   const { id, price, quantity, tax, taxBasisPoints = 0, total, value } = line
   const shared = {
-    ...{ id, price, tax, taxBasisPoints, total, credited },
+    id,
+    price,
+    tax,
+    taxBasisPoints,
+    total,
+    credited,
     ...(quantity !== undefined && { quantity }),
     ...(value !== undefined && { value }),
   }
@@ -61,7 +66,13 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
   const { auctionId, bookId, fee, premium, title: description } = line
   const lot = auctionId === bookId ? undefined : lotOfId(auctionId)?.number
   return {
-    ...{ ...shared, kind: 'lot' as const, description, purchaseId: id, auctionId, premium, fee },
+    ...shared,
+    kind: 'lot' as const,
+    description,
+    purchaseId: id,
+    auctionId,
+    premium,
+    fee,
     ...(lot !== undefined && { lot }),
     ...(collectedAt !== undefined && { collectedAt }),
     ...compact({
@@ -198,8 +209,19 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
   const funds = viewFunds(book, id)
   const details = payeeId && state.recipients.get(payeeId, issued.supplier)
   return {
-    ...{ id, number: formatNumber(issued), series, sequence, bidderId, currency, issuedAt },
-    ...{ total, credited, paid, refunded, balance, status },
+    id,
+    number: formatNumber(issued),
+    series,
+    sequence,
+    bidderId,
+    currency,
+    issuedAt,
+    total,
+    credited,
+    paid,
+    refunded,
+    balance,
+    status,
     ...describeSharing(book, bidderId),
     ...(payeeId !== undefined && { payeeId }),
     ...(paddle !== undefined && { paddle }),

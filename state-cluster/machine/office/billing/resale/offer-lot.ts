@@ -118,7 +118,14 @@ export function offerLot(
   if (open !== undefined) book.write(context, offerEnded, { offerId: open.offerId, status: 'withdrawn', by })
   const offerId = state.books.newId(book, 'o')
   book.write(context, offerSent, {
-    ...{ offerId, auctionId, lotSeq: auction.seq, title: auction.terms.title, bidderId, quantity, price, by },
+    offerId,
+    auctionId,
+    lotSeq: auction.seq,
+    title: auction.terms.title,
+    bidderId,
+    quantity,
+    price,
+    by,
     ...charges,
     ...(replaces !== undefined && { replaces }),
     ...(isSecond && { isSecond }),
@@ -148,7 +155,12 @@ function accept(
   // The buyer pays no more than the offer said, but gets a tax exemption that was granted since.
   const current = chargesFor(book, lot, bidderId, price)
   const { id: purchaseId } = resell(context, book, {
-    ...{ lot, bidderId, price, quantity, replaces, by },
+    lot,
+    bidderId,
+    price,
+    quantity,
+    replaces,
+    by,
     via: offer.isSecond ? 'second_one' : replaces === undefined ? 'after_sale' : 'second_chance',
     charges: current !== undefined && sumOf(current) <= sumOf(offer) ? current : offer,
     hasConsent: (isOwnAnswer && !lot.isReverse) || hasPayerConsent(book, auction, offer),

@@ -80,7 +80,9 @@ const bookOffers = readOfGroup({
         const { ended, type: _, ...facts } = offer
         const lot = offer.auctionId === bookId ? undefined : lotOfId(offer.auctionId)?.number
         return {
-          ...{ ...facts, ...holderIn(book, offer.bidderId), currency: book.header.currency },
+          ...facts,
+          ...holderIn(book, offer.bidderId),
+          currency: book.header.currency,
           status: findStatus(state, book, offer, Math.max(nowMs, state.group.lastAtMs)),
           ...(lot !== undefined && { lot }),
           ...(ended && { endedAtMs: ended.atMs }),
@@ -93,8 +95,13 @@ const bookOffers = readOfGroup({
 const secondChanceView = message('second chance', {
   winner: optional(
     message('underbidder', {
-      ...{ auctionId: id<AuctionId>(), bidderId: id<SubjectId>(), ...holder },
-      ...{ quantity: count, currency: text(3), price: count, total: count },
+      auctionId: id<AuctionId>(),
+      bidderId: id<SubjectId>(),
+      ...holder,
+      quantity: count,
+      currency: text(3),
+      price: count,
+      total: count,
     }),
   ),
   none: optional(

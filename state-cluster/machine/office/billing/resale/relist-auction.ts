@@ -139,7 +139,9 @@ function buildTerms(old: Auction, command: RelistAuction, quantity: number, open
   const { dropsReserve, openingBid = terms.openingBid, reserve = before } = command
   const durationMs = command.durationMs ?? terms.durationMs
   return {
-    ...{ ...terms, openingBid, opensAtMs },
+    ...terms,
+    openingBid,
+    opensAtMs,
     durationMs: durationMs === bySchedule ? durationMsDefault : durationMs,
     ...(reserve !== undefined && !dropsReserve && { reserve }),
     ...(old.format.hasUnits === true && { formatTerms: { ...terms.formatTerms, quantity } }),

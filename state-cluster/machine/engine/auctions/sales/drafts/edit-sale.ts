@@ -241,7 +241,11 @@ function editPublished(
   if (shown.length > 0)
     context.publish({
       type: 'sale_edited',
-      ...{ saleId, atMs, version, conditionsVersion, fields: shown },
+      saleId,
+      atMs,
+      version,
+      conditionsVersion,
+      fields: shown,
       ...(reason !== undefined && { reason }),
     })
   for (const [lot, plan] of plans) {

@@ -65,7 +65,9 @@ export function sellToNamed(
   const buyer = findOrAddBidder(state, auction, bidderId)
   const { maxBid, maxSeq, order } = buyer
   const named = {
-    ...{ maxBid, maxSeq, order },
+    maxBid,
+    maxSeq,
+    order,
     ...(buyer.onLot?.name !== undefined && { name: buyer.onLot.name }),
     ...(auction.price !== undefined && { price: auction.price }),
     ...(auction.highBidder && { highBidder: auction.highBidder.alias }),

@@ -128,7 +128,11 @@ function updateSale(context: ApplyContext, sale: Sale, task: SaleTask): void {
   }
   context.publish({
     type: 'sale_edited',
-    ...{ saleId, atMs, version, conditionsVersion, fields },
+    saleId,
+    atMs,
+    version,
+    conditionsVersion,
+    fields,
     ...(sender.reason !== undefined && { reason: sender.reason }),
   })
 }
