@@ -71,7 +71,8 @@ export async function steadyOrders({ seconds = 600 }: BenchOptions) {
       `select changed_ms - sold_ms as ms from orders, cast(facts->'order'->>'soldAtMs' as bigint) sold_ms order by sold_ms`,
     )
     const ms = rows.map((row) => row.ms)
-    const [first, last] = [spreadOf(ms.slice(0, count / 10)), spreadOf(ms.slice(-count / 10))]
+    const first = spreadOf(ms.slice(0, count / 10))
+    const last = spreadOf(ms.slice(-count / 10))
     const p99Ratio = Math.round((1_000 * last.p99Ms) / first.p99Ms) / 1_000
     const faults = await rig.audit(count)
     return {

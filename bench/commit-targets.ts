@@ -4,7 +4,8 @@
  */
 import type { Figure } from './rounds.ts'
 
-const [hot, many] = ['one auction', '1000 auctions']
+const hot = 'one auction'
+const many = '1000 auctions'
 
 interface Target {
   readonly inFlight: number
@@ -34,7 +35,8 @@ export function missedTargets(samples: readonly Figure[]): readonly string[] {
   const missed: string[] = []
   for (const { figure, inFlight, names = [hot, many], peer, times } of targets)
     for (const name of names) {
-      const [own, other] = [find(name, inFlight), find(peer, inFlight)]
+      const own = find(name, inFlight)
+      const other = find(peer, inFlight)
       if (own === undefined || other === undefined) continue
       const ratio = own[figure] / other[figure]
       const isRate = figure === 'perSecond'

@@ -61,7 +61,8 @@ export async function failover({
 }: BenchOptions): Promise<FailoverFigures> {
   if (bidders <= eagerBidders) throw new Error(`failover needs more than ${eagerBidders} guests`)
   const { old, current } = await alternateBuilds(baseline, rounds, (main) => measure(main, bidders, seconds))
-  const [before, now] = [summarise(old), summarise(current)]
+  const before = summarise(old)
+  const now = summarise(current)
   const compare = (name: keyof Times): number => Math.round((100 * now[name]) / before[name]) / 100
   const ratios = { current: compare('currentMs'), bid: compare('bidMs') }
   const missed = [

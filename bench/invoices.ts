@@ -81,7 +81,8 @@ async function measure(post: Post, pid: number | undefined, lots: number): Promi
   const saleId = await sellAll(post, lots)
   // The checkpoint of the sales would otherwise be counted.
   await sleep(2_000)
-  const [cpuMs, startMs] = [cpuMsOf([pid]) ?? Number.NaN, performance.now()]
+  const cpuMs = cpuMsOf([pid]) ?? Number.NaN
+  const startMs = performance.now()
   const slowestBidMs = await bidDuring(post, async () => {
     const { issued } = await post<{ issued: number }>(`/sales/${saleId}/invoices`, {})
     if (issued !== Math.ceil(lots / 2)) throw new Error(`${issued} invoices were issued for ${lots} lots`)
@@ -126,7 +127,8 @@ export async function issueInvoices({ auctions = 5_000, rounds = 3 }: BenchOptio
       larger.push(await measure(post, server.pid, auctions))
     }
     const idleSlowestBidMs = await bidDuring(post, () => sleep(1_000))
-    const [small, large] = [summarise(smaller), summarise(larger)]
+    const small = summarise(smaller)
+    const large = summarise(larger)
     const ratio = Math.round((10 * large.cpuMs) / small.cpuMs) / 10
     const missed = ratio <= ratioTarget ? [] : [`ratio: ${ratio}, at most ${ratioTarget}`]
     return { rounds, small, large, ratio, idleSlowestBidMs, missed, passed: missed.length === 0 }

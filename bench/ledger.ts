@@ -32,7 +32,8 @@ export async function ledger({ rounds = 15, seconds = 3 }: BenchOptions) {
     perSecond: median(pairs.map((pair) => pair[at].perSecond)),
     cpuMicros: median(pairs.map((pair) => pair[at].cpuMicros)),
   })
-  const [plain, proven] = [await storedBytes(false), await storedBytes(true)]
+  const plain = await storedBytes(false)
+  const proven = await storedBytes(true)
   const bytesPerEvent = Math.round((10 * (proven.bytes - plain.bytes)) / proven.events) / 10
   const missed = [
     ...(ratio < ratioMin

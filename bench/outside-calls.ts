@@ -21,7 +21,9 @@ export async function outsideCalls() {
   const client = new HttpClient({ url: provider.url })
   const heapBytes: number[] = []
   const beganMs = performance.now()
-  let [answered, longestGapMs, lastMs] = [0, 0, beganMs]
+  let answered = 0
+  let longestGapMs = 0
+  let lastMs = beganMs
   const call = async (): Promise<void> => {
     if ((await client.call({ method: 'POST', body: '{}' })).status === 204) answered++
     longestGapMs = Math.max(longestGapMs, Math.ceil(performance.now() - lastMs))

@@ -62,7 +62,8 @@ const stateOf = (detector: Detector) => detector.watched(clock.monotonicMs())[0]
 
 describe('heartbeats', () => {
   test('WATCH1 a server sends every monitor its id and its load, and connects again to one that was away', async () => {
-    const [here, there] = [new Detector(), new Detector()]
+    const here = new Detector()
+    const there = new Detector()
     const first = await listener(here)
     const second = await listener(there)
     const made = heartbeatsTo([first.address, second.address])

@@ -32,7 +32,8 @@ if (release === undefined) {
 }
 const folder = temporaryFolder()
 const main = unpackRelease(release, join(folder, 'build'))
-const [dataDir, shipped] = [join(folder, 'data'), join(folder, 'shipped')]
+const dataDir = join(folder, 'data')
+const shipped = join(folder, 'shipped')
 const stripe = await FakeStripe.start()
 const env = { ...toSaleDaySettings(stripe), MARTILLO_GROUP_COUNT: '2', MARTILLO_BACKUP_TO: shipped }
 let house: House = await startHouse({ dataDir, env, main })

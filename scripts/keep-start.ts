@@ -223,7 +223,8 @@ async function takeBackup(killed: Buffer): Promise<Buffer> {
   const store = openLmdbStore(join(dataDir, 'state'))
   const cluster = readMeta(store)?.clusterId ?? ''
   await store.close()
-  const [port, healthPort] = [await freePort(), await freePort()]
+  const port = await freePort()
+  const healthPort = await freePort()
   // Version 0.1.0 has no token for its health port.
   const node = await run(
     [

@@ -32,7 +32,9 @@ export async function keptSale(cluster: TestCluster): Promise<() => Promise<void
     const { id, token } = await operator.registerBuyer({ name, interests: ['clocks', name] })
     return { id, token, http: houseHttp(url, token) }
   }
-  const [ann, bob, cid] = [await register('ann'), await register('bob'), await register('cid')]
+  const ann = await register('ann')
+  const bob = await register('bob')
+  const cid = await register('cid')
   const lot = async (title: string, more: Partial<Terms> = {}) => {
     const terms = { title, tags: ['clocks'], openingBid: 100, durationMs: longMs, ...more }
     return (await operator.createAuction(terms)).id

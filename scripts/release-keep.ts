@@ -42,7 +42,8 @@ const say = (text: string): void => void process.stderr.write(`release:keep: ${t
 async function keepData(version: string): Promise<Pick<Release, 'folder' | 'backup'>> {
   const cluster = await TestCluster.open({ nodes: 1, servers: 1 })
   try {
-    const [node, server] = [cluster.nodes[0] as Station, cluster.servers[0] as Station]
+    const node = cluster.nodes[0] as Station
+    const server = cluster.servers[0] as Station
     const goOn = await keptSale(cluster)
     const response = await fetch(`${node.healthUrl}/backup`, { headers: healthHeaders })
     const backup = Buffer.from(await response.arrayBuffer())

@@ -20,7 +20,8 @@ test('the recorded exchange replays, frame for frame', async () => {
   const { url } = house.server
   const post = async (path: string, body: unknown, token?: string) =>
     (await call(url, 'POST', path, { body, ...(token && { token }) })).body as { id: string; token: string }
-  const [ada, ben] = [await post('/buyers', { name: 'Ada' }), await post('/buyers', { name: 'Ben' })]
+  const ada = await post('/buyers', { name: 'Ada' })
+  const ben = await post('/buyers', { name: 'Ben' })
   const terms = JSON.parse(/-d '(\{"title".*)'/.exec(page)?.[1] ?? '')
   const { id: auctionId } = await post('/auctions', terms, house.operatorToken)
   const steps = [...page.matchAll(/```text\n([^`]*)\n```/g)]

@@ -35,7 +35,8 @@ async function viewOf(rosters: Record<number, Roster>, nowMs: number): Promise<C
 
 test('WATCH12 an hour later, one node that saw the failures is enough to name them', async () => {
   const clock = new ManualClock()
-  const [witness, restarted] = [new Roster(clock), new Roster(clock)]
+  const witness = new Roster(clock)
+  const restarted = new Roster(clock)
   const diedMs = clock.nowMs()
   witness.noteLeader(0 as GroupId, { leaderId: 1, term: 1 })
   witness.notePeer(1, false)

@@ -148,7 +148,8 @@ export class LoadedHouse {
   /** Creates a market, and connects traders in pairs. */
   async openMarket(traders: number): Promise<void> {
     await openMarket(this.url, this.operatorToken, traders)
-    const [urls, operatorToken] = [this.urls, this.operatorToken]
+    const urls = this.urls
+    const operatorToken = this.operatorToken
     await this.load.connectTraders({ urls, operatorToken, traders })
   }
 

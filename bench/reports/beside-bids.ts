@@ -71,7 +71,8 @@ export async function besideBids({ rounds, runs, seconds, token, url }: Options)
   } finally {
     load.stop()
   }
-  const [p99AloneMs, p99BesideMs] = [medianMs(aloneMs), medianMs(besideMs)]
+  const p99AloneMs = medianMs(aloneMs)
+  const p99BesideMs = medianMs(besideMs)
   return {
     bidsPerSecond,
     failedBids,

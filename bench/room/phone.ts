@@ -31,7 +31,8 @@ export async function measurePhone(page: Page, saleUrl: string, idleMs: number):
   const network = await page.context().newCDPSession(page)
   const requests: string[] = []
   const inFlight = new Set<unknown>()
-  let [bytes, count] = [0, 0]
+  let bytes = 0
+  let count = 0
   await network.send('Network.enable')
   network.on('Network.loadingFinished', ({ encodedDataLength }) => {
     bytes += encodedDataLength

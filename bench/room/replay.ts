@@ -69,7 +69,8 @@ export class Replayer {
 
   send(frame: string): void {
     this.#later(async (dueMs) => {
-      const [socket, text] = [await this.#socket, await this.#rewrite(frame)]
+      const socket = await this.#socket
+      const text = await this.#rewrite(frame)
       if (socket === undefined || text === undefined) return
       if (text.includes('"place_bid"')) {
         this.#bidsDueMs.push(dueMs)

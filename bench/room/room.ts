@@ -73,7 +73,9 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
   async function measure(phase: Phase, first?: () => Promise<unknown>): Promise<PhaseFigures> {
     const readCpu = (pid: number | undefined): number => cpuMsOf([pid]) ?? Number.NaN
     const { pid } = house.process
-    const [sinceMs, server, generator] = [performance.now(), readCpu(pid), readCpu(child?.pid)]
+    const sinceMs = performance.now()
+    const server = readCpu(pid)
+    const generator = readCpu(child?.pid)
     process.stderr.write(`room: ${size.guests} ${size.isBare ? 'bare sockets' : 'pages'}, ${phase}\n`)
 
     const memory: number[] = []

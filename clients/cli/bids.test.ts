@@ -19,7 +19,8 @@ const martillo = (...argv: string[]) =>
   startVerb(argv, { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }).ended
 
 it('uses ./data when MARTILLO_DATA_DIR is empty', async ({ onTestFinished }) => {
-  const [previous, current] = [process.cwd(), temporaryFolder()]
+  const previous = process.cwd()
+  const current = temporaryFolder()
   process.chdir(current.path)
   onTestFinished(() => {
     process.chdir(previous)

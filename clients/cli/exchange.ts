@@ -150,7 +150,8 @@ async function openTrader(target: Target, token: string) {
 
 async function replayOne(flow: Flow, operator: HouseHttp, target: Target, speed: number, io: Io) {
   const tokens = await openMarket(operator)
-  const [buy, sell] = [await openTrader(target, tokens[0]), await openTrader(target, tokens[1])]
+  const buy = await openTrader(target, tokens[0])
+  const sell = await openTrader(target, tokens[1])
   const progress = new ProgressLine(io)
   const beganMs = performance.now()
   const replay = new FlowReplay({

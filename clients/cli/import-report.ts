@@ -66,7 +66,8 @@ function formatDifference({ after, before, field }: Difference, currency: string
       .replace('item.images', 'pictures')
       .replace(/^item\./, '')
       .replace('private.', 'private ')
-  const [from, to] = [format(before), format(after)]
+  const from = format(before)
+  const to = format(after)
   // Long texts are shortened, and pictures are counted.
   return from === to ? `${name} changed` : `${name} ${from} → ${to}`
 }

@@ -20,7 +20,8 @@ function segment(marker: number, ...parts: (Buffer | string)[]) {
 const profile = segment(0xe2, 'ICC_PROFILE\0colours')
 const frame = segment(0xc2, hex('08 0010 0020 01 011100'))
 const scan = join(segment(0xda, hex('01 0100 003f00')), hex('12 ff00 34 ffd0 56'))
-const [start, end] = [hex('ffd8'), hex('ffd9')]
+const start = hex('ffd8')
+const end = hex('ffd9')
 const jpeg = join(
   start,
   segment(0xe1, 'Exif\0\0', exif),

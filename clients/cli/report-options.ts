@@ -64,7 +64,8 @@ export function readPeriod(
   if (month !== undefined) read = readCalendar('month', month, timeZone)
   if (day !== undefined) read = readCalendar('day', day, timeZone)
   if (from !== undefined && to !== undefined) {
-    const [fromMs, toMs] = [momentOf(from), momentOf(to)]
+    const fromMs = momentOf(from)
+    const toMs = momentOf(to)
     read = namePeriod(`${compact(fromMs)}-${compact(toMs)}`, fromMs, toMs, timeZone)
   }
   const { fromMs, toMs } = read.period

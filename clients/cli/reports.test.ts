@@ -21,11 +21,9 @@ let auditor: string
 beforeAll(async () => {
   let backMs = Date.now() - period.fromMs
   house = await TestHouse.open({ clock: { ...systemClock, nowMs: () => Date.now() - backMs } })
-  const [sam, ann, bob] = [
-    await house.tokenFor('sam', 'seller'),
-    await house.tokenFor('ann', 'bidder'),
-    await house.tokenFor('bob', 'bidder'),
-  ]
+  const sam = await house.tokenFor('sam', 'seller')
+  const ann = await house.tokenFor('ann', 'bidder')
+  const bob = await house.tokenFor('bob', 'bidder')
   async function post(path: string, token: string, body: object = {}): Promise<string> {
     const answer = await house.ask(path, { token, body })
     expect(answer.status, answer.text).toBeLessThan(300)

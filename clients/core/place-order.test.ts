@@ -28,7 +28,8 @@ function house(lost: number) {
 }
 
 it('CLIENT26 an order gets the next number, and keeps it until there is an answer', async () => {
-  const [good, lossy] = [house(0), house(3)]
+  const good = house(0)
+  const lossy = house(3)
   expect(await placeOrder(good, order)).toEqual({ number: 8, answer: { orderId: 1, left: 5 } })
   expect((await placeOrder(good, order)).number).toBe(9)
   let waits = 0

@@ -7,7 +7,8 @@ import { FakeTransport } from './testing/fake-transport.ts'
 import { bidPlaced, subscribed } from './testing/frames.ts'
 
 function reconnect(canResume = true) {
-  const [clock, transport] = [new ManualClock(), new FakeTransport()]
+  const clock = new ManualClock()
+  const transport = new FakeTransport()
   const session = new Session({
     url: 'http://127.0.0.1:8080',
     transport,

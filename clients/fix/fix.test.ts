@@ -70,7 +70,8 @@ const textOf = (message: FixMessage | undefined): string => message?.get(tag.tex
 
 describe('orders', () => {
   test('FIX2, FIX3 both sides of a trade get reports, and orders are changed and cancelled', async () => {
-    const [ann, bob] = [await trader('ann'), await trader('bob')]
+    const ann = await trader('ann')
+    const bob = await trader('bob')
     ann.order(1, 'sell', 5, '10.50')
     await ann.until(() => ann.reports().length === 1, 'the first report')
     bob.order(1, 'buy', 2, '10.500000')
@@ -349,7 +350,8 @@ describe('a Logout that the client would count', () => {
   }
 
   test('FIX4 is not sent while the client may be missing a report', async () => {
-    const [ann, bob] = [await trader('ann'), await trader('bob')]
+    const ann = await trader('ann')
+    const bob = await trader('bob')
     await ann.ask(buy('1'))
     await ann.ask('35=1|112=A')
     ann.close()
@@ -383,7 +385,8 @@ test('FIX4 the gateway does not start with a session file of a newer version', a
 
 describe('numbers', () => {
   test('FIX4 a new gateway goes on with the numbers, and has what happened meanwhile', async () => {
-    const [ann, bob] = [await trader('ann'), await trader('bob')]
+    const ann = await trader('ann')
+    const bob = await trader('bob')
     ann.order(1, 'sell', 9, '10')
     await ann.until(() => ann.reports().length === 1, 'the report')
     ann.send(type.testRequest, [tag.testReqId, 'a'])
@@ -614,7 +617,8 @@ describe('connections', () => {
 })
 
 test('FIX9 market data: a snapshot, then what changes', async () => {
-  const [ann, bob] = [await trader('ann'), await trader('bob')]
+  const ann = await trader('ann')
+  const bob = await trader('bob')
   ann.order(1, 'sell', 5, '10')
   await ann.until(() => ann.reports().length === 1, 'the report')
   const ask = (kind: number, id: string): void =>

@@ -71,7 +71,8 @@ test('every joined value says where it came from', async () => {
 
 test('a source that hangs delays only its columns, and its first answer is kept', async () => {
   const runner = setUp()
-  const [slow, quick] = [await feedOf(rates, () => undefined), await feedOf(catalogue, catalogueText)]
+  const slow = await feedOf(rates, () => undefined)
+  const quick = await feedOf(catalogue, catalogueText)
   const joined = { ...plan, feeds: [slow, quick] }
   await runner.cache.refresh(quick, 0, runner.signal)
   const running = runReport(joined, runner)

@@ -12,7 +12,8 @@ const responseWaitMs = 10_000
 
 /** Returns nothing without a key. */
 export async function checkStripe(env: Readonly<Record<string, string | undefined>>): Promise<Finding[]> {
-  const [key, url] = [env['MARTILLO_STRIPE_KEY'], env['MARTILLO_PAYMENTS_URL'] || undefined]
+  const key = env['MARTILLO_STRIPE_KEY']
+  const url = env['MARTILLO_PAYMENTS_URL'] || undefined
   // The check of the settings reports an invalid address.
   if (!key || (url !== undefined && !isHttpUrl(url))) return []
   const found = (state: Finding['state'], text: string): Finding => ({ name: 'Stripe', state, text })

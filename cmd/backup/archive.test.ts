@@ -80,7 +80,8 @@ describe('the archive', () => {
 
   test('encrypted, it opens only with its key, and only if it is whole', async () => {
     const folder = newFolder()
-    const [key, other] = [await generateKey(), await generateKey()]
+    const key = await generateKey()
+    const other = await generateKey()
     const decrypterOf = ({ identity }: typeof key) => {
       writeFileSync(join(folder, 'key'), `# a comment\r\n${identity}\r\n`)
       return loadDecrypter({ identity: join(folder, 'key') })

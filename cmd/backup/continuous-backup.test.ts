@@ -23,7 +23,8 @@ const logger = { info: ignore, warn: ignore, error: ignore } as unknown as Logge
 /** `speed` is how much faster than real time the monotonic clock runs. */
 async function startBackup(speed: number) {
   const root = temporaryFolder()
-  const [dataDir, backupTo] = [join(root, 'data'), join(root, 'backups')]
+  const dataDir = join(root, 'data')
+  const backupTo = join(root, 'backups')
   const node = await openSingleNode({ dataDir, onFatal: (error) => expect.fail(error.message) })
   await node.propose(0 as GroupId, enlistServer)
   const seen = { requests: 0, sleptMs: 0 }
@@ -85,7 +86,8 @@ async function startBackup(speed: number) {
 
 test('BACKUP11: an idle server makes under 2,000 bucket requests a day, and still finds a mark', async () => {
   const { clock, drill, replace, seen } = await startBackup(2_000)
-  const [fromMs, before] = [clock.monotonicMs(), seen.requests]
+  const fromMs = clock.monotonicMs()
+  const before = seen.requests
   await until('two hours have passed', () => clock.monotonicMs() > fromMs + 2 * 3_600_000)
   expect(((seen.requests - before) * 86_400_000) / (clock.monotonicMs() - fromMs)).toBeLessThan(2_000)
   await replace()

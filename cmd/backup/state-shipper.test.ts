@@ -33,7 +33,8 @@ async function createKey() {
 
 async function openBench(settings = {}) {
   const folder = temporaryFolder()
-  const [dataDir, location] = [join(folder, 'data'), join(folder, 'backups')]
+  const dataDir = join(folder, 'data')
+  const location = join(folder, 'backups')
   const node = await openSingleNode({ dataDir, settings, onFatal: (error) => expect.fail(error.message) })
   onTestFinished(() => node.close().then(() => removeFolder(folder)))
   await node.propose(group, enlistServer)
@@ -172,9 +173,11 @@ test('after the encryption key has changed, the new key alone restores the state
   const picture = `pictures/${createHash('sha256').update('a clock').digest('hex').slice(0, 32)}-7.png`
   mkdirSync(join(bench.dataDir, 'pictures'))
   writeFileSync(join(bench.dataDir, picture), 'a clock')
-  const [first, second] = [await createKey(), await createKey()]
+  const first = await createKey()
+  const second = await createKey()
   for (const key of [first, second, second]) {
-    const [shipper, pictures] = [bench.newShipper(key), bench.newPictureShipper(key)]
+    const shipper = bench.newShipper(key)
+    const pictures = bench.newPictureShipper(key)
     await bench.create(1)
     await shipAll(shipper)
     await bench.create(1)

@@ -201,7 +201,9 @@ describe('dead letters', () => {
 
   it('MEMBERS11 a dead letter needs a majority, and a member that was down gets them all in order', async () => {
     const network = new Network()
-    const [a, b, c] = [start(network, 1), start(network, 2), start(network, 3)]
+    const a = start(network, 1)
+    const b = start(network, 2)
+    const c = start(network, 3)
     network.down.add(2).add(3)
     await expect(a.add('first')).rejects.toMatchObject({ code: 'no_majority' })
     network.down.delete(2)
@@ -219,7 +221,9 @@ describe('dead letters', () => {
 
   it('MEMBERS11 a dropped letter stays dropped, whatever the clocks and the order of the lines', async () => {
     const network = new Network()
-    const [a, b, c] = [start(network, 1, undefined, 60_000), start(network, 2), start(network, 3)]
+    const a = start(network, 1, undefined, 60_000)
+    const b = start(network, 2)
+    const c = start(network, 3)
     network.down.add(3)
     await a.add('first')
     network.down.add(1).delete(3)
@@ -234,7 +238,8 @@ describe('dead letters', () => {
   it('MEMBERS11 the letters of a removed buyer do not come back from a member that was down', async () => {
     const network = new Network()
     const removed = new Set<string>()
-    const [a, b] = [start(network, 1, removed), start(network, 2, removed)]
+    const a = start(network, 1, removed)
+    const b = start(network, 2, removed)
     await a.add('hers', 'ada')
     await a.add('his', 'ben')
 

@@ -28,7 +28,8 @@ const line = (atMs: number, facts: object = {}): string =>
   `${JSON.stringify({ level: 'info', time: new Date(atMs), role: 'server', event: `e${atMs}`, ...facts })}\n`
 
 test('LOG7 a search merges rotated files and peers, skips torn lines, and names a peer that fails', async () => {
-  const [folder, logFolder] = [newFolder(), newFolder()]
+  const folder = newFolder()
+  const logFolder = newFolder()
   mkdirSync(join(folder, 'server-1'))
   mkdirSync(join(logFolder, 'state-1'))
   writeFileSync(

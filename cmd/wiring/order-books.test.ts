@@ -129,7 +129,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   const cancelled = { state: 'cancelled' }
 
   test('AFTER24 the payer of a purchase is charged once, only with consent, and the invoice agrees', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const { expectOrders } = await start(house, { parties: { payments: bank.party } })
     const ordinary = await house.sell({ ann: 10_000 })
     const { id: reverse } = await house.ask('/auctions', { ...terms, format: 'reverse' }, 'owner')
@@ -157,11 +158,13 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER25 a void stops a charge, refunds it, or parks a delivered order', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const early = await house.sell({ bob: 10_000 })
     await early.cancel()
     const { awaitParked, desk, expectOrders } = await start(house, { parties: { payments: bank.party } })
-    const [slow, twice] = [await house.sell({ slow: 10_000 }), await house.sell({ ann: 10_000 })]
+    const slow = await house.sell({ slow: 10_000 })
+    const twice = await house.sell({ ann: 10_000 })
     await expectOrders(early.lot, cancelled)
     await vi.waitUntil(() => bank.asked.has('slow'), patience)
     await slow.cancel()
@@ -195,7 +198,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER24 a payment that only the books remember after a crash is still refunded by its provider', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const books = connectBooks(house.cluster, orderIdOf)
     const recordPayment = vi.fn(books.recordPayment).mockImplementationOnce(async (report) => {
       await books.recordPayment(report)
@@ -212,7 +216,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER23 after a refusal the underbidder gets a fair offer, unless blocked, and a late payment still counts', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const offered = await house.sell({ ann: 10_000, broke: 900_000 })
     const blocked = await house.sell({ bob: 10_000, broke: 900_000 })
     await house.ask(`/sales/${blocked.sale}/paddles`, { bidderId: 'bob', status: 'blocked' })
@@ -240,7 +245,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER26 a lot that closes again after a restore is parked, and the forgotten payment is reported', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const options = { parties: { payments: bank.party } }
     const first = await start(house, options)
     const { lot } = await house.sell({ ann: 10_000 })
@@ -260,7 +266,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
     const features = knownFeatures.filter(
       (one) => one !== featureNumberOf('invoices') && one !== featureNumberOf('cards'),
     )
-    const [house, bank] = [await openHouse({ features }), openBank()]
+    const house = await openHouse({ features })
+    const bank = openBank()
     const { expectOrders } = await start(house, { parties: { payments: bank.party } })
     const { invoice, lot, purchases } = await house.sell({ ann: 10_000 })
     await expectOrders(lot, { ...delivered, total: 13_000 })
@@ -276,7 +283,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER28 a command starts one order, never charges its buyer, and is answered if it is bad', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const answers: object[] = []
     const carry = async (events: readonly Envelope[]) => {
       for (const { data, type } of events)
@@ -332,7 +340,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER27 a process that has lost its partition during a decision does not ask the provider', async () => {
-    const [house, bank] = [await openHouse(), openBank()]
+    const house = await openHouse()
+    const bank = openBank()
     const books = connectBooks(house.cluster, orderIdOf)
     const { lot } = await house.sell({ ann: 10_000 })
     const beginCharge = vi.fn(books.beginCharge).mockImplementationOnce(async (charge) => {
@@ -366,7 +375,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   test.each(['ann', 'bob'])(
     'CARD8 a charge that is pending during a restore keeps %s from being charged for its lot',
     async (buyer) => {
-      const [house, { fake, stripe }] = [await openHouse(), await openStripe()]
+      const house = await openHouse()
+      const { fake, stripe } = await openStripe()
       for (const who of ['ann', 'bob']) fake.addCustomer(who, testCards.slow)
       const first = await start(house, { stripe })
       await first.expectOrders((await house.sell({ ann: 10_000 })).lot, { unpaidReason: 'pending' })
@@ -388,7 +398,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
 
   test('CARD11 after a stored 500, an order shows the cause and gets a new key later; its test payment is marked', async () => {
     let aheadMs = 0
-    const [house, { fake, stripe }] = [await openHouse(), await openStripe()]
+    const house = await openHouse()
+    const { fake, stripe } = await openStripe()
     fake.addCustomer('ann', testCards.works)
     fake.before = ({ method }) => (method === 'POST' && aheadMs === 0 ? 'stored 500' : undefined)
     const books = connectBooks(house.cluster, orderIdOf)
@@ -419,7 +430,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   })
 
   test('AFTER20 Stripe charges once in its own units, and a card problem leaves the order open', async () => {
-    const [house, { fake, stripe }] = [await openHouse(), await openStripe()]
+    const house = await openHouse()
+    const { fake, stripe } = await openStripe()
     // The response to the first charge is lost, and Stripe has forgotten the key by the next request.
     fake.before = ({ method }) => {
       if (method === 'GET') fake.idempotencyKeys.clear()

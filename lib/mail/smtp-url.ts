@@ -61,7 +61,8 @@ export function parseSmtpUrl(value: string): SmtpServer | string {
 
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
   const { secure = url.protocol === 'smtps:' || url.port === '465', ignoreTLS = false } = data
-  const [user, pass] = [decodeURIComponent(url.username), decodeURIComponent(url.password)]
+  const user = decodeURIComponent(url.username)
+  const pass = decodeURIComponent(url.password)
   // A password never crosses a network unencrypted. Local relays usually have self-signed certificates.
   const isPasswordExposed = user !== '' && !isLoopback(host)
   if (!secure && url.protocol === 'smtps:') return 'cannot have secure=false with smtps://. Use smtp://'

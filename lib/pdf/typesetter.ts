@@ -88,7 +88,8 @@ export class Typesetter {
     const whole = set(0, paragraph.length)
     if (whole.width <= width) return [whole]
     const lines: Line[] = []
-    let [start, end] = [0, 0]
+    let start = 0
+    let end = 0
     const extendTo = (next: number): void => {
       if (end > start && set(start, next).width > width) {
         lines.push(set(start, end))

@@ -106,7 +106,8 @@ describe('codecs', () => {
 
   it('COMPAT6: what a newer version may have written is known as such; a message skips its further fields', () => {
     const shape = { at: count, colour: optional(colour) }
-    const [kept, sent] = [record('kept', shape), message('sent', shape)]
+    const kept = record('kept', shape)
+    const sent = message('sent', shape)
     expect(sent.decode([5, 4, 'more', 7])).toEqual({ at: 5, colour: 'blue' })
     const both = union<{ readonly type: 'kept' }>('act', [variant('kept', 3, {})])
     const codeOf = (decode: () => unknown): string => {

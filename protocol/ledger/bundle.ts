@@ -77,7 +77,9 @@ export async function verifyBundle(
   const writer = new BundleWriter(crypto.sha256)
   const checkpoints: SignedCheckpoint[] = []
   const entries: OpenedEntry[] = []
-  let [number, lastIndex, isOver] = [0, -1, false]
+  let number = 0
+  let lastIndex = -1
+  let isOver = false
   /** Verifies a line and returns its canonical encoding. */
   const respell = async (line: string): Promise<string> => {
     const { checkpoint, index, leaf, proof, secrets } = Object(fromJson(line, 'it'))

@@ -94,7 +94,8 @@ export function isConsistent(
   if (!isIndexIn(old.size - 1, head.size)) return false
   const spans = consistencySpans(old.size, head.size)
   if (!fits(proof, spans)) return false
-  let [oldRoot, root] = [old.root, old.root]
+  let oldRoot = old.root
+  let root = old.root
   for (const [at, { to }] of spans.entries()) {
     const hash = proof[at] as Uint8Array
     if (to === old.size) [oldRoot, root] = [hash, hash]

@@ -8,7 +8,8 @@ function listPairs(key: string): Set<string> {
 /** Whether one folded text contains the other, or they share most of their letter pairs, as they do after a typo is corrected. */
 export function isSimilar(a: string, b: string): boolean {
   if (a.includes(b) || b.includes(a)) return true
-  const [first, second] = [listPairs(a), listPairs(b)]
+  const first = listPairs(a)
+  const second = listPairs(b)
   return 2 * [...first].filter((pair) => second.has(pair)).length >= 0.6 * (first.size + second.size)
 }
 

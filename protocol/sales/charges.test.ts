@@ -43,7 +43,8 @@ describe('charges', () => {
     expect(billOf(noCharges, amountMax)?.total).toBe(amountMax)
     fc.assert(
       fc.property(fc.nat(10 ** 9), fc.nat(10 ** 6), (price, more) => {
-        const [one, other] = [billOf(usual, price), billOf(usual, price + more)]
+        const one = billOf(usual, price)
+        const other = billOf(usual, price + more)
         expect(other?.total).toBeGreaterThanOrEqual((one?.total ?? 0) + more)
       }),
     )

@@ -50,7 +50,8 @@ export function parseAmount(
   const last = marks.at(-1)
   if (last === undefined) return exactly(bare, '', currency)
   const at = bare.lastIndexOf(last)
-  const [head, tail] = [bare.slice(0, at), bare.slice(at + 1)]
+  const head = bare.slice(0, at)
+  const tail = bare.slice(at + 1)
   const before = marks.slice(0, -1)
   const isGrouped = isGroupedBy(bare, last, notation)
   if (before.includes(last) || " '٬".includes(last))

@@ -48,7 +48,8 @@ function padded(message: Uint8Array): DataView {
 function schedule(words: Int32Array, block: DataView, from: number): void {
   for (let at = 0; at < 16; at++) words[at] = block.getInt32(from + 4 * at)
   for (let at = 16; at < rounds; at++) {
-    const [early, late] = [words[at - 15] as number, words[at - 2] as number]
+    const early = words[at - 15] as number
+    const late = words[at - 2] as number
     const one = turned(early, 7) ^ turned(early, 18) ^ (early >>> 3)
     const other = turned(late, 17) ^ turned(late, 19) ^ (late >>> 10)
     words[at] = ((words[at - 16] as number) + one + (words[at - 7] as number) + other) | 0

@@ -22,7 +22,8 @@ const palettes: readonly Palette[] = [
 
 const ticks = (colour: string): string =>
   Array.from({ length: 12 }, (_, hour) => {
-    const [x, y] = [Math.sin((hour * Math.PI) / 6), -Math.cos((hour * Math.PI) / 6)]
+    const x = Math.sin((hour * Math.PI) / 6)
+    const y = -Math.cos((hour * Math.PI) / 6)
     const at = (radius: number): string => `${(200 + x * radius).toFixed(1)} ${(138 + y * radius).toFixed(1)}`
     return line(`M${at(56)}L${at(64)}`, colour, hour % 3 === 0 ? 5 : 2.5)
   }).join('')

@@ -26,12 +26,14 @@ test('bids count once through the loss of the leader and of a server, and the au
     await eventually(() => server.server.load().epochs.length === 1)
     return server
   }
-  const [first, second] = [await openServer('first'), await openServer('second')]
+  const first = await openServer('first')
+  const second = await openServer('second')
   expect(definitionOf('issue_invoices')).toBeUndefined()
   expect((await first.ask('/consignors', { token: first.operatorToken })).status).toBe(404)
 
   const auctionId = await first.createAuction({ durationMs: 3_600_000 })
-  const [ann, bob] = [await first.tokenFor('ann', 'bidder'), await first.tokenFor('bob', 'bidder')]
+  const ann = await first.tokenFor('ann', 'bidder')
+  const bob = await first.tokenFor('bob', 'bidder')
   const opening = { type: 'place_bid', auctionId, amount: 500, requestId: 'opening' }
   const accepted = await (await first.client({ token: ann })).ask(opening)
   expect(accepted).toMatchObject({ type: 'bid_accepted', price: 100 })

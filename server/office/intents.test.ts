@@ -31,7 +31,8 @@ function openCounter(cluster: MemoryCluster, failsAt?: number) {
 describe('intents', () => {
   it('INTENT1: a retry gets the original outcome, and two servers agree on one', async () => {
     const cluster = new MemoryCluster(systemClock)
-    const [one, other] = [openCounter(cluster), openCounter(cluster)]
+    const one = openCounter(cluster)
+    const other = openCounter(cluster)
     expect(await Promise.all([one.job.run('a', 0), other.job.run('a', 100)])).toEqual([3, 3])
     expect(await one.job.run('a', 0)).toBe(3)
     expect(one.steps).toEqual([0, 1, 2])

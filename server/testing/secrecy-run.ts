@@ -56,7 +56,8 @@ export class SecrecyRun {
     await writeFile(join(dataDir, 'ledger.key'), 'ab'.repeat(32), { mode: 0o600 })
     const { clock } = this
     // Jitter is drawn whenever a timer fires, so it must not share a generator with the ids and the ledger's seed.
-    const [jitter, bytes] = [new Random(1), new Random(2)]
+    const jitter = new Random(1)
+    const bytes = new Random(2)
     const random = (): number => jitter.unit()
     const randomBytes = (length: number): Uint8Array => Uint8Array.from({ length }, () => bytes.below(256))
     const cluster = await openSingleNode({

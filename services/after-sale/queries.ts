@@ -119,7 +119,8 @@ async function showOrders(
 ): Promise<readonly SaleOrderBody[]> {
   const reasons = await explainWaits(rows, books)
   return rows.flatMap((row) => {
-    const [body, unpaidReason] = [bodyOf(row), reasons.get(row.orderId)]
+    const body = bodyOf(row)
+    const unpaidReason = reasons.get(row.orderId)
     return body === undefined ? [] : { ...body, ...(unpaidReason && { unpaidReason }) }
   })
 }

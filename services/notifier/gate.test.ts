@@ -173,10 +173,8 @@ describe('between deliveries and webhooks', () => {
   })
 
   it('NOTE19 a long endpoint is remembered as shortly as a short one', () => {
-    const [short, long] = [
-      keyOf('ana', 'https://a.example/'),
-      keyOf('ana', `https://a.example/${'x'.repeat(2_000)}`),
-    ]
+    const short = keyOf('ana', 'https://a.example/')
+    const long = keyOf('ana', `https://a.example/${'x'.repeat(2_000)}`)
     expect(long).not.toBe(short)
     expect(long).toHaveLength(short.length)
     expect(keyOf('ben', 'https://a.example/')).not.toBe(short)

@@ -47,7 +47,8 @@ function cluster() {
       hear: (from: number, sent: Cosignature) => cosigner.receive(group, from, sent),
     }
   }
-  const [one, two] = [nodeOf(1), nodeOf(2)]
+  const one = nodeOf(1)
+  const two = nodeOf(2)
   const round = (): void => {
     one.tick()
     two.tick()

@@ -20,7 +20,8 @@ const arrival = { serverId: 'a "b" \\' as ServerId, atMs: 1_700_000_000_000, wal
 
 it('LEDGER3: an event has one leaf, fresh or read from the history', () => {
   for (let seed = 1; seed <= 15; seed++) {
-    const [stream, group] = [new Stream(seed), new TestGroup()]
+    const stream = new Stream(seed)
+    const group = new TestGroup()
     group.apply({ version: 1, atMs: 1, commands: [{ type: 'open_ledger', seed: 's' }] })
     for (let at = 0; at < 300; at++) {
       const entry = stream.next()

@@ -71,7 +71,8 @@ it('LEDGER2: roots and proofs hold at the edges of blocks, tiles and levels, wit
 
 it('LEDGER2: a replay never shortens the disk, and a restore cuts it to the state', async () => {
   for (const size of [0, 126, 300, 511, 512]) {
-    const [ahead, exact] = [new MemoryDisk().open(), new MemoryDisk().open()]
+    const ahead = new MemoryDisk().open()
+    const exact = new MemoryDisk().open()
     await grow(ahead, 0, 900)
     const whole = rowsOf(ahead)
     await grow(ahead, 0, size)

@@ -62,7 +62,8 @@ export class Tree {
   /** The hash of a subtree of the tree at any size so far: its root, or a span of a proof. */
   hashOf(span: Span): Uint8Array {
     const { from, to } = span
-    let [level, count] = [0, to - from]
+    let level = 0
+    let count = to - from
     if (count === 0) return sha256('')
     for (; count % tileWidth === 0; count /= tileWidth) level += 1
     if (foldedMax % count === 0) {

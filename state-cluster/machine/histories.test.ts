@@ -403,7 +403,8 @@ function bidders(): EntryTuple[] {
 function exchange(): EntryTuple[] {
   const one = new Sale()
   const random = new Random(20_261_220)
-  const [marketId, bookId] = ['m', 'm:gold']
+  const marketId = 'm'
+  const bookId = 'm:gold'
   const by = { subject: 'root' as SubjectId, reason: 'the first day' }
   const serverId = 's1' as ServerId
   const traders = ['ann', 'bob', 'eve', 'sam'] as SubjectId[]
@@ -442,7 +443,8 @@ function exchange(): EntryTuple[] {
     one.pass(number === 300 ? 5_000 : random.below(300))
     const subject = random.pick(traders)
     const of = { subject, bookId, session: 0, number }
-    const [price, quantity] = [5 * (95 + random.below(11)), 1 + random.below(30)]
+    const price = 5 * (95 + random.below(11))
+    const quantity = 1 + random.below(30)
     const roll = random.below(20)
     if (roll < 2) one.ask({ type: 'cancel_order', ...of, number: Math.max(1, number - random.below(20)) })
     else if (roll < 5)
@@ -622,7 +624,8 @@ function people(): EntryTuple[] {
   one.enlist()
   const stream = new PeopleStream(12)
   for (let at = 0; at < 200; at++) one.pass(20_000).ask(stream.next(one.atMs))
-  const [id, issuer] = ['clara' as SubjectId, 'root' as SubjectId]
+  const id = 'clara' as SubjectId
+  const issuer = 'root' as SubjectId
   one.ask({ type: 'add_staff', id, name: 'Clara', role: 'seller', by: { subject: issuer } })
   for (const hash of ['replaced', 'used']) {
     const times = { issuedAtMs: one.atMs, expiresAtMs: one.atMs + 60_000 }

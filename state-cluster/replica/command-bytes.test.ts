@@ -159,10 +159,8 @@ describe('the bytes of a command', () => {
       }
     for (const version of [0, 128, 1.5])
       expect(writeBid(new Uint8Array(500), { ...bid, arrival, seen: { version } } as PlaceBid)).toBe(0)
-    const [plain, versioned] = [
-      bytesOf({ ...bid, arrival }),
-      bytesOf({ ...bid, arrival, seen: { version: 1 } }),
-    ]
+    const plain = bytesOf({ ...bid, arrival })
+    const versioned = bytesOf({ ...bid, arrival, seen: { version: 1 } })
     const { bytes } = readBatch(
       batchOf([plain, versioned, versioned, plain]),
       0,

@@ -137,7 +137,9 @@ async function bisect(
   count: number,
   whole: EntryError,
 ): Promise<{ readonly position: number; readonly failure: EntryError }> {
-  let [passes, fails, failure] = [-1, count, whole]
+  let passes = -1
+  let fails = count
+  let failure = whole
   while (fails - passes > 1) {
     const kept = Math.ceil((passes + fails) / 2)
     const trial = await tryEntry(

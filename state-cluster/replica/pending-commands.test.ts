@@ -140,7 +140,9 @@ describe('pending commands', () => {
 
   it('STORE10: an entry settles by its own term and index', () => {
     const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
-    const [first, second, third] = [add(pending, 1), add(pending, 1), add(pending, 1)]
+    const first = add(pending, 1)
+    const second = add(pending, 1)
+    const third = add(pending, 1)
     pending.proposed(1, 5, 1)
     pending.proposed(1, 6, 1)
     pending.proposed(1, 7, 1)
@@ -170,7 +172,8 @@ describe('pending commands', () => {
 
   it('STORE10: an entry of a later term at the same index settles its own, and the earlier is not proposed', () => {
     const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
-    const [earlier, own] = [add(pending, 1), add(pending, 1)]
+    const earlier = add(pending, 1)
+    const own = add(pending, 1)
     pending.proposed(1, 6, 1)
     pending.proposed(1, 6, 2)
     pending.applied(6, 2, [5])
@@ -179,7 +182,8 @@ describe('pending commands', () => {
 
   it('STORE10: a snapshot settles what it covers, by index and by term', () => {
     const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
-    const [covered, later] = [add(pending, 1), add(pending, 1)]
+    const covered = add(pending, 1)
+    const later = add(pending, 1)
     pending.proposed(1, 5, 2)
     pending.proposed(1, 6, 2)
     pending.skipTo(5, 2)
@@ -196,7 +200,8 @@ describe('pending commands', () => {
       },
       restOf,
     )
-    const [early, late] = [add(pending, 50, 3), add(pending, 50, 4)]
+    const early = add(pending, 50, 3)
+    const late = add(pending, 50, 4)
     const refused = add(pending, 0, 4)
     expect(refused.answer).toBe('overloaded')
     expect(pending.queued.slice(0, 1).map(({ untilTick }) => untilTick)).toEqual([3])
@@ -228,7 +233,9 @@ describe('pending commands', () => {
 
   it('STORE10: where the replica leads no more, what was queued is unavailable at once, and the rest waits', () => {
     const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
-    const [proposed, queued, last] = [add(pending, 1), add(pending, 2), add(pending, 3)]
+    const proposed = add(pending, 1)
+    const queued = add(pending, 2)
+    const last = add(pending, 3)
     pending.proposed(1, 5, 1)
     pending.dropQueued()
     expect([proposed.answer, queued.answer, last.answer]).toEqual([undefined, 'unavailable', 'unavailable'])

@@ -132,7 +132,8 @@ describe('log and state as one store', () => {
   })
 
   it('STORE21: a log that is not that of its state is refused, and one that is missing', async () => {
-    const [a, b] = [await makeFolder(), await makeFolder()]
+    const a = await makeFolder()
+    const b = await makeFolder()
     const both = (store: Store): Promise<void> =>
       store.commit([meta, { key: stateKey, value: one }, { key: hardStateKey(group), value: one }])
     for (const [dataDir, times] of [

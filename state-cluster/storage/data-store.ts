@@ -106,7 +106,8 @@ export class DataStore implements Store {
   }
 
   stats(): StoreStats {
-    const [state, log] = [this.#state.stats(), this.#log.stats()]
+    const state = this.#state.stats()
+    const log = this.#log.stats()
     return {
       fileBytes: state.fileBytes + log.fileBytes,
       usedBytes: state.usedBytes + log.usedBytes,

@@ -61,7 +61,8 @@ for (const useSocket of [true, false]) {
     })
 
     it('LOCK1: the holder of a folder does not hold a copy of it', async () => {
-      const [original, copy] = [join(folder, 'original'), join(folder, 'copy')]
+      const original = join(folder, 'original')
+      const copy = join(folder, 'copy')
       const held = await lockFolder(original, options(useSocket))
       execFileSync('cp', ['-a', original, copy])
       await (await lockFolder(copy, options(useSocket))).release()

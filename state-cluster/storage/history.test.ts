@@ -271,7 +271,8 @@ describe('history', () => {
         fc.array(fc.nat(40), { maxLength: 8 }),
         fc.option(fc.nat(150)),
         async (counts, end) => {
-          const [one, other] = [makeHistory(), makeHistory()]
+          const one = makeHistory()
+          const other = makeHistory()
           const total = counts.reduce((sum, count) => sum + count, 0)
           const eventAt = (seq: number): Event =>
             seq === end ? { of: a, seq, text: 'the end' } : event(a, seq)

@@ -356,7 +356,8 @@ export class Journal implements LogStore {
   // ── Reading ──────────────────────────────────────────────────────────────────────────────────────────
 
   *#scan({ from, to, reverse = false, limit = Number.POSITIVE_INFINITY }: StoreRange): Generator<StoreRow> {
-    const [low, high] = [textOf(from), textOf(to)]
+    const low = textOf(from)
+    const high = textOf(to)
     let left = limit
     // No other key sorts between the entries of one group.
     const names = [...this.#rows.keys(), ...this.#entries.keys()].sort()

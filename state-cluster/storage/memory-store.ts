@@ -70,7 +70,8 @@ export class MemoryDisk {
         onClosed,
       })
     }
-    const [log, state] = [storeOf(this.#log), storeOf(this.#state)]
+    const log = storeOf(this.#log)
+    const state = storeOf(this.#state)
     this.#open = [log, state]
     this.#log.apply(unfinished(state, log) ?? [])
     return new DataStore(state, log)

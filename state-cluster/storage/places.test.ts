@@ -20,7 +20,8 @@ describe('places of entries', () => {
       }
       if (step % 500 > 0) continue
       const numbers = [...known.keys()].sort((a, b) => a - b)
-      const [from, to] = [random.below(1_000), 1_000 + random.below(1_000)]
+      const from = random.below(1_000)
+      const to = 1_000 + random.below(1_000)
       const within = numbers.filter((one) => one >= from && one <= to)
       expect([places.count, places.first, places.last]).toEqual([
         known.size,

@@ -92,7 +92,8 @@ export class Places<File extends ValueFile> {
 
   /** Yields the numbers present from `from` to `to`, in order. Large gaps are skipped at no cost. */
   *between(from: number, to: number, isReverse = false): Generator<number> {
-    const [low, high] = [Math.floor(from / chunkSize), Math.floor(to / chunkSize)]
+    const low = Math.floor(from / chunkSize)
+    const high = Math.floor(to / chunkSize)
     const isFew = high - low < this.#chunks.size
     const ats = isFew ? Array.from({ length: high - low + 1 }, (_, at) => low + at) : [...this.#chunks.keys()]
     for (const at of ats.sort((a, b) => (isReverse ? b - a : a - b))) {

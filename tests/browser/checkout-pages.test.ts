@@ -289,7 +289,8 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
 
   test('a lot that was corrected to another buyer is no longer called won', async () => {
     const { id } = await http.createSale({ title: 'Clocks' })
-    const [wrong, right] = [await sell(id, '1', 1_000, 'Wrong'), await sell(id, '2', 1_000, 'Right')]
+    const wrong = await sell(id, '1', 1_000, 'Wrong')
+    const right = await sell(id, '2', 1_000, 'Right')
     const { purchases } = await http.get<PurchaseRecordsBody>(`/auctions/${lotIdOf(id, '1')}/purchases`)
     await correctPurchase(http, purchases[0]?.id ?? '', { reason: 'Wrong paddle', paddle: 2, price: 1_200 })
     for (const address of [`sale/${id}`, `auction/${lotIdOf(id, '1')}`]) {
@@ -303,7 +304,8 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   })
 
   test('the seller and the winner of a standalone auction reach its invoice from its page', async () => {
-    const [seller, winner] = [await tokenFor(house, 'sam', 'seller'), await tokenFor(house, 'wen', 'bidder')]
+    const seller = await tokenFor(house, 'sam', 'seller')
+    const winner = await tokenFor(house, 'wen', 'bidder')
     const { id } = await houseHttp(house.url, seller).createAuction({
       title: 'Lamp',
       openingBid: 2_000,

@@ -59,7 +59,8 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
     await houseHttp(house.url, token).placeBid({ auctionId, amount })
     return open(token, `auction/${auctionId}`, screens.phone)
   }
-  const [ann, bob] = [await join('Ann Lee', 9_000), await join('Bob Lee', 6_000)]
+  const ann = await join('Ann Lee', 9_000)
+  const bob = await join('Bob Lee', 6_000)
   const office = await open(house.operatorToken(), `manage/${id}/guests`, screens.desktop)
   await link(office)
   await waitForText(bob, 'You are in the lead')

@@ -153,7 +153,8 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await office.getByLabel('Pledges wait for staff above').fill('1000')
     await press(office, 'Save')
     await waitForText(office, 'Saved.')
-    const [pat, dee] = [await join('Pat Prank'), await join('Dee Donor')]
+    const pat = await join('Pat Prank')
+    const dee = await join('Dee Donor')
     expect(pat.paddle).toBe(500)
     for (const lot of ['1', '2', '3']) await pat.bid(lot)
     await donate(pat.own, saleId, { amount: 90_000 })

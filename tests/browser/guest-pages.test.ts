@@ -182,7 +182,8 @@ describe.runIf(hasChromium())('listed guests', () => {
   test('GUEST9 two guests who bid under one number, before and after a swap, stay apart', async () => {
     const terms = { lot: '2', title: 'A vase', openingBid: 5_000, durationMs: 3_600_000 }
     const { id: auctionId } = await http.createLot(saleId, terms)
-    const [ivy, jon] = [await tokenFor(house, 'ivy', 'bidder'), await tokenFor(house, 'jon', 'bidder')]
+    const ivy = await tokenFor(house, 'ivy', 'bidder')
+    const jon = await tokenFor(house, 'jon', 'bidder')
     for (const [bidderId, number] of [
       ['ivy', 21],
       ['jon', 22],

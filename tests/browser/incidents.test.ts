@@ -27,7 +27,8 @@ async function causeIncident({ isInSale = true } = {}) {
   })
   const house = await TestHouse.openOn(node, { webDir: join(dirname(builtMain()), 'web') })
   onTestFinished(() => house.close().then(() => node.close()))
-  const [sam, ann] = [await house.tokenFor('sam', 'seller'), await house.tokenFor('ann', 'bidder')]
+  const sam = await house.tokenFor('sam', 'seller')
+  const ann = await house.tokenFor('ann', 'bidder')
   const post = async (path: string, token: string, body = {}) => (await house.ask(path, { token, body })).body
   const sale = `/sales/${(await post('/sales', sam, { title: 'Clocks' }))['id']}`
   await post(`${sale}/paddle`, ann)

@@ -36,7 +36,9 @@ const complaints: string[] = []
 const posts: { path: string; headers: IncomingHttpHeaders; body: Buffer }[] = []
 let receiverStatus = 201
 const servers: Pick<Server, 'close'>[] = []
-let [url, issuer, receiver] = ['', '', '']
+let url = ''
+let issuer = ''
+let receiver = ''
 let start: () => Promise<House>
 let proxy: Awaited<ReturnType<typeof prefixProxy>>
 let house: House

@@ -10,7 +10,8 @@ import { findingsOn, tokenFor } from './views.ts'
 test.runIf(hasChromium())(
   'a volunteer reminds the unpaid, and thanks and credits the donors',
   async () => {
-    const [dataDir, mail] = [temporaryFolder(), await startMailServer()]
+    const dataDir = temporaryFolder()
+    const mail = await startMailServer()
     const [house, browser] = await Promise.all([startHouse({ dataDir, env: mail.env }), openChromium()])
     onTestFinished(async () => {
       await Promise.all([browser.close(), house.stop()])

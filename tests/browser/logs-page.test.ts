@@ -54,7 +54,8 @@ test.runIf(hasTools)(
     onTestFinished(() => browser.close())
     const operator = houseHttp(house.url, house.operatorToken())
     const { token } = await buyerAt(house.url)
-    const [mine, other] = [await operator.createAuction(terms), await operator.createAuction(terms)]
+    const mine = await operator.createAuction(terms)
+    const other = await operator.createAuction(terms)
     const socket = new WebSocket(`${house.url}/ws`, ['martillo.v1.json', `bearer.${token}`])
     onTestFinished(() => socket.terminate())
     await once(socket, 'message')
@@ -110,7 +111,8 @@ test.runIf(hasTools)(
       ]),
     )
     await page.locator('.report-run', { hasText: /buyers-2024-11\.xlsx.*Finished/ }).waitFor()
-    const [keys, file] = [join(dataDir, 'house.keys'), join(dataDir, 'reports/buyers-2024-11.pdf')]
+    const keys = join(dataDir, 'house.keys')
+    const file = join(dataDir, 'reports/buyers-2024-11.pdf')
     writeFileSync(keys, (await operator.get<{ policy: string }>('/ledger')).policy)
     succeeded(await martillo(['reports', 'verify', file, '--key', keys]))
     const manifest = readFileSync(`${file}.manifest.json`, 'utf8')

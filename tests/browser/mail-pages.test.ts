@@ -10,7 +10,8 @@ import { addLots } from './views.ts'
 test.runIf(hasChromium())(
   'staff retry all failed e-mail, are warned of the quota, and see why e-mail is paused',
   async () => {
-    const [dataDir, mail] = [temporaryFolder(), await startMailServer()]
+    const dataDir = temporaryFolder()
+    const mail = await startMailServer()
     const env = { ...mail.env, MARTILLO_MAIL_DAILY_QUOTA: '3' }
     const [house, browser] = await Promise.all([startHouse({ dataDir, env }), openChromium()])
     onTestFinished(async () => {

@@ -86,7 +86,8 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
   const terms = { openingBid: 100, buyNow: 1_250, durationMs: 3_600_000 }
   const { id } = await seller.createAuction({ ...terms, title: "A ship's clock" })
   const { token } = await operator.registerBuyer({ name: 'Ada', interests: [] })
-  const [ada, sara] = [await pageOf(token), await pageOf(sellerToken)]
+  const ada = await pageOf(token)
+  const sara = await pageOf(sellerToken)
   for (const page of [ada, sara]) await page.goto(`${house.url}/#/auction/${id}`)
   await ada.getByRole('button', { name: /Buy now/ }).click()
   await ada.getByRole('dialog').getByRole('button', { name: /Buy/ }).click()
@@ -156,9 +157,11 @@ test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys t
     durationMs: 3_600_000,
   })
   const register = (name: string) => operator.registerBuyer({ name, interests: [] })
-  const [second, first] = [await register('Cy'), await register('Di')]
+  const second = await register('Cy')
+  const first = await register('Di')
   broke.add(first.id)
-  const [cy, di] = [await pageOf(second.token), await pageOf(first.token)]
+  const cy = await pageOf(second.token)
+  const di = await pageOf(first.token)
   for (const page of [di, cy]) {
     await page.goto(`${house.url}/#/auction/${auctionId}`)
     await page.getByRole('heading', { name: 'A globe' }).waitFor()
@@ -195,7 +198,8 @@ test.runIf(here)('AFTER30 the seller marks an order on its page, and the buyer s
   const { id } = await houseHttp(manual.url, sellerToken).createAuction(terms)
   const { token } = await operator.registerBuyer({ name: 'Ada', interests: [] })
   await houseHttp(manual.url, token).direct(id, 'buy-now', {})
-  const [ada, sara] = [await pageOf(token, manual.url), await pageOf(sellerToken, manual.url)]
+  const ada = await pageOf(token, manual.url)
+  const sara = await pageOf(sellerToken, manual.url)
   for (const page of [ada, sara]) {
     await page.goto(`${manual.url}/#/auction/${id}`)
     await page.getByRole('link', { name: 'View order' }).click()

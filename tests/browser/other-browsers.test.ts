@@ -17,7 +17,8 @@ const bidButton =
 
 for (const { name, launch, isHere } of engines)
   test.runIf(isHere)(`a guest places a bid in ${name}`, { timeout: 300_000 }, async () => {
-    const [dataDir, home] = [temporaryFolder(), temporaryFolder()]
+    const dataDir = temporaryFolder()
+    const home = temporaryFolder()
     const house = await startHouse({ dataDir })
     onTestFinished(async () => {
       await house.stop()

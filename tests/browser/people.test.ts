@@ -183,11 +183,9 @@ test.runIf(here)(
 
 test.runIf(here)('notices follow the bidder to every page, stay true, and bid with one tap', async () => {
   const operator = operatorOf(withoutMail)
-  const [clock, vase, globe] = [
-    await addLot(withoutMail, 'A clock'),
-    await addLot(withoutMail, 'A vase'),
-    await addLot(withoutMail, 'A globe'),
-  ]
+  const clock = await addLot(withoutMail, 'A clock')
+  const vase = await addLot(withoutMail, 'A vase')
+  const globe = await addLot(withoutMail, 'A globe')
   const { token } = await operator.registerBuyer({ name: 'Ann' })
   const ann = houseHttp(withoutMail.url, token)
   const bob = houseHttp(withoutMail.url, await tokenFor(withoutMail, 'bob', 'bidder'))
@@ -268,7 +266,8 @@ test.runIf(here)('SIGNIN9 a registration and a sign-out reach the other tabs', a
   await operatorOf(withoutMail).configureHouse({ requiredContact: [] })
   const { id } = await addLot(withoutMail, 'A shared tablet')
   const tablet = await browser.newContext({ locale: 'en-US' })
-  const [first, second] = [await tablet.newPage(), await tablet.newPage()]
+  const first = await tablet.newPage()
+  const second = await tablet.newPage()
   await second.goto(`${withoutMail.url}/#/auction/${id}`)
   await sees(second, 'Register to bid')
   await first.goto(`${withoutMail.url}/#/account`)

@@ -10,7 +10,8 @@ import { findingsOn, screens } from './views.ts'
 test.runIf(hasChromium())(
   'a mail preset brings its quota, and a read-only key is refused with what it lacks',
   async () => {
-    const [dataDir, stripe] = [temporaryFolder(), await FakeStripe.start()]
+    const dataDir = temporaryFolder()
+    const stripe = await FakeStripe.start()
     const env = { MARTILLO_PAYMENTS_URL: stripe.url }
     const [house, browser] = await Promise.all([startHouse({ dataDir, env }), openChromium()])
     onTestFinished(async () => {

@@ -19,14 +19,13 @@ test.runIf(hasChromium())(
       await Promise.all([browser.close(), house.stop()])
       removeFolder(dataDir)
     })
-    const [http, anonymous] = [houseHttp(house.url, house.operatorToken()), houseHttp(house.url)]
+    const http = houseHttp(house.url, house.operatorToken())
+    const anonymous = houseHttp(house.url)
     const invite = async (name: string, role: 'seller' | 'bookkeeper') =>
       (await anonymous.redeemSignInCode((await http.inviteStaff({ name, role })).code)).token
-    const [cashier, door, bookkeeper] = [
-      await invite('Cas', 'seller'),
-      await invite('Dora', 'seller'),
-      await invite('Bo', 'bookkeeper'),
-    ]
+    const cashier = await invite('Cas', 'seller')
+    const door = await invite('Dora', 'seller')
+    const bookkeeper = await invite('Bo', 'bookkeeper')
     const { id } = await http.createSale({ title: 'Gala' })
     await addLots(http, id, 1)
 

@@ -93,7 +93,8 @@ async function formatViews(seller: HouseHttp): Promise<readonly View[]> {
 async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<readonly View[]> {
   const { id } = await seller.createSale({ title: 'Autumn sale', draft: true })
   await addLots(seller, id, 2)
-  const [draft, live] = [`manage/${id}/catalogue`, `manage/${published}/catalogue`]
+  const draft = `manage/${id}/catalogue`
+  const live = `manage/${published}/catalogue`
   const more = '.page-head .menu-toggle'
   return [
     ['draft', `manage/${id}`, 'Publish the sale', 'Publica el remate'],
@@ -135,11 +136,10 @@ const listOperatorViews = (soldLotId: string): readonly View[] => [
 
 export async function furnish(house: House): Promise<Views> {
   const operator = houseHttp(house.url, house.operatorToken())
-  const [sellerToken, buyerToken] = [
-    await tokenFor(house, 'abe', 'seller'),
-    await tokenFor(house, 'ann', 'bidder'),
-  ]
-  const [abe, ann] = [houseHttp(house.url, sellerToken), houseHttp(house.url, buyerToken)]
+  const sellerToken = await tokenFor(house, 'abe', 'seller')
+  const buyerToken = await tokenFor(house, 'ann', 'bidder')
+  const abe = houseHttp(house.url, sellerToken)
+  const ann = houseHttp(house.url, buyerToken)
   const bob = houseHttp(house.url, await tokenFor(house, 'bob', 'bidder'))
   await ann.registerBuyer({ name: 'Ann', interests: ['clock'] })
   const premium = [{ from: 0, basisPoints: 2_000 }]
@@ -152,7 +152,8 @@ export async function furnish(house: House): Promise<Views> {
     ['cy', 'waiting'],
   ] as const)
     await abe.admitBidder(id, { bidderId: name as SubjectId, status })
-  const [first, second] = [lotIdOf(id, '1'), lotIdOf(id, '2')]
+  const first = lotIdOf(id, '1')
+  const second = lotIdOf(id, '2')
   for (const [at, bidder] of [bob, ann, bob, ann].entries())
     for (const auctionId of [first, second]) await bidder.placeBid({ auctionId, amount: 12_000 + at * 3_000 })
   await call(house.url, 'PUT', `/buyers/ann/watching/${first}`, { token: buyerToken })

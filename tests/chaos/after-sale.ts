@@ -154,7 +154,8 @@ async function untilReported(scene: OrderScene): Promise<void> {
     scene.urlOf('orders'),
     `select from orders where state = 'cancelled' and position('"OrderDelivered"' in path::text) > 0`,
   )
-  const [cancelled, delivered] = [count('cancelled'), count('delivered') + undone.length]
+  const cancelled = count('cancelled')
+  const delivered = count('delivered') + undone.length
   await until(
     'reporting agrees with the auditor',
     async () => {

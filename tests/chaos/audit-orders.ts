@@ -58,7 +58,10 @@ export function audit(
   const doubled = [...byAuction].filter(([, { length }]) => length > 1)
   for (const [auctionId, { length }] of doubled) faults.push(`${auctionId} has ${length} orders`)
 
-  let [delivered, cancelled, missing, worth] = [0, 0, 0, 0]
+  let delivered = 0
+  let cancelled = 0
+  let missing = 0
+  let worth = 0
   for (const { auctionId, owed } of sales) {
     const order = byAuction.get(auctionId)?.[0]
     if (order === undefined) {
@@ -67,7 +70,8 @@ export function audit(
       continue
     }
     const amountOf = (state: string): number => deeds.get(`${order.id} ${state}`)?.amount ?? 0
-    const [taken, refunded] = [amountOf('taking'), amountOf('refunding')]
+    const taken = amountOf('taking')
+    const refunded = amountOf('refunding')
     const isCarried = deeds.has(`${order.id} delivering`)
     if (isCarried) worth += owed
     if (order.state === 'delivered') delivered++

@@ -37,7 +37,8 @@ async function lagOf({ cluster }: Scene, node: Station): Promise<number | undefi
   const leader = await cluster.leader()
   if (leader === undefined || leader === node) return undefined
   const [ahead, behind] = await Promise.all([cluster.statusOf(leader), cluster.statusOf(node)])
-  const [first, second] = [ahead?.groups[0]?.appliedIndex, behind?.groups[0]?.appliedIndex]
+  const first = ahead?.groups[0]?.appliedIndex
+  const second = behind?.groups[0]?.appliedIndex
   return first === undefined || second === undefined ? undefined : first - second
 }
 

@@ -164,7 +164,8 @@ async function settled(
   find: () => readonly Finding[],
   forMs = silenceMs,
 ): Promise<readonly Finding[]> {
-  let [count, sinceMs] = [-1, performance.now()]
+  let count = -1
+  let sinceMs = performance.now()
   for (;;) {
     const beganMs = performance.now()
     const findings = find()

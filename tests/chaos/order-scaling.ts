@@ -30,7 +30,8 @@ export function planScaling(
   const count = processes.orders.length - 1
   if (count === 0) return []
   const pick = (at: number): Station[] => Object.values(processes).map((all) => all[at] as Station)
-  const [first, spares] = [pick(0), pick(count)]
+  const first = pick(0)
+  const spares = pick(count)
   const untilShared = async (holders: number): Promise<void> => {
     for (const name of partitioned)
       await until(

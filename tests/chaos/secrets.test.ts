@@ -3,7 +3,8 @@ import { Secrets } from './secrets.ts'
 
 test('an amount is found in any text of others, in whatever units, and not in that of its bidder', () => {
   const secrets = new Secrets()
-  const [ann, bob] = [secrets.next('ann'), secrets.next('bob')]
+  const ann = secrets.next('ann')
+  const bob = secrets.next('bob')
   expect(bob).toBeGreaterThan(ann)
   secrets.look('frame', JSON.stringify({ maxBid: ann, at: 1_766_247_000_123 }), 'ann')
   secrets.look('log', `nothing but ${ann - 1}, ${ann}0 and 1766247000123`)

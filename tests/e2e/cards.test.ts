@@ -52,14 +52,13 @@ const ask: Ask = async (path, body, token) => {
 }
 
 test('a server that is killed before and after each request to Stripe charges and refunds once', async () => {
-  const [dataDir, port] = [folderForTest(), await freePort()]
+  const dataDir = folderForTest()
+  const port = await freePort()
   await start(dataDir, port)
   const sale = await openCardSale(ask, fake)
-  const [byPage, byCard, refunded] = [
-    await sale.sell(),
-    await sale.sell(),
-    await sale.sell({ card: testCards.works }),
-  ]
+  const byPage = await sale.sell()
+  const byCard = await sale.sell()
+  const refunded = await sale.sell({ card: testCards.works })
   await sale.must(`/invoices/${refunded.id}/charge`, {})
 
   const killedAt = new Set<string>()

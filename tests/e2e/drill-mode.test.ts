@@ -103,7 +103,8 @@ test('BACKUP10, BACKUP11: the servers of a cluster take drill mode and a replace
   const file = join(folder, 'backup.tar.gz')
   await runJson(['backup', file, '--url', real.url, '--data', real.dataDir])
   await real.stop()
-  const [port, healthPort] = [await freePort(), await freePort()]
+  const port = await freePort()
+  const healthPort = await freePort()
   const dataDir = join(folder, 'node')
   await runJson([
     'restore',

@@ -50,7 +50,8 @@ function listPaths(operation: Operation, ids: readonly string[]): string[] {
 }
 
 test('after an erasure no response, export, log or side file has the details, and old receipts verify', async () => {
-  const [dataDir, work] = [temporaryFolder(), temporaryFolder()]
+  const dataDir = temporaryFolder()
+  const work = temporaryFolder()
   const mail = await startMailServer()
   // A refusal quotes the address, and ends in the dead letters and the attempt log.
   mail.reply = () => 550

@@ -55,7 +55,8 @@ async function runScript(script: string) {
   builtMain()
   // Only its owner can enter this directory, as with /root.
   const scratch = temporaryFolder()
-  const [bin, cwd] = [join(scratch, 'bin'), join(scratch, 'mi año de subastas')]
+  const bin = join(scratch, 'bin')
+  const cwd = join(scratch, 'mi año de subastas')
   for (const folder of [bin, cwd]) mkdirSync(folder)
   for (const [name, text] of Object.entries(commands))
     writeFileSync(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 })

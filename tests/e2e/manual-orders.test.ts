@@ -62,7 +62,8 @@ test.skipIf(!hasPostgres)(
     let operator = houseHttp(house.url, house.operatorToken())
     const issue = async (subject: string) =>
       (await operator.issueToken({ subject: subject as SubjectId, roles: ['seller'] })).token
-    const [sara, otherSeller] = [await issue('sara'), await issue('sam')]
+    const sara = await issue('sara')
+    const otherSeller = await issue('sam')
     const ada = await operator.registerBuyer({
       name: 'Ada',
       interests: [],

@@ -101,7 +101,8 @@ test('a Stripe key gets one webhook, and a wrong key changes nothing', async () 
 })
 
 test('the backup moves from a folder to a bucket, and both can be restored', async () => {
-  const [location, identity] = [join(folder, 'usb'), join(folder, 'key.txt')]
+  const location = join(folder, 'usb')
+  const identity = join(folder, 'key.txt')
   const { recipient } = await runJson(['backup-key', identity])
   await setUp('backup', { location, recipient })
   for (const [body, text] of [
@@ -185,7 +186,8 @@ test.for([{ MARTILLO_OFFICE_SETUP: 'false' }, { MARTILLO_DRILL: 'true' }])(
 
 test('an upgrade takes backups that the previous release can restore, and waits if it cannot', async () => {
   const own = folderForTest()
-  const [data, main] = [join(own, 'data'), unpackRelease(lastRelease(), join(own, 'previous'))]
+  const data = join(own, 'data')
+  const main = unpackRelease(lastRelease(), join(own, 'previous'))
   const old = await houseForTest({ dataDir: data, main })
   await createLot(old.url, old.operatorToken())
   await old.stop()

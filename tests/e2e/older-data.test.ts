@@ -67,7 +67,8 @@ describe.each(['0.1.0', ...keptReleases().map(({ version }) => version)])('data 
   })
 
   test('COMPAT2: a backup is restored whole', async () => {
-    const [file, dataDir] = [join(folder, `${version}.backup`), join(folder, `${version}-restored`)]
+    const file = join(folder, `${version}.backup`)
+    const dataDir = join(folder, `${version}-restored`)
     writeFileSync(file, readPart(version, 'start-backup'))
     // A backup of the state holds no keys.
     unpackFiles(readPart(version, 'start-killed'), dataDir)

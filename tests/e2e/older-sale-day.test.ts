@@ -35,7 +35,8 @@ describe.each(versions)('a sale day of %s', (version) => {
 
   test.each(['archive', 'continuous'] as const)('COMPAT2: its %s backup is restored whole', async (kind) => {
     const folder = folderForTest()
-    const [backup, dataDir] = [join(folder, 'backup'), join(folder, 'data')]
+    const backup = join(folder, 'backup')
+    const dataDir = join(folder, 'data')
     const bytes = readPart(version, `sale-day-${kind}`)
     if (kind === 'archive') writeFileSync(backup, bytes)
     else unpackFiles(bytes, backup)

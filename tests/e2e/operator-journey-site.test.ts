@@ -229,7 +229,8 @@ describe.runIf(process.platform === 'linux' && hasChromium() && hasPebble() && h
         }
       }
       await bidInTurn()
-      const [serial, changesBefore] = [await readSerial(), socketChanges]
+      const serial = await readSerial()
+      const changesBefore = socketChanges
       await until('the certificate is renewed', async () => {
         // Above this, the increment exceeds $10.
         if (dollars < 150) await bidInTurn()

@@ -47,7 +47,8 @@ const caddy = process.env['TEST_CADDY'] ?? '/usr/bin/caddy'
 const prometheus = process.env['TEST_PROMETHEUS'] ?? 'prometheus'
 const folder = temporaryFolder()
 const dataDir = join(folder, 'data')
-const [settingsFile, identity] = [join(folder, 'martillo.env'), join(folder, 'backup-key.txt')]
+const settingsFile = join(folder, 'martillo.env')
+const identity = join(folder, 'backup-key.txt')
 const port = await freePort()
 const url = `http://127.0.0.1:${port}`
 /** What Caddy adds to a scrape from the guide's Prometheus machine. */
@@ -166,11 +167,9 @@ test('1. one server runs from its unit and settings, with continuous backup to S
 
 test.runIf(existsSync(caddy))('1. Caddy serves it over HTTPS', async () => {
   const { ca, cert, key } = new TestAuthority('journey').issue({ addresses: ['127.0.0.1'] })
-  const [certFile, keyFile, caddyfile] = [
-    join(folder, 'cert.pem'),
-    join(folder, 'key.pem'),
-    join(folder, 'Caddyfile'),
-  ]
+  const certFile = join(folder, 'cert.pem')
+  const keyFile = join(folder, 'key.pem')
+  const caddyfile = join(folder, 'Caddyfile')
   writeFileSync(certFile, cert)
   writeFileSync(keyFile, key)
   const site = `https://127.0.0.1:${await freePort()}`
@@ -260,11 +259,9 @@ test('3. a cluster of the previous release is upgraded under load', async () => 
 test.runIf(hasTool('prometheus', prometheus, ['--version']))(
   '4. everything stops, and an alert fires',
   async () => {
-    const [rules, config, storage] = [
-      join(folder, 'rules.yml'),
-      join(folder, 'prometheus.yml'),
-      join(folder, 'tsdb'),
-    ]
+    const rules = join(folder, 'rules.yml')
+    const config = join(folder, 'prometheus.yml')
+    const storage = join(folder, 'tsdb')
     mkdirSync(storage)
     writeFileSync(rules, fromGuide('yaml', { 'for: 1m': 'for: 1s' }))
     const scrape = { job_name: 'martillo', static_configs: [{ targets: [`127.0.0.1:${port}`] }] }

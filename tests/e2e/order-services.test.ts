@@ -38,7 +38,8 @@ async function open(broke: ReadonlySet<string>) {
   )
   onTestFinished(() => house.close())
   const reportDelivered = async (orderId: string): Promise<number> => {
-    const [body, now] = [JSON.stringify({ orderId, status: 'delivered', trackingNumber: 'MX-1' }), new Date()]
+    const body = JSON.stringify({ orderId, status: 'delivered', trackingNumber: 'MX-1' })
+    const now = new Date()
     const headers = {
       'webhook-id': 'a',
       'webhook-timestamp': String(Math.floor(now.getTime() / 1_000)),
@@ -57,7 +58,9 @@ test.runIf(hasPostgres)(
     const token = house.operatorToken()
     const operator = houseHttp(house.url, token)
     const register = (name: string) => operator.registerBuyer({ name, interests: [] })
-    const [third, second, first] = [await register('Cy'), await register('Bo'), await register('Ada')]
+    const third = await register('Cy')
+    const second = await register('Bo')
+    const first = await register('Ada')
     broke.add(first.id)
     const sell = async (title: string, bidders: readonly (typeof first)[]): Promise<void> => {
       const { id } = await operator.createAuction({ title, openingBid: 100, durationMs: 3_600_000 })

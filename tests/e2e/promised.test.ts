@@ -91,7 +91,8 @@ test('PROOF3: a receipt proves the old description and conditions, and no other 
     [{ reserve: 876_543, private: { consignor: 'Lady Grey' } }, { format: 'sealed' }],
     true,
   )
-  const [id, sealed] = [`${sale}:1`, `${sale}:2`]
+  const id = `${sale}:1`
+  const sealed = `${sale}:2`
   for (const auctionId of [id, sealed])
     await ask('ann', 'POST', '/bids', { auctionId, amount: 9_000, version: 1 })
   for (const one of [id, sealed]) await ask('sam', 'PATCH', `/auctions/${one}`, correction)
@@ -107,12 +108,11 @@ test('PROOF3: a receipt proves the old description and conditions, and no other 
 
   // With everything signed, all three receipts have one checkpoint, so a swapped entry still has a valid proof.
   await ask('', 'GET', '/ledger')
-  const [early, late, unsealed] = [
-    await receiptOf('ann', id),
-    await receiptOf('bob', id),
-    await receiptOf('ann', sealed),
-  ]
-  const [earlyFile, oldConditions] = [save('early', early), save('conditions', 'Pay in 7 days\r\n')]
+  const early = await receiptOf('ann', id)
+  const late = await receiptOf('bob', id)
+  const unsealed = await receiptOf('ann', sealed)
+  const earlyFile = save('early', early)
+  const oldConditions = save('conditions', 'Pay in 7 days\r\n')
   const { stdout } = succeeded(
     await verify(earlyFile, '--description', 'Oil, signed', '--conditions-file', oldConditions),
   )
@@ -187,7 +187,8 @@ test.runIf(hasChromium())(
   'PROOF5: earlier bidders see a correction live, withdraw with one button, and keep the old text',
   async () => {
     const sale = await openSale([{}, { opensAt: Date.now() + 86_400_000 }])
-    const [id, absentee] = [`${sale}:1`, `${sale}:2`]
+    const id = `${sale}:1`
+    const absentee = `${sale}:2`
     for (const auctionId of [id, absentee]) await ask('ann', 'POST', '/bids', { auctionId, amount: 9_000 })
     const browser = await openChromium()
     onTestFinished(() => browser.close())

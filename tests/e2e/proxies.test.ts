@@ -305,10 +305,8 @@ async function sale(url: string, operatorToken: string): Promise<void> {
   expect(created.status).toBe(201)
   const { id } = JSON.parse(created.body)
   expect(new URL(created.headers['location'] as string, `${url}/`).href).toBe(`${url}/auctions/${id}`)
-  const [ann, bob] = [
-    await operator.registerBuyer({ name: 'Ann' }),
-    await operator.registerBuyer({ name: 'Bob' }),
-  ]
+  const ann = await operator.registerBuyer({ name: 'Ann' })
+  const bob = await operator.registerBuyer({ name: 'Bob' })
   const session = openSession(url, ann.token, 'msgpack', { transport })
   cleanups.push(() => session.close())
   const updates: unknown[] = []

@@ -91,7 +91,8 @@ test('dead letters and attempts of a removed buyer or webhook are erased from th
   const { ask, dead, notifyAll, receiver, register } = await scene(house, (_, response) =>
     response.writeHead(410).end(),
   )
-  const [ann, bob] = [await register('ann'), await register('bob')]
+  const ann = await register('ann')
+  const bob = await register('bob')
   await ask('POST', `/buyers/${ann}/endpoints/phone`, { url: receiver.endpoint('ann-phone') })
   await ask('POST', `/buyers/${bob}/endpoints/phone`, { url: receiver.endpoint('bob-phone') })
   await notifyAll()
@@ -117,7 +118,9 @@ test('in a cluster, the notifier drops queued messages and the server erases the
     if (post.path === '/cid') return void held.push(response)
     return post.path === '/dan' ? ok(post, response, request) : void response.writeHead(410).end()
   })
-  const [ann, bob, cid] = [await register('ann'), await register('bob'), await register('cid')]
+  const ann = await register('ann')
+  const bob = await register('bob')
+  const cid = await register('cid')
   const dead = async () => {
     const { body } = await call(house.url, 'GET', '/dead-letters', house)
     return [...new Set((body as { letters: { recipient: string }[] }).letters.map((one) => one.recipient))]

@@ -126,7 +126,8 @@ test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from i
 
 test('STORE9: release 0.4.0 reads exactly the books that this build stores', async () => {
   const folder = folderForTest()
-  const [dataDir, main] = [join(folder, 'data'), unpackOld(folder)]
+  const dataDir = join(folder, 'data')
+  const main = unpackOld(folder)
   await (await houseForTest({ dataDir, main })).stop()
   const house = await houseForTest({ dataDir })
   const sales = [await sellAtFractionalTax(house), await mistypeAnAmount(house)]

@@ -247,7 +247,9 @@ describe.runIf(hasChromium())('saleroom', () => {
       'Consigner',
     ]
     const rows = lots.map(({ consignor, number, opening, title }) => {
-      const [low, high, reserve] = [2 * opening, 3 * opening, number === 1 ? opening : 2 * opening]
+      const low = 2 * opening
+      const high = 3 * opening
+      const reserve = number === 1 ? opening : 2 * opening
       return [number, title, 'Made about 1780.', opening, low, high, reserve, consignor]
     })
     await openSaleTab(manager, 'Catalogue')
@@ -685,7 +687,9 @@ describe.runIf(hasChromium())('saleroom', () => {
   })
 
   const nextTitle = 'Chairs at lower estimates'
-  const [dealersPrice, consignorsPrice, excess] = [100_000, 40_000, 1_250]
+  const dealersPrice = 100_000
+  const consignorsPrice = 40_000
+  const excess = 1_250
 
   step('12. a transfer is recalled, and the debt shows on a paddle of the next sale', async () => {
     await openSaleInOffice(cashier)

@@ -41,7 +41,8 @@ export async function playLot(
   const estimateProgress = (id: OperationId): number => experience.estimateProgress(describe(id))
 
   async function act(id: OperationId, amount?: number): Promise<void> {
-    const [situation, hadEnded] = [describe(id), hasEnded()]
+    const situation = describe(id)
+    const hadEnded = hasEnded()
     const response = await (amount === undefined ? send(id) : send(id, 0.2, { amount }))
     if (response === undefined) return experience.record(situation, 'refused')
     lot = (response.id === lot.id && response.format ? response : await send('showAuction')) ?? {}

@@ -101,8 +101,10 @@ export function lowsOf(points: readonly Point[], parts: number): readonly Point[
 export function slopePerMinute(points: readonly Point[]): number {
   const mean = (of: (point: Point) => number): number =>
     points.reduce((sum, point) => sum + of(point), 0) / points.length
-  const [meanMs, meanValue] = [mean(({ atMs }) => atMs), mean(({ value }) => value)]
-  let [above, below] = [0, 0]
+  const meanMs = mean(({ atMs }) => atMs)
+  const meanValue = mean(({ value }) => value)
+  let above = 0
+  let below = 0
   for (const { atMs, value } of points) {
     above += (atMs - meanMs) * (value - meanValue)
     below += (atMs - meanMs) ** 2

@@ -147,7 +147,8 @@ describe.skipIf(!hasOpenssl)('mutual TLS between processes (left out where opens
 
       const known = cluster.nodes.map(({ port }, at) => `${at + 1}=127.0.0.1:${port}`).join(',')
       const args = ['state', '--node-id', '9', '--join', '--members', known]
-      const [port, dataDir] = [await freePort(), join(folder, `node ${who}`)]
+      const port = await freePort()
+      const dataDir = join(folder, `node ${who}`)
       const node = new Station({
         name: 'outsider',
         argv: [builtMain(), ...args, '--port', String(port), '--data', dataDir, '--json'],

@@ -29,7 +29,8 @@ const statusOf = async ({ url }: Station, token: string): Promise<number> =>
 
 test('AUTH11: what one server revokes, the other refuses too, sessions included, and after a start', async () => {
   const [first, second] = servers
-  const [ann, bob] = [await tokenOf('ann'), await tokenOf('bob')]
+  const ann = await tokenOf('ann')
+  const bob = await tokenOf('bob')
   const session = openSession(second.url, ann, 'json')
   await session.opened()
   expect(await statusOf(second, ann)).toBe(200)

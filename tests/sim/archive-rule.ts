@@ -106,7 +106,8 @@ export class ArchiveRule {
   #first(): EndedLot | undefined {
     let first: EndedLot | undefined
     for (const lot of this.#kept) {
-      const [{ endedAt = 0, ordinal }, than] = [lot, first]
+      const { endedAt = 0, ordinal } = lot
+      const than = first
       const isEarlier =
         than?.endedAt === undefined ||
         endedAt < than.endedAt ||

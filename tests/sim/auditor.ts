@@ -1813,7 +1813,8 @@ function canonical(event: StreamEvent): ReportedEvent {
 function byPlace(a: ReportedEvent, b: ReportedEvent): number {
   const placeOf = ({ act, auctionId, bidderId, number, object, request, seq, status, type }: ReportedEvent) =>
     JSON.stringify([type, auctionId, seq, bidderId, act, object, request, number, status])
-  const [one, other] = [placeOf(a), placeOf(b)]
+  const one = placeOf(a)
+  const other = placeOf(b)
   return one === other ? 0 : one < other ? -1 : 1
 }
 

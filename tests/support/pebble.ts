@@ -31,12 +31,10 @@ export async function startPebble(certificateValidityPeriod = 86_400): Promise<P
     return join(folder, name)
   }
   const pickAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`
-  const [api, admin, dns, dnsAdmin] = [
-    await pickAddress(),
-    await pickAddress(),
-    await pickAddress(),
-    await pickAddress(),
-  ]
+  const api = await pickAddress()
+  const admin = await pickAddress()
+  const dns = await pickAddress()
+  const dnsAdmin = await pickAddress()
   const { ca, cert, key } = new TestAuthority('pebble').issue({ addresses: ['127.0.0.1'] })
   const pebble = {
     listenAddress: api,

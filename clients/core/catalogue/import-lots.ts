@@ -184,11 +184,9 @@ async function mergePrivate<File extends Photo>(
   const toMap = (fields: unknown): Map<string, string> => new Map(Object.entries(fields ?? {}))
   return lots.map((lot) => {
     if (!changesPrivate(lot)) return lot
-    const [seen, wanted, merged] = [
-      toMap(lot.stored?.private),
-      toMap(lot.terms.private),
-      toMap(current.get(lot.lot)),
-    ]
+    const seen = toMap(lot.stored?.private)
+    const wanted = toMap(lot.terms.private)
+    const merged = toMap(current.get(lot.lot))
     const names = [...seen.keys(), ...wanted.keys()].filter((name) => seen.get(name) !== wanted.get(name))
     if (names.some((name) => ![seen.get(name), wanted.get(name)].includes(merged.get(name))))
       return {

@@ -80,14 +80,16 @@ interface Identified {
 export function identifyLots(lots: readonly FileLot[], existing: readonly SaleLot[]): Identified {
   const isNumbered = lots[0]?.isNumbered
   if (!isNumbered && !existing.some(({ hasBids }) => hasBids)) return { lots, questions: [] }
-  const [rows, stored] = [lots.map(toItem), existing.map(toItem)]
+  const rows = lots.map(toItem)
+  const stored = existing.map(toItem)
   return isNumbered ? numberRows(rows, stored) : checkNumbers(rows, stored)
 }
 
 /** Finds the rows that have the number of a lot with bids, but describe another item. */
 function checkNumbers(rows: readonly Row[], existing: readonly Stored[]): Identified {
   const byNumber = new Map(existing.map((stored) => [stored.lot.lot, stored]))
-  const [rowsByTitle, storedByTitle] = [groupByTitle(rows), groupByTitle(existing)]
+  const rowsByTitle = groupByTitle(rows)
+  const storedByTitle = groupByTitle(existing)
   const questions: Problem[] = []
   const kept = rows.filter((row) => {
     const { answer, isWithdrawn, lot, title } = row.lot
@@ -120,7 +122,8 @@ function checkNumbers(rows: readonly Row[], existing: readonly Stored[]): Identi
 
 /** Pairs the rows and lots of one title where each is clearly the other's best fit. Identical ones pair in order. */
 function pairNamesakes(rows: readonly Row[], lots: readonly Stored[]): [Row, Stored][] {
-  const [openRows, openLots] = [new Set(rows), new Set(lots)]
+  const openRows = new Set(rows)
+  const openLots = new Set(lots)
   const pairs: [Row, Stored][] = []
   function pairBy(fits: (row: Row, lot: Stored) => boolean): void {
     for (const row of openRows)

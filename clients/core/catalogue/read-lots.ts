@@ -548,7 +548,8 @@ class RowReader {
       ? [{ from: 0, step: increment }]
       : (increments ?? (mode ? incrementsForMode(mode, currency) : defaultIncrements(currency)))
     const exact = Math.round((value * valuePercent) / 100)
-    const [below, above] = [rungAtOrBelow(table, exact), nextRung(table, exact)]
+    const below = rungAtOrBelow(table, exact)
+    const above = nextRung(table, exact)
     const amount = below > 0 && exact - below < above - exact ? below : Math.min(above, value)
     const cause = `a new lot opens at ${valuePercent}% of its value, rounded to an increment: ${formatAmount(amount, currency)}`
     this.notices.push(this.#problem('opening_from_value', undefined, cause))

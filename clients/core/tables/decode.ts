@@ -38,7 +38,8 @@ function unmarkedUtf16(bytes: Uint8Array): string | undefined {
   const start = bytes.subarray(0, 1024)
   const countZeros = (side: number): number =>
     start.filter((byte, at) => byte === 0 && at % 2 === side).length
-  const [even, odd] = [countZeros(0), countZeros(1)]
+  const even = countZeros(0)
+  const odd = countZeros(1)
   if (Math.max(even, odd) < Math.max(1, start.length / 16)) return undefined
   if (odd > 8 * even) return 'utf-16le'
   return even > 8 * odd ? 'utf-16be' : undefined

@@ -235,10 +235,8 @@ function readContact(reader: RowReader, emailField: GuestField, phoneField: Gues
 }
 
 function readBuyer(reader: RowReader): Holder {
-  const [given, family] = [
-    reader.read('buyerFirstName') || reader.read('buyerName'),
-    reader.read('buyerLastName'),
-  ]
+  const given = reader.read('buyerFirstName') || reader.read('buyerName')
+  const family = reader.read('buyerLastName')
   return {
     ...readContact(reader, 'buyerEmail', 'buyerPhone'),
     name: given.endsWith(` ${family}`) ? given : join([given, family], ' '),

@@ -317,7 +317,8 @@ class SheetReader implements XmlVisitor {
       ({ column, row }) => !/^$|^https?:|^www\.|@/i.test(byNumber.get(row)?.[column]?.text ?? ''),
     )
     if (lost[0] === undefined) return notices
-    const [row, column] = [lost[0].row, columnLetter(lost[0].column)]
+    const row = lost[0].row
+    const column = columnLetter(lost[0].column)
     const message = `links are left out, and only their text is read: ${lost.length}, starting at cell ${column}${row}`
     return [...notices, { code: 'links_skipped', message, row, column }]
   }

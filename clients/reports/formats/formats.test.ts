@@ -43,7 +43,8 @@ test('any text comes back from CSV, and none is a formula', async () => {
 })
 
 test('csv-bom is CSV with one byte-order mark, in a file of its own', async () => {
-  const [plain, marked] = [await write(csv), await write({ ...csvBom, batchRows: 2 })]
+  const plain = await write(csv)
+  const marked = await write({ ...csvBom, batchRows: 2 })
   expect(readFileSync(marked.location, 'utf8')).toBe(`\uFEFF${readFileSync(plain.location, 'utf8')}`)
   expect(marked.name).toBe(plain.name.replace('.csv', '.bom.csv'))
 })

@@ -41,7 +41,8 @@ function composeHead({ period, report, terms }: Batch): Omit<Sheet, 'blocks' | '
 function composeStatement(batch: Batch, rows: readonly Row[]): Sheet {
   const { period, report } = batch
   const read = (name: string | undefined): string => readCell(batch, rows[0] ?? [], name)
-  const [party, currency] = [read(report.statement?.party), read('currency')]
+  const party = read(report.statement?.party)
+  const currency = read('currency')
   const identity = [report.name, period.fromMs, period.toMs, party, currency].join()
   const number = createHash('sha256').update(identity).digest('hex').slice(0, 12).toUpperCase()
   const names = report.columns.filter(({ type }) => type === 'decimal').map(({ name }) => name)

@@ -44,7 +44,9 @@ export function Giving({ saleId, canPledge, onJoin }: GivingProps): JSX.Element 
   const app = useApp()
   const choice = useSignal(resumeChoice(saleId))
   const feed = useShared(() => shareGiving(app, saleId), [saleId])
-  const [giving, pledges, raised] = [feed.giving.value, feed.pledges.value, feed.raised.value]
+  const giving = feed.giving.value
+  const pledges = feed.pledges.value
+  const raised = feed.raised.value
   if (giving === null) return null
   const { currency, donations } = giving
   const appeals = giving.appeals.filter(({ open }) => open)

@@ -63,7 +63,8 @@ export function applyPurchases(
 ): void {
   for (const own of Object.values(groupBy(purchases, ({ auctionId }): string => auctionId))) {
     const { at, auctionId, price: lastPrice } = own.at(-1) as (typeof own)[number]
-    const [result, price] = [results.get(auctionId), findPurchasePrice(own, auctionId)]
+    const result = results.get(auctionId)
+    const price = findPurchasePrice(own, auctionId)
     if (price == null) {
       // A bidder who is outbid is in a reopened lot, which has no result yet.
       // The price of a later result is another buyer's.

@@ -62,7 +62,8 @@ function formatRows(auction: AuctionView): TermRow[] {
 }
 
 function softCloseWords({ anyBid, extensionMs, windowMs }: NonNullable<AuctionView['softClose']>): string {
-  const [last, more] = [spanInWords(windowMs), spanInWords(extensionMs)]
+  const last = spanInWords(windowMs)
+  const more = spanInWords(extensionMs)
   return anyBid === true
     ? t`A bid in the last ${last} resets the time left to ${more}`
     : t`A new price or leader in the last ${last} resets the time left to ${more}`

@@ -169,7 +169,8 @@ function describePayment({ path, state }: SaleOrderBody): string {
     const found = path.find(({ event }) => event === wanted)
     return found && momentInWords(found.at)
   }
-  const [paid, returned] = [at('PaymentTaken'), at('PaymentRefunded')]
+  const paid = at('PaymentTaken')
+  const returned = at('PaymentRefunded')
   if (returned !== undefined) return t`Cancelled. Refunded on ${returned}.`
   if (state === 'cancelled') return t`Cancelled. Nothing is owed.`
   return paid === undefined ? t`Not paid yet.` : t`Paid on ${paid}.`

@@ -44,7 +44,8 @@ function OfferForm({ auctionId, readOffer, onDone, children }: OfferFormProps): 
       ...(hasAgreed.value ? { accepted: true } : { expiresInMs: readHours(hours) }),
     }
     const offer = await sendOnce(request, (key) => makeOffer(app.http, auctionId, request, key))
-    const [name, total] = [offer.name ?? offer.bidderId, money(offer.total, offer.currency)]
+    const name = offer.name ?? offer.bidderId
+    const total = money(offer.total, offer.currency)
     app.say(
       offer.status === 'accepted'
         ? t`Sold to ${name} for ${total} with charges.`
@@ -148,7 +149,8 @@ interface LotFormProps {
 }
 
 export function AfterSaleForm({ catalogue: { sale }, lot, onDone }: LotFormProps): JSX.Element {
-  const [paddle, price] = [useSignal(''), useSignal('')]
+  const paddle = useSignal('')
+  const price = useSignal('')
   const { reserve } = lot.terms
   const isBelowReserve = (): boolean => {
     const read = typedAmount(price.value, sale.currency)

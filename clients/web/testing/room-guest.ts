@@ -63,7 +63,8 @@ export class RoomGuest {
 
   /** Opens the catalogue with these cards near the screen. */
   async browse(ids: readonly AuctionId[], search?: string): Promise<void> {
-    const [app, saleId] = [this.#app, this.#saleId]
+    const app = this.#app
+    const saleId = this.#saleId
     this.#leavePage()
     const { release, value: lots } = shareLots(app, saleId, 'public', () => true)
     this.#lots = lots

@@ -111,10 +111,12 @@ function drawCandles(plot: uPlot, rising: string, falling: string): void {
   const width = Math.max(1, Math.round(0.7 * (x(minuteS) - x(0))))
   ctx.save()
   for (const [at, time] of times.entries()) {
-    const [open, close] = [y(opens?.[at]), y(closes?.[at])]
+    const open = y(opens?.[at])
+    const close = y(closes?.[at])
     const middle = x(time + minuteS / 2)
     ctx.fillStyle = close <= open ? rising : falling
-    const [high, low] = [y(highs?.[at]), y(lows?.[at])]
+    const high = y(highs?.[at])
+    const low = y(lows?.[at])
     ctx.fillRect(middle - 1, high, 2, Math.max(1, low - high))
     ctx.fillRect(
       middle - Math.floor(width / 2),

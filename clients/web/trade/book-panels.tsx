@@ -22,9 +22,11 @@ export function Ladder({
 }: FeedProps & { readonly onChoose: (price: number) => void }): JSX.Element {
   const { asks, bids } = feed.levels.value
   const formatPrice = (price: number): string => figure(price, feed.book.quote, locale)
-  const [buying, selling] = [withTotals(bids, ladderRows), withTotals(asks, ladderRows)]
+  const buying = withTotals(bids, ladderRows)
+  const selling = withTotals(asks, ladderRows)
   const most = Math.max(1, buying.at(-1)?.total ?? 0, selling.at(-1)?.total ?? 0)
-  const [bid, ask] = [buying[0]?.price, selling[0]?.price]
+  const bid = buying[0]?.price
+  const ask = selling[0]?.price
   const listRows = (side: Side, levels: readonly Level[]): JSX.Element[] =>
     Array.from({ length: ladderRows }, (_, at) => {
       const level = levels[at]

@@ -39,7 +39,8 @@ export type Meters = Readonly<Record<AmountsKind, Meter>>
 export function listChanges(before: Figures, after: Figures): ActPart['amounts'] {
   return Object.keys({ ...before, ...after }).flatMap((name) => {
     const none = name === 'limit' ? undefined : 0
-    const [from, to] = [before[name] ?? none, after[name] ?? none]
+    const from = before[name] ?? none
+    const to = after[name] ?? none
     return from === to || to === undefined
       ? []
       : [{ name, ...(from !== undefined && { before: from }), after: to }]

@@ -49,7 +49,8 @@ describe('a house with an auction in which bidders see ranks', { timeout: 600_00
       Array.from({ length: biddersCount }, (_, at) => house.tokenFor(`supplier-${at}`, 'bidder')),
     )
     const clients = await Promise.all(tokens.map((token) => house.client({ token })))
-    const [watcher, seller] = [await house.client(), await house.client({ token: sellerToken })]
+    const watcher = await house.client()
+    const seller = await house.client({ token: sellerToken })
     const everybody = [watcher, seller, ...clients]
     for (const client of everybody) await client.ask({ type: 'subscribe', auctionId: id })
 

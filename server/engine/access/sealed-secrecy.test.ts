@@ -125,7 +125,8 @@ describe('SEALED2: a house with sealed bids', { timeout: 600_000 }, () => {
 
     const before = await publicTexts(id)
     const framesBefore = watcher.frames.length
-    const [logged, sent] = [house.logLines.length, notified.length]
+    const logged = house.logLines.length
+    const sent = notified.length
     const revealed = await answersTo((at) => {
       const { amount, nonce } = bids[at] as SealedBid
       return { type: 'reveal_bid', requestId: `r${at}`, amount, nonce }

@@ -311,7 +311,8 @@ const isVolatile = ({ label }: Received): boolean => /GET \/(metrics|house\/serv
 test('SECRET1, SEALED2, PADDLE10 and PERMIT8 hidden amounts change nothing that others receive', {
   timeout: 300_000,
 }, async () => {
-  const [low, high] = [await play(300_000), await play(800_000)]
+  const low = await play(300_000)
+  const high = await play(800_000)
   const differing = low.transcript.flatMap((one, at) => {
     const other = high.transcript[at]
     const isSame = isVolatile(one) || (one.status === other?.status && one.text === other.text)

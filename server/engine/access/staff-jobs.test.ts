@@ -92,7 +92,8 @@ test('PERMIT5 a sale has up to 200 staff', async () => {
 })
 
 test("PERMIT7 a clerk's link works in its sale only, also after a renewal and on a socket", async () => {
-  const [here, there] = [await openSale(), await openSale()]
+  const here = await openSale()
+  const there = await openSale()
   const door = await hire(here.sale, 'door')
   const ann = await join(here.sale)
   const linked = await openLink(door.token, ann.id)
@@ -181,9 +182,11 @@ test('PERMIT8 a reserve is changed by a manager, and not by staff who cannot see
 test('PERMIT8 invited staff reach only the consignors of the sales that they manage', async () => {
   const add = (token: string, name: string) =>
     must(token, 'POST /consignors', { name, commission: rate(1_000) })
-  const [inside, outside] = [await add(operator, 'Ida Inside'), await add(operator, 'Otto Outside')]
+  const inside = await add(operator, 'Ida Inside')
+  const outside = await add(operator, 'Otto Outside')
   const { sale } = await openSale({ draft: true }, { private: { consignor: 'Ida Inside' } })
-  const [manager, door] = [await hire(sale, 'manager'), await hire(sale, 'door')]
+  const manager = await hire(sale, 'manager')
+  const door = await hire(sale, 'door')
   const own = await add(manager.token, 'Nina New')
   expect(await must(manager.token, 'GET /consignors')).toMatchObject({
     consignors: [{ id: inside.id }, { id: own.id }],
@@ -205,7 +208,8 @@ test('PERMIT8 invited staff reach only the consignors of the sales that they man
 test("PERMIT6, PERMIT9 a bookkeeper reads who changed which amounts, with a removed cashier's name", async () => {
   const cy = await must(operator, 'POST /consignors', { name: 'Cy Example', commission: rate(2_000) })
   const { lot, sale } = await openSale({}, { private: { consignor: 'Cy Example' } })
-  const [cashier, bookkeeper] = [await hire(sale, 'cashier'), await invite('Bo', 'bookkeeper')]
+  const cashier = await hire(sale, 'cashier')
+  const bookkeeper = await invite('Bo', 'bookkeeper')
   const ann = await join(sale, { email: 'ann@example.org' })
   await must(ann.token, 'POST /bids', { auctionId: lot, amount: 1_000 })
   await must(operator, `POST /auctions/${lot}/close`, {})

@@ -134,7 +134,8 @@ describe('tokens of the house', () => {
       if (!check.ok) throw new Error(check.message)
       return { token, identity: check.identity }
     }
-    const [ann, bob] = [await issue('ann'), await issue('bob')]
+    const ann = await issue('ann')
+    const bob = await issue('bob')
     const untilMs = virtual.nowMs()
     tokens.revoke({ allUntilMs: 0, subjects: [['ann' as SubjectId, untilMs]] })
     virtual.advance(1)
@@ -160,7 +161,8 @@ describe('tokens of the house', () => {
     const before = tokensWith({ secret: first, other: { secret: second, untilMs }, clock: own })
     const after = tokensWith({ secret: second, other: { secret: first, untilMs }, clock: own })
     const issue = async (tokens: Tokens) => (await tokens.issue('ann' as SubjectId, ['bidder'], 86_400)).token
-    const [old, fresh] = [await issue(before), await issue(after)]
+    const old = await issue(before)
+    const fresh = await issue(after)
     for (const tokens of [before, after])
       for (const token of [old, fresh]) expect(await tokens.verify(token)).toMatchObject({ ok: true })
     const check = await after.verify(old)
@@ -185,7 +187,8 @@ describe('tokens of the house', () => {
   })
 
   test('AUTH17 a changed key signs at once; tokens of a key that is gone end, with their sessions', async () => {
-    const [first, second] = [randomBytes(32), randomBytes(32)]
+    const first = randomBytes(32)
+    const second = randomBytes(32)
     const tokens = tokensWith({ secret: first })
     const identityOf = async (token: string) => {
       const check = await tokens.verify(token)

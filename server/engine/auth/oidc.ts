@@ -93,7 +93,8 @@ export async function discover(config: ServerConfig, logger: Logger): Promise<Pr
 
   return {
     async start() {
-      const [state, nonce] = [client.randomState(), client.randomNonce()]
+      const state = client.randomState()
+      const nonce = client.randomNonce()
       const verifier = client.randomPKCECodeVerifier()
       const { href } = client.buildAuthorizationUrl(provider, {
         redirect_uri: redirect,

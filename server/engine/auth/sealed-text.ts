@@ -13,7 +13,8 @@ export function seal(sign: Sign, purpose: string, value: unknown): string {
 /** Returns `undefined` unless `seal` wrote the text for this purpose. */
 export function unseal<Value>(sign: Sign, purpose: string, text: string): Value | undefined {
   const [content = ''] = text.split('.', 1)
-  const [given, expected] = [Buffer.from(text), Buffer.from(`${content}.${sign(`${purpose}\n${content}`)}`)]
+  const given = Buffer.from(text)
+  const expected = Buffer.from(`${content}.${sign(`${purpose}\n${content}`)}`)
   if (given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined
   return JSON.parse(Buffer.from(content, 'base64url').toString())
 }

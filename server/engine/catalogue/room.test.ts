@@ -130,7 +130,8 @@ test('ROOM4 holdings change with a pledge, but not with its invoice', async () =
   const id = await createSale(1)
   const token = await house.tokenFor('hilda', 'bidder')
   await send(`/sales/${id}/paddle`, {}, token)
-  const [holdings, account] = [await listen('holdings/hilda', token), await listen('account/hilda', token)]
+  const holdings = await listen('holdings/hilda', token)
+  const account = await listen('account/hilda', token)
   const latest = (client: TestClient): number => Number(client.all('pushed').at(-1)?.['value'])
   await send(`/sales/${id}/donations`, { amount: 5_000 }, token)
   await expect.poll(() => latest(holdings), { timeout: 20_000 }).toBeGreaterThan(0)

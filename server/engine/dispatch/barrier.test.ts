@@ -31,7 +31,8 @@ const bid = async (bidder: string) => {
 }
 
 test('READ1 a read and a snapshot wait for the barrier, and a bid and a probe do not', async () => {
-  const [client, other] = [await house.client(), await house.tokenFor('bob', 'bidder')]
+  const client = await house.client()
+  const other = await house.tokenFor('bob', 'bidder')
   const bidInBarrier = (bidder: string) => async (): Promise<boolean> => {
     confirm = () => Promise.reject(new Error('only one barrier is expected'))
     expect((await bid(bidder)).status).toBeLessThan(300)

@@ -24,7 +24,8 @@ const eventsOf = (one: TestClient, bookId: string): readonly Record<string, unkn
 describe('the exchange', () => {
   test('TRADER2 both sides of a trade learn of it at once, and neither learns who the other is', async () => {
     const bookId = await openBook()
-    const [one, other] = [await client({ token: ann }), await client({ token: bob, binary: true })]
+    const one = await client({ token: ann })
+    const other = await client({ token: bob, binary: true })
     for (const trader of [one, other]) await trader.ask({ type: 'subscribe_stream', stream: 'account' })
     const rests = await one.ask(order(bookId, 1, 'sell', 1_000, 5))
     expect(rests).toMatchObject({ type: 'order_placed', number: 1, left: 5 })

@@ -262,7 +262,8 @@ describe('buyers', () => {
     const own = await TestHouse.open({ webhookSecretOf: (signer) => `whsec_${signer}` })
     try {
       const buyer = (await own.ask('/buyers', { body: { name: 'Ada' } })).body
-      const [id, token] = [String(buyer['id']), String(buyer['token'])]
+      const id = String(buyer['id'])
+      const token = String(buyer['token'])
       const path = `/buyers/${id}/endpoints`
       const terms = { url: 'https://shop.example/hook', kinds: ['OUTBID'] }
       const made = await own.ask(`${path}/shop`, { token, body: terms })
@@ -366,7 +367,8 @@ describe('auctions', () => {
   test('HTTP3 an empty key counts as no key', async () => {
     const send = (key: string) =>
       house.ask('/buyers', { body: { name: 'Cleo' }, headers: { 'idempotency-key': key } })
-    const [first, second] = [await send(''), await send('')]
+    const first = await send('')
+    const second = await send('')
     expect([first.status, second.status]).toEqual([201, 201])
     expect(first.body['id']).not.toBe(second.body['id'])
     expectProblem(await send('""'), 400, 'field_invalid')
@@ -702,7 +704,8 @@ describe('failures behind the edge', () => {
   test('LOAD6 long pages are read a few at a time, and all are answered', async () => {
     const auctionId = await house.createAuction()
     const read = house.cluster.read.bind(house.cluster)
-    let [underWay, most] = [0, 0]
+    let underWay = 0
+    let most = 0
     house.cluster.read = async (which, args) => {
       if (which.code !== reads.events.code) return await read(which, args)
       most = Math.max(most, ++underWay)
@@ -720,7 +723,8 @@ describe('failures behind the edge', () => {
   })
 
   test('LOAD6 the reads of one client do not wait for those of another', async () => {
-    const [slow, quick] = [await house.createAuction(), await house.createAuction()]
+    const slow = await house.createAuction()
+    const quick = await house.createAuction()
     const read = house.cluster.read.bind(house.cluster)
     const held: (() => void)[] = []
     house.cluster.read = async (which, args) => {

@@ -117,7 +117,9 @@ async function openSale(): Promise<void> {
 test.each(['fails', 'drains'])(
   'PUBLISH9 OUTBOX11 a reopening follows the win, whose server %s while the queue is down',
   async (how) => {
-    const [a, b, c] = [await startServer('a'), await startServer('b'), await startServer('c')]
+    const a = await startServer('a')
+    const b = await startServer('b')
+    const c = await startServer('c')
     await openSale()
     for (const server of [a, b, c]) server.links.queue = false
     for (const lot of ['gala:1', 'gala:2']) {

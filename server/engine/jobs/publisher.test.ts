@@ -193,7 +193,8 @@ describe('the publisher', () => {
       format: 'sealed',
       formatTerms: { revealForMs: 60_000 },
     })
-    const [subject, auctionId] = ['ann' as SubjectId, 'closed' as AuctionId]
+    const subject = 'ann' as SubjectId
+    const auctionId = 'closed' as AuctionId
     const commitment = 'a'.repeat(64)
     const requestId = bench.request()
     expect(

@@ -149,7 +149,8 @@ class LedgerRoutes {
   }
 
   async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {
-    const [groupId, id] = [this.#groupOf(call), idOf(call)]
+    const groupId = this.#groupOf(call)
+    const id = idOf(call)
     const { after, bidder, limit, size } = call.query
     const { base } = await this.#prover.ledgerOf(groupId)
     const auction = await this.#paced.read(reads.auction, { auctionId: id as AuctionId })

@@ -130,7 +130,8 @@ export function placesFrom(
     groups.map(async (groupId) => {
       const last = await cluster.read(reads.stream, { groupId, kind, key, limit: 1 })
       const { end = 0, shifts = 0, timeline = 0 } = last ?? {}
-      let [low, high] = [0, shifts === 0 ? end : 0]
+      let low = 0
+      let high = shifts === 0 ? end : 0
       while (low < high) {
         const middle = Math.floor((low + high) / 2)
         const page = await cluster.read(reads.stream, { groupId, kind, key, after: middle, limit: 1 })

@@ -91,7 +91,8 @@ describe('reading', () => {
       const times = events.map(timeOf)
       expect(times.every((time, at) => at === 0 || time >= (times[at - 1] as number))).toBe(!hasShifted)
       const moments = [...new Set(times)].sort((a, b) => a - b).flatMap((time) => [time, time + 1])
-      const [first, last] = [moments[0] as number, moments.at(-1) as number]
+      const first = moments[0] as number
+      const last = moments.at(-1) as number
       for (const from of [0, first, moments[7] as number, moments[8] as number, last])
         for (const to of [first, moments[11] as number, moments[12] as number, last, last + 1])
           for (const limit of [1, 3, 100])

@@ -73,7 +73,8 @@ function scene() {
 describe('bids that wait for their outcome', () => {
   test('LINK15: each bid of a batch is answered by its place in it, beside the commands of others', async () => {
     const { answers, session, wait } = scene()
-    const [first, second] = [new OpenBatch(), new OpenBatch()]
+    const first = new OpenBatch()
+    const second = new OpenBatch()
     wait(1, first.add())
     first.add()
     wait(3, first.add())

@@ -852,7 +852,8 @@ describe('a large audience', () => {
         const { a, bench, sockets } = await audience(6)
         const auctions = [a, await bench.auction('b')]
         for (const [what, at, which] of steps) {
-          const [socket, auctionId] = [sockets[at] as FakeSocket, auctions[which] as AuctionId]
+          const socket = sockets[at] as FakeSocket
+          const auctionId = auctions[which] as AuctionId
           if (what === 'bid') await bench.bid(auctionId)
           else if (what === 'sweep') bench.sweep()
           else if (what === 'stop') socket.isReading = false

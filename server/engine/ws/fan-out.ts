@@ -284,7 +284,8 @@ export class FanOut {
       })
     // Events read from `seq` 0 may belong to an earlier timeline, so their positions must not enter the tail.
     if (missed !== undefined && since.seq > 0) {
-      const [before, latest] = [missed.slice(0, -eventsMax).at(-1), missed.slice(-eventsMax)]
+      const before = missed.slice(0, -eventsMax).at(-1)
+      const latest = missed.slice(-eventsMax)
       topic.tail.read(before ?? since, latest.map(tailEvent))
     }
     return missed

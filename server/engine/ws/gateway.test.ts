@@ -595,11 +595,10 @@ describe('the end of a session', () => {
       const body = { subject, roles: ['bidder'], ttlSeconds: 600 }
       return String((await shared.ask('/tokens', { token: shared.operatorToken, body })).body['token'])
     }
-    const [ann, bob] = [await issue('ann'), await issue('bob')]
-    const [annSession, bobSession] = [
-      await shared.client({ token: ann }),
-      await shared.client({ token: bob }),
-    ]
+    const ann = await issue('ann')
+    const bob = await issue('bob')
+    const annSession = await shared.client({ token: ann })
+    const bobSession = await shared.client({ token: bob })
     const revoke = (token: string, body: object) => shared.ask('/tokens/revoke', { token, body })
     expect((await revoke(bob, { subject: 'ann' })).status).toBe(403)
     expect(await revoke(shared.operatorToken, { subject: 'ann' })).toMatchObject({

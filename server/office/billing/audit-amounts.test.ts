@@ -45,7 +45,8 @@ test("PERMIT9 each sale's History and till have their part of a payment on an ac
 })
 
 test('PERMIT9 a set-off is in the History of the sale that it draws from, and of the sale that it pays', async () => {
-  const [dealer, person] = [await office.addCustomer('Dealer'), await office.addCustomer('Bob')]
+  const dealer = await office.addCustomer('Dealer')
+  const person = await office.addCustomer('Bob')
   const sold = await office.holdSale([[dealer, 1_000, 'Bob']])
   const bought = await office.holdSale([[person, 400]])
   await office.send(`/people/${person}/account/set-offs`, {})

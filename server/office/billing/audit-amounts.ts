@@ -130,7 +130,8 @@ export const billingMeters: Omit<Meters, keyof typeof engineMeters> = {
     }
   },
   'buyer-payment': async (_, body) => async (response) => {
-    const [amount, balance] = [Number(body['amount']), Number(response['balance'])]
+    const amount = Number(body['amount'])
+    const balance = Number(response['balance'])
     if (response['repeated'] === true) return []
     return [{ amounts: listChanges({ amount: 0, balance: balance + amount }, { amount, balance }) }]
   },

@@ -268,7 +268,9 @@ async function getTill(
 function sumTakings(takings: readonly Taking[]): Omit<MethodTotalBody, 'method'> {
   const sumOf = (kind: Taking['kind']): number =>
     sum(takings.map((one) => (one.kind === kind ? one.amount : 0)))
-  const [received, refunded, paidOut] = [sumOf('payment'), sumOf('refund'), sumOf('payout')]
+  const received = sumOf('payment')
+  const refunded = sumOf('refund')
+  const paidOut = sumOf('payout')
   return {
     received,
     refunded,

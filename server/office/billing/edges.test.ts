@@ -98,11 +98,9 @@ test("a reprint has the organisation's details as at issue, and today's payment 
 })
 
 test("a reverse auction's invoice names the supplier, unless the owner only entered their id", async () => {
-  const [owner, supplier, other] = [
-    await house.tokenFor('owner', 'seller'),
-    await register('Acme'),
-    await register('Zed'),
-  ]
+  const owner = await house.tokenFor('owner', 'seller')
+  const supplier = await register('Acme')
+  const other = await register('Zed')
   const { id } = await must(
     '/auctions',
     { title: 'Paper', format: 'reverse', openingBid: 900, durationMs: 600_000 },
@@ -138,7 +136,8 @@ test('an erased consignor keeps their name until they are paid', async () => {
 })
 
 test("a person's export has their offers and invoices", async () => {
-  const [sale, ann] = [await openSale(), await register('Ann')]
+  const sale = await openSale()
+  const ann = await register('Ann')
   await sale.sell(1_000, ann.token)
   await sale.issue()
   await must(`/auctions/${await sale.sell(500)}/offers`, { bidderId: ann.id, price: 400 })
@@ -175,7 +174,9 @@ test('a relisted lot counts once in a statement and in the sell-through rate', a
 })
 
 test('after a merge, a person who has paid owes nothing, and the accounts agree', async () => {
-  const [sale, ann, again] = [await openSale(), await register('Ann'), await register('Ann again')]
+  const sale = await openSale()
+  const ann = await register('Ann')
+  const again = await register('Ann again')
   await must(`${sale.path}/paddle`, {}, ann.token)
   await sale.sell(1_000, again.token)
   await must(`/invoices/${(await sale.issue())[0]?.id}/payments`, { amount: 1_000, method: 'cash' })
@@ -206,7 +207,9 @@ test('a currency with three decimals is exact in every document', async () => {
 
 test('amounts near 2^53 stay exact, and a sum beyond that is split or capped', async () => {
   const { id } = await must('/consignors', { name: 'Midas', commission })
-  const [sale, ann, bob] = [await openSale(), await register('Ann'), await register('Bob')]
+  const sale = await openSale()
+  const ann = await register('Ann')
+  const bob = await register('Bob')
   const price = amountMax - 2
   await sale.sell(price, ann.token, 'Midas')
   expect(await must(`${sale.path}/totals`)).toMatchObject({ total: price, outstanding: price })

@@ -75,7 +75,8 @@ async function openSale(terms: object = {}) {
       seller = await house.tokenFor(sellerId, 'seller')
     },
     async sell(buyer: { id: string }, price: number) {
-      const [auctionId, token] = [await addLot(price), await tokenOf(buyer)]
+      const auctionId = await addLot(price)
+      const token = await tokenOf(buyer)
       await must(token, `${path}/paddle`, {})
       await must(token, '/bids', { auctionId, amount: price })
       await must(seller, `/auctions/${auctionId}/close`, {})
@@ -92,10 +93,8 @@ describe('invoices over HTTP', () => {
     const sale = await openSale({
       charges: { premium: [{ from: 0, basisPoints: 1_000 }], taxBasisPoints: 887.5 },
     })
-    const [ann, bob] = [
-      await register('Ann Lee', { postalAddress: '1 Mill Lane' }),
-      await register('Bob Roy'),
-    ]
+    const ann = await register('Ann Lee', { postalAddress: '1 Mill Lane' })
+    const bob = await register('Bob Roy')
     await sale.sell(ann, 100_000)
     await sale.sell(bob, 2_000)
     await sale.sell(ann, 10_000)
@@ -214,16 +213,15 @@ describe('invoices over HTTP', () => {
 
   test('a buyer reads only their own invoices, and other sellers find nothing', async () => {
     const sale = await openSale()
-    const [fay, gus] = [await register('Fay'), await register('Gus')]
+    const fay = await register('Fay')
+    const gus = await register('Gus')
     await sale.sell(fay, 1_000)
     await sale.sell(gus, 2_000)
     const invoice = await sale.first()
     await sale.post(invoice, 'payments', { amount: 1, method: 'cash' })
-    const [own, other, rival] = [
-      await tokenOf(fay),
-      await tokenOf(gus),
-      await house.tokenFor('rival', 'seller'),
-    ]
+    const own = await tokenOf(fay)
+    const other = await tokenOf(gus)
+    const rival = await house.tokenFor('rival', 'seller')
     for (const path of [`${sale.path}/invoices`, `/buyers/${fay.id}/invoices`]) {
       const { invoices } = await must<InvoicesBody>(own, path)
       expect(invoices).toMatchObject([{ id: invoice.id, paid: 1 }])

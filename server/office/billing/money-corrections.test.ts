@@ -66,7 +66,8 @@ async function openSale(charges: object = {}) {
 
 test('INVOICE11, INVOICE13: one cheque pays two invoices, and moves whole to the right buyer', async () => {
   const sale = await openSale()
-  const [first, second] = [await sale.bill('ann', 1_000), await sale.bill('ann', 500)]
+  const first = await sale.bill('ann', 1_000)
+  const second = await sale.bill('ann', 500)
   await sale.sell('bob', 1_200)
   const request = { bidderId: 'ann', amount: 1_500, balance: 1_500, collect: true, ...cheque }
   const { paymentId } = await must<{ paymentId: string }>(`${sale.path}/payments`, request)
@@ -170,7 +171,8 @@ test('INVOICE22: what no purchase needs of a deposit goes back, once every lot h
 
 test('INVOICE22: the mail of a paid invoice names a refund that another invoice holds', async () => {
   const sale = await openSale()
-  const [first, second] = [await sale.bill('rex', 1_000), await sale.bill('rex', 2_000)]
+  const first = await sale.bill('rex', 1_000)
+  const second = await sale.bill('rex', 2_000)
   for (const { path, total } of [first, second])
     await must(`${path}/payments`, { amount: total, method: 'cash' })
   await must(`${first.path}/credit-notes`, { amount: 550, reason })

@@ -6,7 +6,8 @@ openOneHouse()
 
 /** Ann has paddle 1, Bob 2 and Eve 3. Each lot opens at 10.00, and rises by 1.00. */
 async function openGala() {
-  const [operator, eve] = [await house.tokenFor('olga', 'operator'), await house.tokenFor('eve', 'bidder')]
+  const operator = await house.tokenFor('olga', 'operator')
+  const eve = await house.tokenFor('eve', 'bidder')
   const post = (path: string, body: object = {}, token = operator) => house.ask(path, { token, body })
   const get = async (path: string, token = operator) => (await house.ask(path, { token })).body
   const id = (await post('/sales', { title: 'Gala' }, seller)).body['id']

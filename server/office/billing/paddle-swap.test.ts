@@ -24,7 +24,8 @@ async function openGala() {
       (await venue.must<Json>(token, `/buyers/${id}/bills`)).bills[0]?.balance ?? 0
     return { id, token, readOwed }
   }
-  const [ann, bob] = [await list('Ann', 12), await list('Bob', 13)]
+  const ann = await list('Ann', 12)
+  const bob = await list('Bob', 13)
   const ask = (body: object, token = venue.house.operatorToken) =>
     venue.ask(token, `${sale}/paddles/swap`, { paddle: 12, withPaddle: 13, ...body })
   const preview = async () => (await ask({ dryRun: true })).body as unknown as SwapBody

@@ -57,7 +57,9 @@ async function sellToAnn() {
   const seller = await house.tokenFor(`seller-${made++}`, 'seller')
   const { id: bookId } = await must<{ id: string }>(seller, '/sales', { title: 'Gala', requiresCard: true })
   const { id: payerId } = await must<{ id: SubjectId }>(operator, '/buyers', { name: 'Ann Lee' })
-  const [path, auctionId, ann] = [`/sales/${bookId}`, `${bookId}:1`, await house.tokenFor(payerId, 'bidder')]
+  const path = `/sales/${bookId}`
+  const auctionId = `${bookId}:1`
+  const ann = await house.tokenFor(payerId, 'bidder')
   await must(seller, `${path}/lots`, { lot: '1', title: 'Basket', openingBid: 1_000, durationMs: 600_000 })
   expect(await must(ann, `${path}/paddle`, {})).toMatchObject({ status: 'waiting' })
   expect(await saveCard(cluster, bookId, payerId, card)).toBe(true)

@@ -8,7 +8,9 @@ import { TestHouse } from '../../testing/test-server.ts'
 
 const bench = new NodeBench()
 let house: TestHouse<SingleNode>
-let [sam, ann, bob] = ['', '', '']
+let sam = ''
+let ann = ''
+let bob = ''
 
 async function start() {
   const onFatal = (error: Error) => expect.fail(error.message)

@@ -279,7 +279,8 @@ describe('settlement', () => {
 
   test('CONSIGN6 a sale is settled once its lots have ended, and again after a change, also when it was removed', async () => {
     const { addLot, enter, hammer, must, path, sell, send, show } = await openSale()
-    const [ann, bo] = [await enter('Ann'), await enter('Bo')]
+    const ann = await enter('Ann')
+    const bo = await enter('Bo')
     await sell('1', 'Ann', 1_000)
     await addLot('2', 'Bo')
     const proofOf = (id: string) => send('GET', `${path}/statements/${id}/proof`)
@@ -287,7 +288,8 @@ describe('settlement', () => {
     expect((await proofOf(ann)).status).toBe(409)
     await hammer('2')
     await must('POST', `${path}/settlement`)
-    const [ofAnn, ofBo] = [(await proofOf(ann)).body, (await proofOf(bo)).body]
+    const ofAnn = (await proofOf(ann)).body
+    const ofBo = (await proofOf(bo)).body
     expect(await verify(ofBo)).toMatchObject({ lots: [], due: 0 })
 
     await must('POST', `${path}/statements/${ann}/payouts`, { amount: 100, method: 'cash' })
@@ -308,13 +310,15 @@ describe('settlement', () => {
 
   test('CONSIGN7 a proof shows only its own lots, and fails with a changed price, a dropped lot or another salt', async () => {
     const { enter, must, path, sell } = await openSale()
-    const [ann, bo] = [await enter('Ann'), await enter('Bo')]
+    const ann = await enter('Ann')
+    const bo = await enter('Bo')
     for (const [at, name] of ['Ann', 'Ann', 'Bo'].entries())
       await sell(String(at + 1), name, 1_000 * (at + 1))
     await must('POST', `${path}/settlement`)
     const read = async (id: string) =>
       (await must('GET', `${path}/statements/${id}/proof`)) as unknown as StatementProof
-    const [proof, other] = [await read(ann), await read(bo)]
+    const proof = await read(ann)
+    const other = await read(bo)
     expect(await verify(proof)).toMatchObject({ consignorId: ann, due: 2_700, via: ['hammer', 'hammer'] })
     const leaves = JSON.stringify(
       [proof.settlement, proof.sales].flat().map(({ leaf, secrets }) => [leaf, secrets]),

@@ -82,7 +82,8 @@ async function readPdf(name: string, path: string): Promise<string> {
 
 async function openSale(currency: string, changes: Partial<Charges> = {}, commission = 1_800) {
   const { id } = await must('/sales', { title: 'Weekly sale', currency, charges: { ...charges, ...changes } })
-  const [path, consignor] = [`/sales/${id}`, `Cleo ${currency}`]
+  const path = `/sales/${id}`
+  const consignor = `Cleo ${currency}`
   const statement = `${path}/statements/${(await must('/consignors', { name: consignor, commission: { bands: flat(commission) } })).id}`
   const token = await house.tokenFor('ann', 'bidder')
   await house.ask(`${path}/paddle`, { token, body: {} })

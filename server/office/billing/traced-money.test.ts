@@ -156,11 +156,9 @@ test('LETTER2: a customer whose credit covers the bill is neither reminded nor c
 test.skipIf(!hasTool('hledger', 'hledger', ['--version']))(
   'INVOICE20: write-offs, a lost lot and a taxed fee have their accounts, and hledger agrees with every balance',
   async () => {
-    const [dan, eve, cleo] = [
-      await office.addCustomer('Dan'),
-      await office.addCustomer('Eve'),
-      await office.addCustomer('Cleo'),
-    ]
+    const dan = await office.addCustomer('Dan')
+    const eve = await office.addCustomer('Eve')
+    const cleo = await office.addCustomer('Cleo')
     const terms = { charges: { taxBasisPoints: 2_000, taxOn: 'premium', feePerLot: 500, taxesFee: true } }
     const { invoices, path } = await office.holdSale(
       [

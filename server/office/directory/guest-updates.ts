@@ -41,7 +41,8 @@ const listFields = (changes: readonly Change[]): string =>
 
 function listChanges(fields: readonly Change['field'][], stored: Partial<Guest>, guest: Guest): Change[] {
   return fields.flatMap((field) => {
-    const [before, after] = [stored[field], guest[field]]
+    const before = stored[field]
+    const after = guest[field]
     if (after === undefined || after === before) return []
     if (before === undefined) return { field, after }
     const isSame =
@@ -117,7 +118,8 @@ export function buildUpdate(
 ): Command | undefined {
   if (person === undefined || saved.length === 0 || outcome === 'refused') return undefined
   const given: Partial<Guest> = pick(guest, saved)
-  const [contact, seat] = [pick(given, contactFields), pick(given, seatFields)]
+  const contact = pick(given, contactFields)
+  const seat = pick(given, seatFields)
   return {
     type: 'change_buyer',
     buyerId: person.id,

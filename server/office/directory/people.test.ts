@@ -45,7 +45,8 @@ async function newPerson() {
 }
 
 async function newWinner() {
-  const [person, sale] = [await newPerson(), await newSale()]
+  const person = await newPerson()
+  const sale = await newSale()
   await post(`/sales/${sale}/paddle`, person.token)
   const auctionId = await newLot(sale, '1')
   await post('/bids', person.token, { auctionId, amount: 98_765 })
@@ -78,7 +79,8 @@ describe('names in a sale', () => {
   })
 
   test("PADDLE11 admitting an id and bidding for it discloses nothing, but the person's own open bid does", async () => {
-    const [{ contact, id, token }, sale] = [await newPerson(), await newSale()]
+    const { contact, id, token } = await newPerson()
+    const sale = await newSale()
     const admitted = await post(`/sales/${sale}/paddles`, seller, { bidderId: id, status: 'approved' })
     const sold = await newLot(sale, '1')
     await post(`/auctions/${sold}/floor-bid`, seller, { paddle: 1, amount: 100 })

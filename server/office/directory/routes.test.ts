@@ -104,10 +104,8 @@ describe('GET /people', () => {
 
   test('shows a seller only people who joined, and its cursor names nobody else', async () => {
     const { saleId, seller } = await newSale()
-    const [joined, admitted] = [
-      await register({ name: 'Private One' }),
-      await register({ name: 'Private Two' }),
-    ]
+    const joined = await register({ name: 'Private One' })
+    const admitted = await register({ name: 'Private Two' })
     await register({ name: 'Private Three' })
     await post(`/sales/${saleId}/paddle`, joined.token)
     await post(`/sales/${saleId}/paddles`, seller, { bidderId: admitted.id, status: 'approved' })
@@ -336,10 +334,8 @@ describe('a later guest list', () => {
 
   test('adds and corrects details after a preview, but keeps a verified address', async () => {
     const { saleId, seller } = await newSale()
-    const [ola, val] = [
-      { name: 'Ola Later', table: '1', notes: 'Vegan' },
-      { name: 'Val Later', paddle: 9, email: 'val@later.example' },
-    ]
+    const ola = { name: 'Ola Later', table: '1', notes: 'Vegan' }
+    const val = { name: 'Val Later', paddle: 9, email: 'val@later.example' }
     await importPeople(seller, { saleId, people: [ola, val] })
     await signIn(val.email)
     const before = await list(seller, { saleId })

@@ -78,7 +78,8 @@ export class MailLinks {
   }
 
   #isKey(purpose: `/${string}`, key: string): boolean {
-    const [given, expected] = [Buffer.from(key), Buffer.from(this.computeKey(purpose))]
+    const given = Buffer.from(key)
+    const expected = Buffer.from(this.computeKey(purpose))
     return given.length === expected.length && timingSafeEqual(given, expected)
   }
 

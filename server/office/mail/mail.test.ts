@@ -141,7 +141,8 @@ const untilOutboxEmpty = () =>
 const listFailures = async () => ((await operate('/mail')) as MailStatus).failures
 
 it('OUTBOX8: an outbid bidder without a webhook gets e-mail, which does not show the hidden maximum', async () => {
-  const [ana, rival] = [await addPerson({ language: 'es', name: '李 <b>Ана</b>' }), await addPerson()]
+  const ana = await addPerson({ language: 'es', name: '李 <b>Ана</b>' })
+  const rival = await addPerson()
   const lot = await createLot('Reloj <i>', true, { currency: 'EUR' })
   await ana.bid(lot, 1_000)
   await rival.bid(lot, 987_600, { kind: 'max' })
@@ -155,7 +156,8 @@ it('OUTBOX8: an outbid bidder without a webhook gets e-mail, which does not show
 })
 
 it('OUTBOX10: outbid notices are combined into one a minute, without the lots that were won back', async () => {
-  const [ana, rival] = [await addPerson(), await addPerson({ mailOptOut: true, email: '' })]
+  const ana = await addPerson()
+  const rival = await addPerson({ mailOptOut: true, email: '' })
   const lots = []
   for (const title of ['Vase', 'Map', 'Rug', 'Lamp']) lots.push(await createLot(title, title === 'Map'))
   const [vase = '', map = '', rug = '', lamp = ''] = lots
@@ -177,7 +179,8 @@ it('OUTBOX10: outbid notices are combined into one a minute, without the lots th
 })
 
 it('tells each winner of a lot of several units their own number and total', async () => {
-  const [ana, bo] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const bo = await addPerson()
   const formatTerms = { quantity: 30, pricing: 'pay_as_bid' }
   const auctionId = await house.createAuction({
     title: 'Cider',
@@ -192,7 +195,8 @@ it('tells each winner of a lot of several units their own number and total', asy
 })
 
 it('COPY3: real outbid and closing messages leave out the lots of a practice sale', async () => {
-  const [ana, rival] = [await addPerson(), await addPerson({ mailOptOut: true, email: '' })]
+  const ana = await addPerson()
+  const rival = await addPerson({ mailOptOut: true, email: '' })
   const closesAt = Date.now() + 500_000
   const { id: real } = await operate('/sales', { title: 'Gala', closesAt })
   await operate(`/sales/${real}/lots`, { lot: '1', title: 'Vase', openingBid: 100 })
@@ -213,7 +217,8 @@ it('COPY3: real outbid and closing messages leave out the lots of a practice sal
 })
 
 it('PROOF5: a correction is mailed to earlier absentee and sealed bidders, and to nobody else', async () => {
-  const [ana, later] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const later = await addPerson()
   const { id: saleId } = await operate('/sales', { title: 'Autumn', conditions: 'Cash only' })
   const lot = { title: 'Vase', openingBid: 100, durationMs: 3_600_000 }
   await operate(`/sales/${saleId}/lots`, { ...lot, lot: '1', opensAt: Date.now() + 86_400_000 })
@@ -342,7 +347,8 @@ it('sends an unverified address only invitations, and lets no other seller invit
 })
 
 it('unsubscribes with one POST, and never with a GET', async () => {
-  const [ana, bob] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const bob = await addPerson()
   await operate(`/buyers/${ana.id}/invitation`, {})
   const { headerLines } = (await ana.next()).parsed
   const headers = headerLines.map(({ line }) => line).join('\n')
@@ -359,7 +365,9 @@ it('unsubscribes with one POST, and never with a GET', async () => {
 })
 
 it('retries 451 but not 550, lists both, and keeps addresses out of every file and log', async () => {
-  const [greylisted, unknown, removed] = [await addPerson(), await addPerson(), await addPerson()]
+  const greylisted = await addPerson()
+  const unknown = await addPerson()
+  const removed = await addPerson()
   smtp.reply = (to) => (to === unknown.email ? 550 : 451)
   for (const { id } of [greylisted, unknown, removed]) await operate(`/buyers/${id}/invitation`, {})
   await until(async () => (await listFailures()).length === 3)
@@ -412,12 +420,10 @@ it('retries 451 but not 550, lists both, and keeps addresses out of every file a
 })
 
 it('retries all failed messages once, drops those that are no longer wanted, and keeps those that fail again', async () => {
-  const [first, second, unwilling, unknown] = [
-    await addPerson(),
-    await addPerson(),
-    await addPerson(),
-    await addPerson(),
-  ]
+  const first = await addPerson()
+  const second = await addPerson()
+  const unwilling = await addPerson()
+  const unknown = await addPerson()
   const readStatus = async () => (await operate('/mail')) as MailStatus
   smtp.reply = () => 550
   for (const { id } of [unknown, first, unwilling, second]) await operate(`/buyers/${id}/invitation`, {})
@@ -505,7 +511,8 @@ it('a statement is mailed as PDF, and with its proof once the sale is settled', 
 })
 
 it("gives a lot's close and an offer's expiry in the sale's time zone", async () => {
-  const [ana, rival] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const rival = await addPerson()
   const { id } = await operate('/sales', { title: 'Gala', timeZone: 'Asia/Kolkata' })
   for (const { token } of [ana, rival]) await house.ask(`/sales/${id}/paddle`, { token, body: {} })
   for (const lot of ['1', '2'])
@@ -587,7 +594,8 @@ async function openSale(people: readonly { readonly token: string }[], terms = {
 it.each(['remove-bids', 'retract-bid', 'link', 'merge'])(
   'NOTICE1: after a %s, a bidder who was mailed "outbid" is told that they lead again',
   async (act) => {
-    const [ana, rival] = [await addPerson(), await addPerson({ email: '' })]
+    const ana = await addPerson()
+    const rival = await addPerson({ email: '' })
     const { lot, sale } = await openSale([ana, rival])
     await ana.bid(lot, 1_000)
     await rival.bid(lot, 2_000)
@@ -607,7 +615,8 @@ it.each(['remove-bids', 'retract-bid', 'link', 'merge'])(
 )
 
 it('NOTICE1: a restored leader hears of the next bid, and of a close below the reserve', async () => {
-  const [ana, rival] = [await addPerson(), await addPerson({ email: '' })]
+  const ana = await addPerson()
+  const rival = await addPerson({ email: '' })
   const lot = await createLot('Rug', false, { reserve: 900_000 })
   await ana.bid(lot, 1_000)
   for (const round of [1, 2]) {
@@ -622,7 +631,8 @@ it('NOTICE1: a restored leader hears of the next bid, and of a close below the r
 })
 
 it('NOTICE2: each bidder hears once of an undone close', async () => {
-  const [ana, bob] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const bob = await addPerson()
   const { lot } = await openSale([ana, bob])
   await ana.bid(lot, 1_000)
   await bob.bid(lot, 2_000)
@@ -637,7 +647,8 @@ it('NOTICE2: each bidder hears once of an undone close', async () => {
 })
 
 it('NOTICE2: a new lot fee voids a written bid and keeps a telephone bid, and both hear of it and of a withdrawal', async () => {
-  const [ana, bob] = [await addPerson(), await addPerson({ language: 'es' })]
+  const ana = await addPerson()
+  const bob = await addPerson({ language: 'es' })
   const { lot, paddles, sale } = await openSale([ana, bob], { mode: 'live', closesAt: undefined })
   for (const [at, kind] of ['written', 'telephone'].entries())
     await operate(`/auctions/${lot}/written-bid`, { paddle: paddles[at], kind, amount: 4_000 })
@@ -715,7 +726,8 @@ it.each(['lost', 'holds'])(
 )
 
 it('NOTICE4, RECORD3: guests who have heard of a sale are told of new times and of links', async () => {
-  const [ana, listed] = [await addPerson(), await addPerson({ name: 'Lou Listed' })]
+  const ana = await addPerson()
+  const listed = await addPerson({ name: 'Lou Listed' })
   const { id, sale } = await openSale([ana, listed])
   await operate(`/buyers/${ana.id}/invitation`, { saleId: id })
   await ana.next(/invited/)
@@ -752,7 +764,8 @@ it('DATE4: a bidder is told of a close that is moved back', async () => {
   const ana = await addPerson()
   const { lot, sale } = await openSale([ana])
   await ana.bid(lot, 1_000)
-  const [from, to] = [Date.UTC(2041, 0, 15, 11), Date.UTC(2040, 1, 20, 11)]
+  const from = Date.UTC(2041, 0, 15, 11)
+  const to = Date.UTC(2040, 1, 20, 11)
   await operate(sale, { closesAt: from, reason: 'Snow' }, 'PATCH')
   await operate(`${sale}/move`, { from, to, reason: 'The wrong year' })
   const { text } = await ana.next(/Vase 1/)
@@ -761,7 +774,8 @@ it('DATE4: a bidder is told of a close that is moved back', async () => {
 })
 
 it('SECOND1: the buyer of a second one is told their own price', async () => {
-  const [ana, bea] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const bea = await addPerson()
   const { lot } = await openSale([ana, bea])
   await house.ask('/bids', { token: ana.token, body: { auctionId: lot, amount: 1_000 } })
   await operate(`/auctions/${lot}/close`, {})
@@ -770,7 +784,9 @@ it('SECOND1: the buyer of a second one is told their own price', async () => {
 })
 
 it('UNDO6: both partners hear of a lot that a correction gives them', async () => {
-  const [ana, partner, other] = [await addPerson(), await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const partner = await addPerson()
+  const other = await addPerson()
   const { lot, sale } = await openSale([ana, partner, other])
   await operate(`${sale}/links`, { bidderId: partner.id, withId: ana.id })
   await other.bid(lot, 1_000, { kind: 'exact' })
@@ -784,7 +800,8 @@ it('UNDO6: both partners hear of a lot that a correction gives them', async () =
 })
 
 it('UNDO6: both partners hear of a new price', async () => {
-  const [ana, partner] = [await addPerson(), await addPerson()]
+  const ana = await addPerson()
+  const partner = await addPerson()
   const { lot, sale } = await openSale([ana, partner])
   await operate(`${sale}/links`, { bidderId: ana.id, withId: partner.id })
   await untilOutboxEmpty()

@@ -67,7 +67,8 @@ test('SELLER1 a seller is owed the price less the fee of the time, whatever cons
 })
 
 test('SELLER2 a seller can neither change the fee nor move the money, nor read another statement', async () => {
-  const [tom, una] = [await house.tokenFor('tom', 'seller'), await house.tokenFor('una', 'seller')]
+  const tom = await house.tokenFor('tom', 'seller')
+  const una = await house.tokenFor('una', 'seller')
   await setFee(1_000)
   const id = await sell(tom, ann)
   const money = { amount: 9_000, method: 'transfer' }
@@ -89,7 +90,8 @@ test('SELLER2 a seller can neither change the fee nor move the money, nor read a
 })
 
 test('SELLER3 the stream follows the money, and shows a seller only their own customers', async () => {
-  const [val, wes] = [await house.tokenFor('val', 'seller'), await house.tokenFor('wes', 'seller')]
+  const val = await house.tokenFor('val', 'seller')
+  const wes = await house.tokenFor('wes', 'seller')
   await setFee(1_000)
   const id = await sell(val, ann)
   await sell(wes, bob)
@@ -163,7 +165,8 @@ test('SELLER5 a price that is given back is no longer owed to the seller', async
   await setFee(1_000)
   const id = await sell(await house.tokenFor('zoe', 'seller'), ann)
   const invoice = await findInvoice(id)
-  const [path, reason] = [`/invoices/${invoice.id}`, 'Chipped']
+  const path = `/invoices/${invoice.id}`
+  const reason = 'Chipped'
   await post(`${path}/payments`, { amount: 10_000, method: 'transfer' })
   expect((await post(`${path}/credit-notes`, { amount: 2_000, reason })).body['detail']).toContain(
     'correct the price',
@@ -195,7 +198,9 @@ test('SELLER6 after any payment, only an operator can void or reprice a purchase
   expect(gift.body).toHaveProperty('id')
   await post(`${sale}/invoices`)
   const [paid, unpaid] = (await get(`${sale}/invoices`))['invoices'] as InvoiceBody[]
-  const [invoice, replaces, reason] = [`/invoices/${paid?.id}`, paid?.lines[0]?.id, 'A mistake']
+  const invoice = `/invoices/${paid?.id}`
+  const replaces = paid?.lines[0]?.id
+  const reason = 'A mistake'
   const money = { amount: 100, method: 'transfer' }
   expect((await post(`${invoice}/payments`, money, token)).body['detail']).toContain('ask an operator')
   for (const path of [sale, invoice]) {

@@ -97,7 +97,8 @@ test('PADDLE5 a blocked bidder cannot bid on a standalone auction until the bloc
 })
 
 test('SELLER7 a webhook gets the kinds that it asks for in order, and one that names none gets only money', async () => {
-  const [money, mixed] = ['https://site.invalid/money', 'https://site.invalid/mixed']
+  const money = 'https://site.invalid/money'
+  const mixed = 'https://site.invalid/mixed'
   await ask('/marketplace/webhooks', { url: money })
   expect(await listRecordedKinds()).toEqual([[], [], []])
   const first = await ask('/marketplace/webhooks', { url: mixed, kinds: ['sold'] })

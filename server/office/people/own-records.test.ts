@@ -123,7 +123,8 @@ test('COPY6: no copy shows a reserve to somebody who could not see it', async ()
 })
 
 test('GUEST8: a substitute gets the seat and nothing else, and an undo gives it back', async () => {
-  const [lastYear, gala] = [await venue.createSale(0), await venue.createSale(2)]
+  const lastYear = await venue.createSale(0)
+  const gala = await venue.createSale(2)
   const door = await hire(gala, 'door')
   const gus = { name: 'Gus Absent', email: 'gus@example.org', postalAddress: '4 Quiet Lane' }
   const seat = { paddle: 12, table: '7', party: 'Acme' }
@@ -198,7 +199,8 @@ test.each(['pledge', 'invoice', "partner's pledge", 'consignment'])(
   'RECORD1, RECORD2: a %s puts a record out of the reach of the door',
   async (use) => {
     const gala = await venue.createSale()
-    const [door, manager] = [await hire(gala, 'door'), await hire(gala, 'manager')]
+    const door = await hire(gala, 'door')
+    const manager = await hire(gala, 'manager')
     const names = ['Una', 'Pia', 'Ned'].map((name) => ({ name: `${name} ${use}` }))
     const [listedId = '', partnerId = '', otherId] = await list(gala, ...names)
     const isConsignor = use === 'consignment'
@@ -236,7 +238,8 @@ test('RECORD2: nobody on the staff links their own record', async () => {
 
 test("RECORD4: an independent seller's entry joins nothing until the person chooses it", async () => {
   const shop = sendAs(await venue.house.tokenFor('shop', 'seller'))
-  const [{ id: saleId }, gala] = [await shop('POST /sales', { title: 'A shop' }), await venue.createSale()]
+  const { id: saleId } = await shop('POST /sales', { title: 'A shop' })
+  const gala = await venue.createSale()
   const kim = { name: 'Kim Private', email: 'kim@example.org' }
   const entry = await shop('POST /people', { saleId, ...kim })
   const readSeen = async () =>

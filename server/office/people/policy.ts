@@ -93,7 +93,8 @@ export function findRelation(call: Call): Relation {
 
 export async function refuseProfile(call: Call): Promise<Verdict> {
   if (findRelation(call) !== 'seller') return undefined
-  const [seller, buyerId] = [identityOf(call), idOf(call) as SubjectId]
+  const seller = identityOf(call)
+  const buyerId = idOf(call) as SubjectId
   const person = isId(buyerId) ? await readPerson(call.cluster, buyerId) : undefined
   if (person && (person.addedBy === seller.subject || (await maySeePerson(call.cluster, seller, buyerId))))
     return undefined

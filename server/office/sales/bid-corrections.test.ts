@@ -9,7 +9,8 @@ const post = async (path: string, body = {}, token = seller) => (await house.ask
 /** Ann, Bob and Eve have paddles 1, 2 and 3. Lot 1 opens at 100 and rises by 10. */
 async function start(mode: 'live' | 'silent', terms = {}) {
   const { id } = await post('/sales', { title: 'Clocks', mode, increments: [{ from: 0, step: 1_000 }] })
-  const [sale, auctionId] = [`/sales/${id}`, `${id}:1`]
+  const sale = `/sales/${id}`
+  const auctionId = `${id}:1`
   await post(`${sale}/lots`, { lot: '1', title: 'Clock', openingBid: 10_000, durationMs: 600_000, ...terms })
   for (const bidderId of ['ann', 'bob', 'eve'])
     await post(`${sale}/paddles`, { bidderId, status: 'approved' })

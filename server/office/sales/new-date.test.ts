@@ -66,7 +66,8 @@ const onWeekend = (sat: string, sun: string) => ({
   sale: `${sat} 20:00, ${sat} 18:00, ${sat} 19:30, ${sat} 21:00, ${sun} 20:00`,
   lots: `${sat} 20:00, ${sat} 18:00, ${sat} 19:30, ${sat} 22:00, ${sun} 10:00, ${sun} 20:00`,
 })
-const [october, november] = [onWeekend('10-06', '10-07'), onWeekend('11-03', '11-04')]
+const october = onWeekend('10-06', '10-07')
+const november = onWeekend('11-03', '11-04')
 const fourWeeks = { from: at('10-06 20:00'), to: at('11-03 20:00') }
 
 test.each([

@@ -85,7 +85,8 @@ describe('pictures', () => {
     onTestFinished(() => local.stop().then(() => void vi.unstubAllEnvs()))
     for (const [name, value] of Object.entries(variablesOf(local))) vi.stubEnv(name, value)
     const settings = { pictures: 's3://lots/spring', picturesS3Endpoint: local.endpoint }
-    const [one, other] = [await open(settings), await open(settings)]
+    const one = await open(settings)
+    const other = await open(settings)
     expect((await one.upload(png)).status).toBe(503)
     const headers = { authorization: `Credential=${local.credentials.accessKeyId}/` }
     await fetch(`${local.endpoint}/lots`, { method: 'PUT', headers })
@@ -102,7 +103,8 @@ it('SIGNIN1 a code works once, not through a proxy, and for ten minutes', async 
   const create = (token = house.operatorToken) => house.ask('/sign-in/codes', { token, body: {} })
   const redeem = (body: unknown, headers = {}) => house.ask('/sign-in/redeem', { body, headers })
   expect((await create(seller)).status).toBe(403)
-  const [{ body: code }, { body: late }] = [await create(), await create()]
+  const { body: code } = await create()
+  const { body: late } = await create()
   expect((await redeem(code, { 'x-forwarded-for': '127.0.0.1' })).status).toBe(401)
   const answers = await Promise.all([redeem(code), redeem(code)])
   expect(answers.flatMap(({ body }) => body['token'] ?? [])).toEqual([house.operatorToken])
@@ -139,7 +141,8 @@ it('PAGE1 a sale has a link preview with the organisation’s name and logo, and
 
 it('PAGE2 a profile is for its buyer and operators, servers and dead letters for operators', async () => {
   const { house } = await open()
-  const [ann, bob] = [await house.tokenFor('ann', 'bidder'), await house.tokenFor('bob', 'bidder')]
+  const ann = await house.tokenFor('ann', 'bidder')
+  const bob = await house.tokenFor('bob', 'bidder')
   await house.ask('/buyers', { token: ann, body: { name: 'Ann' } })
   const statuses = (path: string) =>
     Promise.all(
@@ -188,7 +191,8 @@ describe('public answers', () => {
       fetch(house.server.url + path, {
         headers: { 'accept-encoding': accepted, authorization: `Bearer ${house.operatorToken}` },
       })
-    const [zipped, plain] = [await get('/auctions', 'br, gzip'), await get('/auctions', 'gzip;q=0')]
+    const zipped = await get('/auctions', 'br, gzip')
+    const plain = await get('/auctions', 'gzip;q=0')
     expect([zipped, plain].map(({ headers }) => headers.get('content-encoding'))).toEqual(['gzip', null])
     for (const { headers } of [zipped, plain]) expect(headers.get('vary')).toContain('Accept-Encoding')
     const text = await plain.text()

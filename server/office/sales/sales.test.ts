@@ -277,7 +277,8 @@ describe('sales over HTTP', () => {
     await post(`/sales/${id}/lots`, seller, { ...lotTerms, lot: '7', opensAt })
     const lot = `/auctions/${id}:7`
     for (const token of [ann, bob]) await post(`/sales/${id}/paddle`, token)
-    const [watcher, bidder] = [await client(), await client({ token: ann })]
+    const watcher = await client()
+    const bidder = await client({ token: ann })
     for (const one of [watcher, bidder]) await one.ask({ type: 'subscribe', auctionId: `${id}:7` })
     await watcher.ask({ type: 'subscribe_stream', stream: `sale/${id}` })
 

@@ -59,7 +59,8 @@ test('SEARCH1: one box finds people, paddles and lots across sales, the chosen s
 })
 
 test('SEARCH1: everybody finds only what their position shows them', async () => {
-  const [door, cashier] = [await hire('door', first), await hire('cashier', third)]
+  const door = await hire('door', first)
+  const cashier = await hire('cashier', third)
   expect(await find('1', door)).toEqual(['Ann Núñez: paddle 1 in Week 1', 'lot 1 in Week 1'])
   expect(await find('ann', door, second.id)).toEqual(['Ann Núñez: paddle 1 in Week 1'])
   expect(await find('INV-G1-000001', door)).toEqual([])

@@ -114,7 +114,8 @@ describe.runIf(hasPostgres)('PostgreSQL', () => {
     const url = await server.urlOf('tls')
     const admin = open({ url })
     const folder = temporaryFolder()
-    const [key, certificate] = [join(folder, 'key.pem'), join(folder, 'certificate.pem')]
+    const key = join(folder, 'key.pem')
+    const certificate = join(folder, 'certificate.pem')
     const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost'
     execFileSync('openssl', [...request.split(' '), '-keyout', key, '-out', certificate], { stdio: 'ignore' })
     const [owner] = await admin.rows<{ pid: number }>('select pg_backend_pid() as pid')

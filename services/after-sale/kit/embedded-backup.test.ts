@@ -27,7 +27,9 @@ async function copy(from: string, to: string, meanwhile = async () => {}) {
 test.skipIf(!hasPostgres)(
   'a copy taken during writes and checkpoints, with the WAL after it, has every row',
   async () => {
-    const [original, hot, cold] = [temporaryFolder(), temporaryFolder(), temporaryFolder()]
+    const original = temporaryFolder()
+    const hot = temporaryFolder()
+    const cold = temporaryFolder()
     const { database, stop } = await connect(original)
     await database.rows('create table kept (number serial primary key)')
     let rows = 0

@@ -64,7 +64,8 @@ describe.skipIf(!hasPostgres)('the embedded server', () => {
   })
 
   test('AFTER8 a copy gets its own server, and leaves the process in its postmaster.pid alone', async () => {
-    const [folder, copy] = [join(temporaryFolder(), 'original'), join(temporaryFolder(), 'copy')]
+    const folder = join(temporaryFolder(), 'original')
+    const copy = join(temporaryFolder(), 'copy')
     const original = await startEmbedded(folder, systemClock)
     const bystander = spawn('sleep', ['600'], { uid: (await stat(pidFile(folder))).uid })
     try {
@@ -95,14 +96,16 @@ describe.skipIf(!hasPostgres)('the embedded server', () => {
   test.skipIf(process.getuid?.() !== 0)(
     'AFTER8 root runs programs from a copy if they are installed where other users cannot reach them',
     async () => {
-      const [closed, cache] = [temporaryFolder(), join(temporaryFolder(), 'cache')]
+      const closed = temporaryFolder()
+      const cache = join(temporaryFolder(), 'cache')
       execFileSync('cp', [
         '-R',
         join((await embeddedPrograms())?.postgres ?? '', '../../..'),
         join(closed, 'package'),
       ])
       execFileSync('chmod', ['-R', 'go-rwx', closed])
-      const [home, cluster] = [join(closed, 'package/native'), join(closed, 'postgres')]
+      const home = join(closed, 'package/native')
+      const cluster = join(closed, 'postgres')
       const programs = await PostgresPrograms.from(home, cluster, cache)
       await programs.run('initdb', ['--show', '--pgdata=unused'], '/')
       expect((await stat(closed)).mode & 0o777).toBe(0o700)

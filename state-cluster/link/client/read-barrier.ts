@@ -47,7 +47,8 @@ export class ReadBarrier {
 
   /** A paused leader keeps its connection, so its successor is asked without waiting for it. */
   leaderChanged(): void {
-    const [round, leader] = [this.#round, this.#context.findLeader()]
+    const round = this.#round
+    const leader = this.#context.findLeader()
     if (round?.asked !== undefined && leader !== undefined && leader !== round.asked) this.#ask(round)
   }
 

@@ -290,7 +290,8 @@ describe('a state node and its link clients', () => {
   const miscounted = new Uint8Array(twoBids)
   miscounted[2] = 3
   const { owners, outbox } = reads
-  const [g999, server] = [999 as GroupId, 'server-1' as ServerId]
+  const g999 = 999 as GroupId
+  const server = 'server-1' as ServerId
   const badRequests: readonly (readonly [
     title: string,
     methods: Partial<LinkBackend>,

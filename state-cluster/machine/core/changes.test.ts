@@ -127,7 +127,8 @@ describe('Changes', () => {
 
   it('HASH3: a row that changes again and again is taken once, and one that is finished before the others', () => {
     const changes = new Changes()
-    const [hot, block] = [new Thing('hot', 1), new Thing('block', 1)]
+    const hot = new Thing('hot', 1)
+    const block = new Thing('block', 1)
     for (const thing of [hot, block, hot, hot]) changes.touch(thing)
     changes.finish(block)
     expect(changes.takeFinished()).toEqual([{ kind: 7, key: 'block', value: [1] }])

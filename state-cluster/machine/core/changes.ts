@@ -235,7 +235,8 @@ export class Changes {
   /** Builds the change for an object that was just removed from the unsaved queue. */
   private changeOf(object: Stored): RowChange {
     const { flags } = object
-    const [kind, key] = [object.rowKind(), object.rowKey()]
+    const kind = object.rowKind()
+    const key = object.rowKey()
     if ((flags & goneFlag) !== 0) {
       object.flags = goneFlag
       return { kind, key, value: undefined }

@@ -48,7 +48,8 @@ export class Difference extends Error {
 
 function same(found: unknown, wanted: unknown, what: string): void {
   if (found === wanted) return
-  const [one, other] = [JSON.stringify(found), JSON.stringify(wanted)]
+  const one = JSON.stringify(found)
+  const other = JSON.stringify(wanted)
   if (one !== other) throw new Difference(`${what}: ${one}, and the naive one has ${other}`)
 }
 

@@ -237,7 +237,9 @@ export class BillingStream {
 
   private drawSaleAct(book: Book): Fields {
     const { random } = this
-    const [saleId, auctionId, bidderId] = [book.id, this.drawLotId(book), this.person()]
+    const saleId = book.id
+    const auctionId = this.drawLotId(book)
+    const bidderId = this.person()
     const reason = 'A correction'
     if (random.chance(0.04)) {
       for (const lotId of book.sale?.lotsAfter(undefined, 100) ?? [])
@@ -350,14 +352,14 @@ export class BillingStream {
   private drawMoneyCorrection(book: Book): Fields {
     const { random } = this
     const { all, payments } = invoicesOf(book)
-    const [invoice, paid, lot] = [random.pick(all), random.pick(payments), random.pick(book.purchases)]
+    const invoice = random.pick(all)
+    const paid = random.pick(payments)
+    const lot = random.pick(book.purchases)
     if (invoice === undefined || lot === undefined) return this.drawInvoicing(book)
-    const [invoiceId, payerId, reason, amount] = [
-      invoice.id,
-      invoice.issued.payerId,
-      this.text(),
-      this.amount(),
-    ]
+    const invoiceId = invoice.id
+    const payerId = invoice.issued.payerId
+    const reason = this.text()
+    const amount = this.amount()
     const part = this.some(0.5, { part: random.pick(['price', 'premium', 'fee']) })
     const credit = this.some(0.7, { keepsCredit: true })
     const consignorId = random.pick(consignorIds)
@@ -428,7 +430,8 @@ export class BillingStream {
       ? { auctionId: replacing.auctionId, replaces: purchaseId }
       : { auctionId: this.drawLotId(book) }
     const buyer = random.chance(0.8) ? { bidderId: this.person() } : { paddle: random.below(5) }
-    const [reason, price] = [this.text(), this.amount()]
+    const reason = this.text()
+    const price = this.amount()
     const offerId = this.recall(book, 'offer_sent', 'offerId')
     const offer = {
       type: 'offer_lot',

@@ -67,7 +67,9 @@ export class PeopleStream {
   nextWithMerges(nowMs: number): Command {
     const { random } = this
     if (random.chance(0.7)) return this.next(nowMs)
-    const [buyerId, email, flag] = [random.pick(ids), random.pick(addresses), random.chance(0.5)]
+    const buyerId = random.pick(ids)
+    const email = random.pick(addresses)
+    const flag = random.chance(0.5)
     const attemptId = `attempt-${this.made++}`
     return random.pick<Command>([
       { type: 'prove_address', email, codeHash: 'hash-0', attemptId, callerId: buyerId },

@@ -239,7 +239,8 @@ class ScenarioRunner {
 }
 
 function hiddenBid(verb: 'commit' | 'reveal', words: Words, requestId: RequestId): Command {
-  const [subject, amount] = [words.at(1) as SubjectId, cents(words.at(2))]
+  const subject = words.at(1) as SubjectId
+  const amount = cents(words.at(2))
   const auctionId = (words.after('on') ?? 'a1') as AuctionId
   const nonce = (words.option('nonce') ?? '0').repeat(32)
   const base = { subject, requestId, auctionId }

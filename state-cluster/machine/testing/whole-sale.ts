@@ -77,7 +77,8 @@ export function playWholeSale(): EntryTuple[] {
 }
 
 export function playMovedDate(): EntryTuple[] {
-  const [hourMs, dayMs] = [3_600_000, 86_400_000]
+  const hourMs = 3_600_000
+  const dayMs = 86_400_000
   const room = new WholeSaleRoom({
     mode: 'silent',
     closesAtMs: startMs + 3 * hourMs,

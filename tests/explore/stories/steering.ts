@@ -112,7 +112,8 @@ export class Steering {
 
   /** Two guests buy, and some of them are invoiced and pay. */
   *drawBeginning(): Generator<Move> {
-    const [random, theme] = [this.#random, this.#theme]
+    const random = this.#random
+    const theme = this.#theme
     const usesCards = theme === 'cards' || theme === 'dashboard'
     const buyers = [
       [this.#guest, this.#sale, theme === 'access' ? 0.2 : 1],
@@ -200,7 +201,8 @@ export class Steering {
   }
 
   #pickName(): string {
-    const [random, coverage] = [this.#random, this.#coverage]
+    const random = this.#random
+    const coverage = this.#coverage
     const earlier = [...(this.#touched.get(this.#cast.findId(this.#guest)) ?? [])]
     const rateNovelty = (one: string, others: readonly string[]): number =>
       0.2 + meanBy(['', ...others], (other) => 1 / (1 + coverage.countMeetings(one, other)))

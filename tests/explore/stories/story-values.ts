@@ -64,7 +64,8 @@ export class StoryValues extends Values {
   #prefer(records: readonly Json[], ...tests: readonly ((record: Json) => boolean)[]): Json {
     let left = records
     for (const test of tests) if (this.random.chance(0.9) && left.some(test)) left = left.filter(test)
-    const [isLatest, place] = [this.random.chance(0.6), this.random.unit()]
+    const isLatest = this.random.chance(0.6)
+    const place = this.random.unit()
     return left.at(isLatest ? -1 : Math.floor(place * left.length))
   }
 
@@ -155,7 +156,8 @@ export class StoryValues extends Values {
     const named = /^\/(purchases|invoices)|\/(offers|second)$/.test(path) ? other : guest
     const lotNumber = (): string => this.lot?.id.split(':')[1] ?? '1'
     const earlierDay = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10)
-    const [isNewDate, fromMs] = [path === '/sales/:id/move', Date.UTC(2030, 0, 1)]
+    const isNewDate = path === '/sales/:id/move'
+    const fromMs = Date.UTC(2030, 0, 1)
     const isRefund = path.endsWith('/refunds')
     return {
       amount: () => this.#drawAmount(),

@@ -40,7 +40,8 @@ function listRecords(before: View, after: View, acts: readonly Act[]): string[] 
         .flatMap(({ invoices, lots, purchases }) => [...invoices, ...lots, ...purchases])
         .map((one) => [one.id, one]),
     )
-  const [earlier, now] = [index(before), index(after)]
+  const earlier = index(before)
+  const now = index(after)
   const changed = [...now.values()].filter((one) => !listDifferences(earlier.get(one.id), one).next().done)
   const sent = acts
     .map(({ body, device, path }) => decodeURIComponent(path) + JSON.stringify(body) + device?.subject)
@@ -143,7 +144,8 @@ export class Story {
     const keys = [...this.cast.keys]
     const startedAtMs = Date.now()
     const struck = await this.#perform(move)
-    const [acts, refusals] = [stage.acts.splice(0), stage.refusals.splice(0)]
+    const acts = stage.acts.splice(0)
+    const refusals = stage.refusals.splice(0)
     this.#lines.push(...acts.map(formatAct))
     if (struck !== undefined) this.#lines.push(`(${struck} at event ${move.fault?.at} of ${move.name})`)
     const episode = { saleId, startedAtMs, acts, refusals, keys, struck, before, after: before, mail: [] }

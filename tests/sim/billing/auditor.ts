@@ -110,7 +110,8 @@ export class Auditor {
     const { statements } = await this.#read(`${book.path}/statements`)
     for (const id of new Set(book.lots.flatMap(({ consignor }) => consignor?.id ?? []))) {
       const own = book.listPurchases().filter(({ consignorId }) => consignorId === id)
-      const [sold, commission] = [sum(own, ({ price }) => price), sum(own, (one) => one.commission)]
+      const sold = sum(own, ({ price }) => price)
+      const commission = sum(own, (one) => one.commission)
       const due = sold - commission - amountOf(book.expenses, id)
       const expected = { sold, commission, due, balance: due - amountOf(book.payouts, id) }
       const statement = statements.find(({ consignorId }: Json) => consignorId === id) ?? {}

@@ -404,11 +404,10 @@ export class Player {
   }
 
   async #addLine(book: ExpectedBook): Promise<void> {
-    const [bidderId, kind] = [
-      this.#random.pick(bidders),
-      this.#random.pick(['shipping', 'donation', 'discount']),
-    ]
-    const [amount, taxable] = [this.#between(1, 3_000), this.#random.chance(0.5)]
+    const bidderId = this.#random.pick(bidders)
+    const kind = this.#random.pick(['shipping', 'donation', 'discount'])
+    const amount = this.#between(1, 3_000)
+    const taxable = this.#random.chance(0.5)
     const line = await this.#try(kind, clerk, `${book.path}/invoice-lines`, {
       bidderId,
       kind,
@@ -451,7 +450,8 @@ export class Player {
   }
 
   async #exempt(book: ExpectedBook): Promise<void> {
-    const [bidderId, taxExempt] = [this.#random.pick(bidders.slice(0, 2)), this.#random.chance(0.5)]
+    const bidderId = this.#random.pick(bidders.slice(0, 2))
+    const taxExempt = this.#random.chance(0.5)
     for (const { lines } of (await this.#must(seller, `${book.path}/invoices?limit=500`)).invoices)
       book.noteReductions(lines)
     const paddle = { bidderId, status: 'approved', taxExempt }

@@ -167,7 +167,9 @@ function readTags(text: string): readonly string[] {
 
 function readAmounts(terms: StaffTermsBody, values: LotValues, changes: Partial<LotValues>) {
   const read = (name: LotText): number | null => readAmountField(name, values[name], terms.currency)
-  const [openingBid, reserve, buyNow] = [read('openingBid'), read('reserve'), read('buyNow')]
+  const openingBid = read('openingBid')
+  const reserve = read('reserve')
+  const buyNow = read('buyNow')
   if (openingBid === null) throw new FieldError('openingBid', t`Enter an opening bid.`)
   // The other formats have rules of their own, which the server applies.
   if (terms.format === 'english') {
@@ -257,7 +259,8 @@ function readEstimate(values: LotValues, currency: string): unknown {
 function readPairs(field: string, pairs: readonly Pair[], taken: readonly string[]): readonly Pair[] {
   const seen = new Set(taken)
   return pairs.flatMap(([typedName, typedText], at): Pair[] => {
-    const [name, text] = [typedName.trim(), typedText.trim()]
+    const name = typedName.trim()
+    const text = typedText.trim()
     if (text === '') return []
     if (name === '') throw new FieldError(`${field}-${at}`, t`Enter a name.`)
     if (seen.has(name))

@@ -54,12 +54,10 @@ function CorrectionDialog({ invoice, payment, onDone }: CorrectionProps): JSX.El
   const sendOnce = useSendOnce()
   const { currency, id, lines, saleId } = invoice
   const { amount, at, kind, method, reference, tenderAmount = amount } = payment
-  const [cause, buyer, reason, uncollects] = [
-    useSignal('mistake'),
-    useSignal(''),
-    useSignal(''),
-    useSignal(true),
-  ]
+  const cause = useSignal('mistake')
+  const buyer = useSignal('')
+  const reason = useSignal('')
+  const uncollects = useSignal(true)
   const sum = money(tenderAmount, currency)
   const isPayment = kind === 'payment'
   const isMove = cause.value === 'moved'

@@ -29,7 +29,9 @@ export function CreditDialog({
   const { currency, id, lines } = invoice
   const { http } = useApp()
   const sendOnce = useSendOnce()
-  const [amount, reason, seen] = [useSignal(''), useSignal(''), useSignal(invoice.credited)]
+  const amount = useSignal('')
+  const reason = useSignal('')
+  const seen = useSignal(invoice.credited)
   const choice = useLineChoice(
     lines.filter((one) => !one.credited && (one.remaining ?? one).total > 0),
     currency,
@@ -113,7 +115,8 @@ export function ReissueDialog({ invoice, onClose }: DialogProps): JSX.Element {
   const typedTaxId = useSignal(invoice.recipient?.taxId ?? '')
   async function reissue(): Promise<void> {
     if (name.value.trim() === '') throw new FieldError('name', t`Enter a name.`)
-    const [postalAddress, taxId] = [address.value.trim(), typedTaxId.value.trim()]
+    const postalAddress = address.value.trim()
+    const taxId = typedTaxId.value.trim()
     const request = {
       reason: t`Reissued with corrected details`,
       name: name.value.trim(),

@@ -29,7 +29,8 @@ export function WriteOffButtons({
 }: WriteOffProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const [isOpen, reason] = [useSignal(false), useSignal('')]
+  const isOpen = useSignal(false)
+  const reason = useSignal('')
   const change = (body: Parameters<typeof send>[0]) =>
     sendOnce(body, (key) => send(body, key)).finally(onChanged)
   function close(): void {

@@ -15,7 +15,9 @@ function readWhole(name: string, typed: string, most: number): number {
 
 /** `read` throws `FieldError`. */
 export function useLotChanges(): { readonly fields: JSX.Element; read(): LotChanges } {
-  const [percent, first, lowersReserves] = [useSignal(''), useSignal(''), useSignal(false)]
+  const percent = useSignal('')
+  const first = useSignal('')
+  const lowersReserves = useSignal(false)
   return {
     read() {
       const lowerByPercent = readWhole('lower', percent.value, 90)

@@ -94,7 +94,8 @@ function CopyForm({
   const sendOnce = useCreateOnce()
   const title = useSignal(practice ? t`Practice: ${sale.title}`.slice(0, titleLengthMax) : '')
   const lots = useSignal<'none' | 'unsold' | 'all'>(practice ? 'all' : 'none')
-  const [time, guests] = [useSignal(''), useSignal(practice)]
+  const time = useSignal('')
+  const guests = useSignal(practice)
   const changes = useLotChanges()
   const isLive = sale.mode === 'live'
   async function copy(): Promise<void> {

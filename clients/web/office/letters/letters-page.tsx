@@ -125,7 +125,8 @@ function Mailing({ hasMail, kind, letter, reload, saleId }: MailingProps): JSX.E
   const pdf = buildPath('/sales/:id/letters/:kind/pdf', address)
   const count = (wanted: Recipient['status']): number =>
     recipients.filter(({ status }) => status === wanted).length
-  const [due, queued] = [count('due'), count('queued')]
+  const due = count('due')
+  const queued = count('queued')
   const unreached = recipients.length - due - queued - count('in_credit')
   const outdated = recipients.filter(({ outdatedAmount }) => outdatedAmount !== undefined).length
   const debts = warnOfDebts(

@@ -48,7 +48,8 @@ interface WordingProps extends LetterProps {
 
 export function WordingDialog({ address, hint, letter, onClose, reload, title }: WordingProps): JSX.Element {
   const app = useApp()
-  const [subject, text] = [useSignal(letter.subject), useSignal(letter.text)]
+  const subject = useSignal(letter.subject)
+  const text = useSignal(letter.text)
   const isChanged = (): boolean => subject.value !== letter.subject || text.value !== letter.text
   const mayDiscard = (): Promise<boolean> => app.ask(t`Discard the words that you wrote?`, t`Discard them`)
   async function save(): Promise<void> {

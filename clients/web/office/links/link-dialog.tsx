@@ -42,7 +42,8 @@ function explainRefusal(error: unknown): never {
 
 function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const app = useApp()
-  const [joining, holder] = [useSignal(''), useSignal('')]
+  const joining = useSignal('')
+  const holder = useSignal('')
   const people = useLoad(async () => {
     const pages = await allPages<number, PaddlesBody>((query) => app.http.paddles(saleId, query))
     return pages
@@ -50,7 +51,8 @@ function LinkDialog({ onClose, saleId }: Props): JSX.Element {
       .map(({ bidderId, name = bidderId, paddle }) => [bidderId, `${name} (${paddle})`] as const)
       .sort((one, other) => one[1].localeCompare(other[1]))
   }, [saleId])
-  const [bidderId, withId] = [joining.value, holder.value]
+  const bidderId = joining.value
+  const withId = holder.value
   const isChosen = bidderId !== '' && withId !== '' && bidderId !== withId
   const send = (dryRun: boolean): Promise<LinkBody> =>
     apiOf(app.http).linkPeople({ id: saleId, body: { bidderId, withId, dryRun } }).catch(explainRefusal)

@@ -160,7 +160,8 @@ function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
 function SiteWebhooks(): JSX.Element {
   const { http } = useApp()
   const list = useLoad(() => apiOf(http).listSiteWebhooks())
-  const [address, secret] = [useSignal(''), useSignal('')]
+  const address = useSignal('')
+  const secret = useSignal('')
   async function add(): Promise<void> {
     const added = await apiOf(http).addSiteWebhook({ body: { url: address.value.trim() } })
     address.value = ''

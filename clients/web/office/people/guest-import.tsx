@@ -184,11 +184,9 @@ function Outcome({ plan, isCurrent }: { readonly plan: Plan; readonly isCurrent:
   const { rows } = done ?? plan
   const count = (wanted: ImportedGuest['outcome']): number =>
     rows.filter(({ outcome }) => outcome === wanted).length
-  const [added, updated, failed] = [
-    count('added') + count('joined'),
-    count('updated'),
-    count('refused') + list.faults.length,
-  ]
+  const added = count('added') + count('joined')
+  const updated = count('updated')
+  const failed = count('refused') + list.faults.length
   const known = count('unchanged') + updated
   return (
     <>

@@ -142,7 +142,8 @@ export function ResultsPreview({
       : [],
   )
   const settled = Object.values(chosen.value).filter(Boolean).length
-  const [due, known] = [count('sold') + count('repriced') + settled, count('unchanged')]
+  const due = count('sold') + count('repriced') + settled
+  const known = count('unchanged')
   const failed =
     rows.filter(needsLook).length - settled + file.faults.length + file.undecided.length + soldHere.length
   const canImport = !done.value && due > 0

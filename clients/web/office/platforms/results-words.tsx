@@ -29,7 +29,8 @@ export function ResultWords({ onAnswer, words }: ResultWordsProps): JSX.Element 
       <p class="hint">{t`Rows are left out until their words have an answer. This browser remembers your answers.`}</p>
       <ul class="import-words">
         {words.map(({ heading, key, kind, meaning, rows, text }) => {
-          const [name, column] = [text || t`Empty`, kind === 'buyer' ? t`Buyer` : heading]
+          const name = text || t`Empty`
+          const column = kind === 'buyer' ? t`Buyer` : heading
           return (
             <li key={key}>
               <div>

@@ -71,7 +71,8 @@ const yearsListed = 11
 /** Two lists, because Firefox and Safari have no field for a month. */
 function MonthFields({ zone }: { readonly zone: string }): JSX.Element {
   const today = formatLocalTime(useApp().session.serverNowMs(), zone)
-  const [year, month] = [useSignal(today.slice(0, 4)), useSignal(today.slice(5, 7))]
+  const year = useSignal(today.slice(0, 4))
+  const month = useSignal(today.slice(5, 7))
   const years = Array.from({ length: yearsListed }, (_, ago) => String(Number(today.slice(0, 4)) - ago))
   const months = Array.from(
     { length: 12 },

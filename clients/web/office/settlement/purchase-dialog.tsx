@@ -96,7 +96,10 @@ function CorrectionForm({ catalogue: { sale }, purchase, onClose }: PurchaseProp
   const oldClass = purchase.chargeClass?.name ?? ''
   const chargeClass = useSignal(oldClass)
   const price = useSignal(formatAmountField(purchase.hammerPrice, sale.currency))
-  const [premium, tax, fee, reason] = [useSignal(''), useSignal(''), useSignal(''), useSignal('')]
+  const premium = useSignal('')
+  const tax = useSignal('')
+  const fee = useSignal('')
+  const reason = useSignal('')
   async function correct(): Promise<void> {
     const number = requirePaddle('paddle', paddle)
     const amount = requireAmount('price', price, sale.currency, 0)
@@ -191,7 +194,9 @@ export function JoinDialog({
 }): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
-  const [from, into, reason] = [useSignal(''), useSignal(''), useSignal('')]
+  const from = useSignal('')
+  const into = useSignal('')
+  const reason = useSignal('')
   const fromNumber = Number(from.value.normalize('NFKC'))
   const intoNumber = Number(into.value.normalize('NFKC'))
   const preview = useLoad(async () => {

@@ -151,7 +151,9 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
   const { http } = useApp()
   const sendOnce = useSendOnce()
   const { saleId, consignorId, currency, expenses } = statement
-  const [description, amount, rate] = [useSignal(''), useSignal(''), useSignal('')]
+  const description = useSignal('')
+  const amount = useSignal('')
+  const rate = useSignal('')
   async function add(): Promise<void> {
     if (description.value.trim() === '') throw new FieldError('expense', t`Enter what the expense is for.`)
     const expense = {

@@ -38,7 +38,9 @@ function findQuarter(today: string, ago: number): { readonly from: string; reado
 export function TaxReportPanel({ zone }: { readonly zone: string }): JSX.Element {
   const { http, session } = useApp()
   const today = formatLocalDate(session.serverNowMs(), zone)
-  const [ago, from, to] = [useSignal('0'), useSignal(findQuarter(today, 0).from), useSignal(today)]
+  const ago = useSignal('0')
+  const from = useSignal(findQuarter(today, 0).from)
+  const to = useSignal(today)
   const report = useSignal<TaxReportBody | undefined>(undefined)
   const period = ago.value === '' ? { from: from.value, to: to.value } : findQuarter(today, Number(ago.value))
   async function show(): Promise<void> {

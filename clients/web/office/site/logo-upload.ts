@@ -26,7 +26,8 @@ export async function uploadLogo(http: HouseHttp, file: File): Promise<string> {
     throw new InputError(t`${file.name} cannot be read as a picture. Save it as JPEG and try again.`)
   }
   // An SVG file may have no size of its own.
-  const [width, height] = [image.naturalWidth || logoSide, image.naturalHeight || logoSide]
+  const width = image.naturalWidth || logoSide
+  const height = image.naturalHeight || logoSide
   const pixels = (length: number): number => Math.ceil((length * logoSide) / Math.max(width, height))
   const canvas = new OffscreenCanvas(pixels(width), pixels(height))
   const context = canvas.getContext('2d') as OffscreenCanvasRenderingContext2D

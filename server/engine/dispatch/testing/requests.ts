@@ -168,7 +168,8 @@ const special: Readonly<Record<string, Describe>> = {
   // The buyer has debts from the scenes of other rows too.
   payCustomerAccount: async (scene) => ({ body: { saleIds: [await scene.sale()] } }),
   async setOff(scene) {
-    const [id, saleId] = [scene.server.consignorId, await scene.saleWithPurchase()]
+    const id = scene.server.consignorId
+    const saleId = await scene.saleWithPurchase()
     await scene.server.arrange('seller', `/sales/${saleId}/paddles`, { bidderId: id, status: 'approved' })
     await scene.server.arrange('seller', `/sales/${saleId}/invoice-lines`, {
       bidderId: id,

@@ -15,10 +15,8 @@ const ownHeading =
 
 /** Sorts a cell such as `Pat, pat@example.org, 555-0100` by what its parts look like. */
 function splitContact(text: string): DonorContact {
-  const [mailbox, number] = [
-    /[^\s,;<>()/]{1,64}@[^\s,;<>()/]+/g,
-    /(?<![\d-])(?!\d{5}[- ])[+(]?\d(?:[ ().-]{0,2}\d){6,14}/g,
-  ]
+  const mailbox = /[^\s,;<>()/]{1,64}@[^\s,;<>()/]+/g
+  const number = /(?<![\d-])(?!\d{5}[- ])[+(]?\d(?:[ ().-]{0,2}\d){6,14}/g
   const rest = text.replace(mailbox, '')
   const place = rest.replace(number, '').replace(/^[\s,;/]+|[\s,;/]+$/g, '')
   return {

@@ -95,7 +95,8 @@ function* listRows(all: Accounts): Iterable<readonly OutputCell[]> {
   for (const { atMs, bookId, currency, description, id, personId, postings, reference } of entries) {
     const date = formatLocalDate(atMs, timeZone)
     for (const posting of postings) {
-      const [account, { amount }] = [nameAccount(all, posting), posting]
+      const account = nameAccount(all, posting)
+      const { amount } = posting
       const cell = toDecimalCell(Math.abs(amount), currency)
       const sides = amount < 0 ? [undefined, cell] : [cell, undefined]
       yield [date, id, account, ...sides, currency, description, names.get(personId), reference, bookId]

@@ -139,7 +139,8 @@ describe('with webhooks', () => {
   test('the pay page needs no sign-in, hides the buyer, and starts a payment only on a POST', async () => {
     const sale = await openSale()
     const invoice = await sale.sell()
-    const [path, pages] = [pathOf(invoice.payUrl), fake.all('checkout.session').length]
+    const path = pathOf(invoice.payUrl)
+    const pages = fake.all('checkout.session').length
     const { text } = await house.ask(path)
     expect(text).toMatch(new RegExp(`${invoice.number}.*50\\.00.*Pay by card`, 's'))
     expect(text).not.toMatch(/Ann|Basket/)
@@ -170,7 +171,8 @@ describe('with webhooks', () => {
 
   test('refuses other buyers, a foreign return address, and an amount that Stripe cannot charge', async () => {
     const sale = await openSale()
-    const [invoice, small] = [await sale.sell(), await sale.sell({ amount: 20 })]
+    const invoice = await sale.sell()
+    const small = await sale.sell({ amount: 20 })
     const path = `/invoices/${invoice.id}/card-checkout`
     expect((await ask(path, {}, small.buyer.token)).status).toBe(404)
     expect((await ask(`/invoices/${invoice.id}/charge`, {}, invoice.buyer.token)).status).toBe(403)
@@ -213,7 +215,8 @@ describe('with webhooks', () => {
     const buyer = await sale.enter()
     const open = async () =>
       (await sale.must(`${sale.path}/card-setup`, { returnTo: '#/account' }, buyer.token))['url']
-    const [first, second] = [await open(), await open()]
+    const first = await open()
+    const second = await open()
     const events = eventsOf(() => [fake.submitPage(first, testCards.declined), fake.submitPage(second)])
     for (const event of events.reverse()) await deliver(event)
     const card = { brand: 'visa', last4: '4242' }

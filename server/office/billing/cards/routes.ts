@@ -203,7 +203,9 @@ async function chargeAll(
   const outcomes = await charge(cards, call, due)
   const count = (...kinds: readonly ChargeOutcome[]): number =>
     outcomes.filter((one) => kinds.includes(one)).length
-  const [charged, pending, failed] = [count('charged'), count('pending'), count('declined', 'needs_buyer')]
+  const charged = count('charged')
+  const pending = count('pending')
+  const failed = count('declined', 'needs_buyer')
   const inCredit = nameBuyers(owed.filter(({ bidderId }) => covered.has(bidderId)))
   const withoutReceipt = nameBuyers(
     due.filter(({ bidderId }, at) => outcomes[at] === 'charged' && people && !people.get(bidderId)?.email),

@@ -16,7 +16,8 @@ async function open({ livemode = true, terms = {}, settings = {}, features = kno
     nowMs: () => systemClock.nowMs() + aheadMs,
     monotonicMs: () => systemClock.monotonicMs() + aheadMs,
   }
-  const [fake, cluster] = [await FakeStripe.start({ livemode }), new MemoryCluster(clock)]
+  const fake = await FakeStripe.start({ livemode })
+  const cluster = new MemoryCluster(clock)
   cluster.state.group.features = features
   const startServer = () => {
     const stripe = { stripeKey: fake.key, paymentsUrl: fake.url, stripeReconcileMs: 100 }

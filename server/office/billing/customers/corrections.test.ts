@@ -22,7 +22,8 @@ async function readPdf(path: string): Promise<string> {
 }
 
 test('CUSTOMER1: returns, corrections and expenses add to a history and keep its entries', async () => {
-  const [id, buyer] = [await office.addCustomer('Cleo'), await office.addCustomer('Ann')]
+  const id = await office.addCustomer('Cleo')
+  const buyer = await office.addCustomer('Ann')
   const { invoices, path } = await office.holdSale([
     [buyer, 500, 'Cleo'],
     [buyer, 100, 'Cleo'],

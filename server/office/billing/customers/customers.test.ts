@@ -222,10 +222,8 @@ test('CUSTOMER1: a practice sale leaves no debt', async () => {
 })
 
 test('CUSTOMER1: merged records have one account', async () => {
-  const [id, duplicateId] = [
-    await office.addCustomer('Hal'),
-    (await office.send('/people', { name: 'Harold' })).id,
-  ]
+  const id = await office.addCustomer('Hal')
+  const duplicateId = (await office.send('/people', { name: 'Harold' })).id
   await office.holdSale([[id, 300]])
   await office.holdSale([[duplicateId, 500]])
   await office.send(`/buyers/${id}/merge`, { duplicateId })

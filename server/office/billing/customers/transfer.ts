@@ -74,7 +74,8 @@ async function send(cluster: Cluster, command: PostLeg | UndoLeg): Promise<boole
 async function advance(cluster: Cluster, transfer: Transfer): Promise<Transfer> {
   const { by, posted, recalledId, takeBack, tender, undoing, waiting } = transfer
   const transferId = recalledId ?? transfer.transferId
-  const [next, last] = [waiting[0], posted.at(-1)]
+  const next = waiting[0]
+  const last = posted.at(-1)
   if (takeBack !== undefined) {
     await cluster.propose(cluster.groupOf(takeBack.bookId as AuctionId), takeBack)
     return { ...transfer, takeBack: undefined }

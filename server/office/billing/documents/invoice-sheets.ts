@@ -210,7 +210,8 @@ export function listMoney(
 ): (readonly [label: string, amount: number])[] {
   const sumOf = (kind: PaymentBody['kind'], method: PaymentBody['method']): number =>
     Number(sum(payments.map((one) => (one.kind === kind && one.method === method ? one.amount : 0))))
-  const [moved, setOff] = [sumOf('refund', 'credit'), sumOf('refund', 'set_off')]
+  const moved = sumOf('refund', 'credit')
+  const setOff = sumOf('refund', 'set_off')
   const reversed = Number(
     sum(payments.map(({ amount, chargeback, status }) => (chargeback && status !== 'failed' ? amount : 0))),
   )

@@ -224,11 +224,9 @@ test('the papers of a gala have its closing times, restrictions, sections and ta
   }))
   await must('/people/import', { saleId: id, people })
   const print = (kind: string) => download(`/sales/${id}/papers/${kind}`)
-  const [cards, sheets, paddles] = [
-    await print('table-cards'),
-    await print('bid-sheets'),
-    await print('paddle-list'),
-  ]
+  const cards = await print('table-cards')
+  const sheets = await print('bid-sheets')
+  const paddles = await print('paddle-list')
   for (const { text } of [cards, sheets])
     expect(text.match(/Bidding closes.*?UTC/gi)).toEqual([expect.stringMatching(/Jun 2, 8:30 PM/)])
   expect([sheets.pages, sheets.text]).toEqual([2, expect.stringContaining('Restrictions: Not in August.')])

@@ -171,7 +171,9 @@ export class SalePapers {
   }
 
   #composeReceipt({ consignor, lots }: Consignment): Sheet {
-    const [paper, words, common] = [this.#paper, this.#words, this.#paper.words]
+    const paper = this.#paper
+    const words = this.#words
+    const common = this.#paper.words
     const { bands = [], minimum } = consignor.terms ?? {}
     const rows = lots.map(({ number, reserve, view }): Row => {
       const rate = findCommissionTax(this.#sale.terms.charges, view.chargeClass)

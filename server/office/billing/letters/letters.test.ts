@@ -182,7 +182,9 @@ function toReceipt(invoice: InvoiceBody): Receipt {
 
 it('LETTER2: two presses remind each unpaid guest once, unless they pay before the reminder leaves', async () => {
   const { addGuest, path } = await openGala()
-  const [ana, ben, cleo] = [await addGuest(), await addGuest(), await addGuest()]
+  const ana = await addGuest()
+  const ben = await addGuest()
+  const cleo = await addGuest()
   for (const guest of [ana, ben, cleo]) await guest.win()
   await operate(`/invoices/${await ben.invoice()}/payments`, { amount: 10_000, method: 'cash' })
   await cleo.next(/^You won/)
@@ -331,7 +333,8 @@ it('LETTER1: a receipt for two credited invoices promises only what the next inv
 
 it('INVOICE17: linking a guest who was mailed an invoice mails the shared bill', async () => {
   const { addGuest, path } = await openGala()
-  const [ana, ben] = [await addGuest(), await addGuest()]
+  const ana = await addGuest()
+  const ben = await addGuest()
   await ana.win()
   await operate(`${path}/invoices`, {})
   await ana.next(/^Invoice/)
@@ -342,7 +345,8 @@ it('INVOICE17: linking a guest who was mailed an invoice mails the shared bill',
 
 it('UNDO6: the winner of a reopened lot reads that bidding is open, and until when', async () => {
   const { addGuest, addLot, path } = await openGala({ timeZone: 'Asia/Tokyo' })
-  const [ana, lot] = [await addGuest(), await addLot()]
+  const ana = await addGuest()
+  const lot = await addLot()
   await ana.win(lot)
   await ana.next(/^You won/)
   await operate(`${path}/reopen`, { endedWithinMs: 600_000, forMs: 900_000, reason: 'The Wi-Fi failed' })
@@ -356,7 +360,8 @@ it('UNDO6: the winner of a reopened lot reads that bidding is open, and until wh
 it('LETTER3: a lot that went back to its donor is in no letter and no copy of the sale', async () => {
   const { addGuest, addLot, path } = await openGala()
   const donor = { private: { donor: 'Kim' } }
-  const [ana, lot] = [await addGuest(), await addLot({ ...donor, title: 'Garden' })]
+  const ana = await addGuest()
+  const lot = await addLot({ ...donor, title: 'Garden' })
   await ana.win(lot)
   await ana.win(await addLot({ ...donor, title: 'Flowers' }))
   const { lines } = (await operate(`/invoices/${await ana.invoice()}`)) as InvoiceBody
@@ -487,7 +492,8 @@ it('LETTER3: thanking all donors reads the catalogue as often for twelve as for 
 
 it("GUEST11 an invitation carries the organiser's words as text, until they are reset", async () => {
   const { addGuest, path } = await openGala()
-  const [ana, bea] = [await addGuest(), await addGuest()]
+  const ana = await addGuest()
+  const bea = await addGuest()
   const invite = ({ bidderId }: typeof ana) =>
     operate(`/buyers/${bidderId}/invitation`, { saleId: path.slice(7) })
   const words = `${path}/letters/invitation`
@@ -507,7 +513,8 @@ it("GUEST11 an invitation carries the organiser's words as text, until they are 
 
 it('GUEST9 both guests are told their new numbers after a swap', async () => {
   const { addGuest, path } = await openGala()
-  const [ana, bea] = [await addGuest(), await addGuest()]
+  const ana = await addGuest()
+  const bea = await addGuest()
   await operate(`/buyers/${ana.bidderId}/invitation`, { saleId: path.slice(7) })
   const { id } = await operate(`${path}/donations`, { paddle: 1, amount: 5_000 })
   await operate(`${path}/paddles/swap`, { paddle: 1, withPaddle: 2, move: [id] })

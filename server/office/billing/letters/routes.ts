@@ -215,7 +215,8 @@ async function send(
   const { config, mailer } = context
   const { again = false, recipientId } = choice
   const { cluster } = call
-  const [kind, sender] = [readKind(call), onBook(call, book)]
+  const kind = readKind(call)
+  const sender = onBook(call, book)
   if (mailer === undefined) return refuse(mailNotSetUp)
   if (kind === 'reminder') {
     const issued = await issueInvoices({ cluster, config }, book.id, {

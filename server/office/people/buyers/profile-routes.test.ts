@@ -21,7 +21,8 @@ const patch = (id: string, token: string, body: object) =>
 
 /** Verifies the e-mail address by entering a correct sign-in code. */
 async function verify(): Promise<void> {
-  const [group, code] = [firstGroup(house.cluster), { email, codeHash: 'hash' }]
+  const group = firstGroup(house.cluster)
+  const code = { email, codeHash: 'hash' }
   await house.cluster.propose(group, { type: 'set_sign_in_code', ...code })
   await house.cluster.propose(group, { type: 'try_sign_in_code', ...code, attemptId: 'a', nowMs: Date.now() })
 }
@@ -109,7 +110,8 @@ test('required details must be given and cannot be cleared, but earlier buyers a
 })
 
 test('a seller sees and vouches for a person who joined, but cannot change the record', async () => {
-  const [sam, other] = [await openSale('sam'), await openSale('other')]
+  const sam = await openSale('sam')
+  const other = await openSale('other')
   const ann = await register({ email, interests: ['art'], endpoint: 'https://ann.example/hook' })
   await sam.join(ann.token)
   expect((await house.ask(`/buyers/${ann.id}`, { token: other.token })).status).toBe(403)
@@ -121,7 +123,8 @@ test('a seller sees and vouches for a person who joined, but cannot change the r
 })
 
 test('a seller corrects a walk-in until that person joins another seller’s sale', async () => {
-  const [sam, other] = [await openSale('sam'), await openSale('other')]
+  const sam = await openSale('sam')
+  const other = await openSale('other')
   const id = 'walkinwalkinwalkinaa'
   const added = { subject: 'sam', requestId: 'r1', serverId: 's1', buyerId: id, name: 'Ann', interests: [] }
   await house.cluster.propose(firstGroup(house.cluster), {
@@ -139,7 +142,9 @@ test('a seller corrects a walk-in until that person joins another seller’s sal
 })
 
 test('the watch list belongs to the account', async () => {
-  const [{ id, token }, eve, lot] = [await register(), await register(), await house.createAuction()]
+  const { id, token } = await register()
+  const eve = await register()
+  const lot = await house.createAuction()
   const path = `/buyers/${id}/watching`
   const send = async (method: string, auctionId: string, as = token) =>
     (await house.ask(`${path}/${auctionId}`, { method, token: as })).status

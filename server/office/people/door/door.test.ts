@@ -213,7 +213,8 @@ test('GUEST2 self-registration has its own numbers, and a restart loses nothing 
 
 test('GUEST3 an implausible bid needs a limit, but the next increment does not', async () => {
   const { sale, join } = await openSale({ refusesImplausibleBids: true })
-  const [ann, bob] = [await join('Ann'), await join('Bob')]
+  const ann = await join('Ann')
+  const bob = await join('Bob')
   expect((await ann.bid(1, 2_000_000)).code).toBe('over_limit')
   await staff(`POST ${sale}/paddles`, { bidderId: ann.id, status: 'approved', limit: 2_000_000 })
   expect((await ann.bid(1, 2_000_000)).code).toBeUndefined()
@@ -268,7 +269,8 @@ test('GUEST4 one guest cannot take all the tickets', async () => {
 
 test('GUEST5 an absurd price leaves the others on the checkout list', async () => {
   const { id, sale, join, close } = await openSale({ mode: undefined })
-  const [pat, ann] = [await join('Pat'), await join('Ann')]
+  const pat = await join('Pat')
+  const ann = await join('Ann')
   await staff(`POST /auctions/${id}:1/floor-bid`, { paddle: pat.paddle, amount: amountMax - 1 })
   await close(1)
   for (const guest of [pat, ann]) await guest.give(500)
@@ -328,7 +330,8 @@ test('GUEST6 each invoice of a whole bill can be refunded to the card', async ()
 
 test('GUEST6 a couple arrives apart, and has one bill that either can pay', async () => {
   const { sale, join, close } = await openSale()
-  const [ann, bob] = [await join('Ann'), await join('Bob')]
+  const ann = await join('Ann')
+  const bob = await join('Bob')
   await staff(`POST ${sale}/links`, { bidderId: bob.id, withId: ann.id })
   expect((await staff(`POST ${sale}/arrivals`, { bidderId: bob.id, paddle: 9 })).paddle).toBe(9)
   expect(await staff(`GET ${sale}/door`)).toMatchObject({

@@ -133,7 +133,8 @@ test('PERSON3 an invitation ends with its address, and merges the registration o
 })
 
 test('PERSON4 a merge undoes the bidding between the two, keeps both phones, and leaves one invoice', async () => {
-  const [one, two] = [await venue.register(ann, sale), await venue.register({ name: 'ann example' }, sale)]
+  const one = await venue.register(ann, sale)
+  const two = await venue.register({ name: 'ann example' }, sale)
   await venue.register({ name: 'Bob Example', email }, sale)
   expect((await venue.operate(`/people/duplicates?saleId=${sale.id}`))['pairs']).toMatchObject([
     { matches: ['name'] },
@@ -163,7 +164,8 @@ test('PERSON4 a merge undoes the bidding between the two, keeps both phones, and
 })
 
 test('PERSON4 a merge replaces two issued invoices with one, and keeps a block', async () => {
-  const [one, two] = [await venue.register(ann, sale), await venue.register(ann, sale)]
+  const one = await venue.register(ann, sale)
+  const two = await venue.register(ann, sale)
   for (const [at, { token }] of [one, two].entries()) {
     await venue.bid(token, sale.lots[at], 1_000)
     await venue.operate(`/auctions/${sale.lots[at]}/close`, {})
@@ -178,7 +180,8 @@ test('PERSON4 a merge replaces two issued invoices with one, and keeps a block',
 
 test('PERSON4 a record with a bid outside sales keeps its id, and two of those stay apart', async () => {
   const listed = await venue.list(sale, { ...ann, paddle: 106 })
-  const [one, two] = [await venue.register({ name: 'Annie' }, sale), await venue.register({ name: 'A.' })]
+  const one = await venue.register({ name: 'Annie' }, sale)
+  const two = await venue.register({ name: 'A.' })
   const auction = await venue.house.createAuction({ durationMs: 3_600_000 })
   await venue.bid(one.token, auction, 500)
   await venue.bid(two.token, auction, 900)
@@ -190,7 +193,8 @@ test('PERSON4 a record with a bid outside sales keeps its id, and two of those s
 test('PERSON4, PERSON6 merged consignors keep both addresses and statements, until an erasure covers both', async () => {
   const add = (details: object) =>
     venue.operate<SignedInAccount>('/consignors', { ...details, commission: { bands: [] } })
-  const [one, two] = [await add(ann), await add({ name: 'Annie Maiden', email: `old.${email}` })]
+  const one = await add(ann)
+  const two = await add({ name: 'Annie Maiden', email: `old.${email}` })
   const lot = await venue.operate<Gala>(`/sales/${sale.id}/lots`, {
     lot: '3',
     title: 'A vase',
@@ -210,7 +214,8 @@ test('PERSON4, PERSON6 merged consignors keep both addresses and statements, unt
 })
 
 test('PERSON5 merging in both directions concurrently leaves one person', async () => {
-  const [one, two] = [await venue.register(ann, sale), await venue.register(ann, sale)]
+  const one = await venue.register(ann, sale)
+  const two = await venue.register(ann, sale)
   await venue.bid(two.token, sale.lots[0], 3_000)
   const [first, second] = await Promise.all([merge(one.id, two.id), merge(two.id, one.id)])
   expect(first.id).toBe(second.id)
@@ -220,7 +225,8 @@ test('PERSON5 merging in both directions concurrently leaves one person', async 
 
 test('PERSON5 a merge that stops after one of three groups finishes after the restart', async () => {
   const sales = [await venue.createSale(0), sale, await venue.createSale(2)]
-  const [one, two] = [await venue.register(ann, ...sales), await venue.register(ann, ...sales)]
+  const one = await venue.register(ann, ...sales)
+  const two = await venue.register(ann, ...sales)
   for (const { lots } of sales) await venue.bid(two.token, lots[0], 3_000)
   const { cluster } = venue.house
   const propose = cluster.propose.bind(cluster)

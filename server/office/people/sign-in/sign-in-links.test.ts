@@ -52,7 +52,8 @@ test('SIGNIN4 a link signs a guest in once, on any server, until it expires, and
 })
 
 test('SIGNIN4 a link ends when it is replaced, when its holder is erased, and when its issuer is revoked', async () => {
-  const [ana, bo] = [await register(), await register()]
+  const ana = await register()
+  const bo = await register()
   const replaced = await linkFor(ana.id, operator)
   const erased = await linkFor(ana.id, operator)
   expect((await redeem(replaced.body['code'])).status).toBe(401)
@@ -64,9 +65,12 @@ test('SIGNIN4 a link ends when it is replaced, when its holder is erased, and wh
 })
 
 test('SIGNIN5 a seller gets a link only for an account that is used in their sales and nowhere else', async () => {
-  const [sam, sue] = [await one.tokenFor('sam', 'seller'), await one.tokenFor('sue', 'seller')]
-  const [ofSam, ofSue] = [await createSale(sam), await createSale(sue)]
-  const [ana, bo] = [await register(), await register()]
+  const sam = await one.tokenFor('sam', 'seller')
+  const sue = await one.tokenFor('sue', 'seller')
+  const ofSam = await createSale(sam)
+  const ofSue = await createSale(sue)
+  const ana = await register()
+  const bo = await register()
   expect((await linkFor(ana.id, bo.token)).status).toBe(403)
   await post(`/sales/${ofSue}/paddles`, sue, { bidderId: bo.id, status: 'approved' })
   expect((await linkFor(bo.id, sue)).status, 'admitting a bare id gives no access').toBe(404)

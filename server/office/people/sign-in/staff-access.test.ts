@@ -84,7 +84,8 @@ test('PERMIT11 somebody who was invited without a role is an operator until an o
 })
 
 test('PERMIT11 the door does not see what a guest has spent', async () => {
-  const [door, cashier] = [await hire('door'), await hire('cashier')]
+  const door = await hire('door')
+  const cashier = await hire('cashier')
   const guest = await checkIn(door.token)
   const lot = { lot: '1', title: 'A clock', openingBid: 87_600, durationMs: 60_000 }
   const { id } = await must(operator, `POST /sales/${sale}/lots`, lot)
@@ -103,7 +104,8 @@ test('PERMIT11 the door does not see what a guest has spent', async () => {
 })
 
 test("SIGNIN8 a sign-out ends a volunteer's sessions and unused links, and leaves her guests and her job", async () => {
-  const [manager, door] = [await hire('manager'), await hire('door')]
+  const manager = await hire('manager')
+  const door = await hire('door')
   const guest = await checkIn(door.token)
   const { code } = await must(operator, `POST /staff/${door.id}/sign-in-link`, {})
   const signOut = (by: string, id = door.id, saleId = sale) =>

@@ -78,7 +78,8 @@ export function staffAccessHandlers({ revoked }: StaffAccessContext) {
 /** The person leaves the list last, so that a failed request can be repeated. */
 async function remove(call: Call, member: Member): Promise<HttpAnswer | undefined> {
   const { cluster } = call
-  const [groupId, by] = [firstGroup(cluster), senderOf(call, undefined)]
+  const groupId = firstGroup(cluster)
+  const by = senderOf(call, undefined)
   const revoke = (subject: SubjectId) => cluster.propose(groupId, { type: 'revoke_tokens', subject, by })
   const reply = await revoke(member.id)
   if (!reply.ok) return problemAnswer(reply.code, { detail: tooManyRevoked })

@@ -5,7 +5,8 @@ import { stateHash } from '../../state.ts'
 import { Sale } from '../../testing/sale.ts'
 import { auctionPage } from './page.ts'
 
-const [closed, busy] = ['auction_closed', 'busy']
+const closed = 'auction_closed'
+const busy = 'busy'
 
 /** `a1` to `a3` are archived, with ten rows each, which cost 10 ms. `open` is in memory. */
 function archived(): Sale {

@@ -53,7 +53,8 @@ function walk(seed: number, accepted: Set<string>): void {
     }
     if (!room.lot(number, terms as Partial<AuctionTerms>).ok) continue
     for (let step = 0; step < 40; step++) {
-      const [paddle, bidder] = [random.below(4), random.pick(bidders)]
+      const paddle = random.below(4)
+      const bidder = random.pick(bidders)
       const bid = [
         'place_bid',
         { amount: amount(), kind: random.pick(['max', 'max', 'exact']) },

@@ -208,13 +208,11 @@ export const placeBidFields: Variant<PlaceBid> = {
         : [code, subject, requestId, auctionId, amount, kind, ageMs]
     },
     take(tuple, from, begun) {
-      const [subject, requestId, auctionId, amount, kind] = [
-        tuple[from],
-        tuple[from + 1],
-        tuple[from + 2],
-        tuple[from + 3],
-        tuple[from + 4],
-      ]
+      const subject = tuple[from]
+      const requestId = tuple[from + 1]
+      const auctionId = tuple[from + 2]
+      const amount = tuple[from + 3]
+      const kind = tuple[from + 4]
       const hasArrival =
         tuple.length === from + 8 &&
         tuple[from + 5] === null &&

@@ -59,7 +59,8 @@ export class AddressIndex<Buyer extends Claimant> {
 
 /** The index of the first claimant whose claim is not below `claim`. */
 function findPlace(claimants: readonly Claimant[], claim: number): number {
-  let [low, high] = [0, claimants.length]
+  let low = 0
+  let high = claimants.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (claimOf(claimants[middle]) < claim) low = middle + 1

@@ -370,8 +370,10 @@ it('HASH1: random commands about people keep the invariants, and checkpoints res
   }
   let signIns = 0
   for (let seed = 1; seed <= 80; seed++) {
-    const [stream, random] = [new PeopleStream(seed), new Random(seed + 1_000)]
-    const [one, restarted] = [new People(bounds), new People(bounds)]
+    const stream = new PeopleStream(seed)
+    const random = new Random(seed + 1_000)
+    const one = new People(bounds)
+    const restarted = new People(bounds)
     const saved = new Map<string, Row>()
     for (let step = 1; step <= 150; step++) {
       restarted.atMs = one.pass(random.below(120_000)).atMs

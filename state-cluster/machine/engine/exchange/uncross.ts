@@ -64,7 +64,8 @@ function* spansOf({ asks, bids, terms }: Book): Generator<Span> {
   const buyers = levelsWithin(bids.levels(), (price) => price >= lowest).reverse()
   let demand = buyers.reduce((sum, { quantity }) => sum + quantity, 0)
   let supply = 0
-  let [seller, buyer] = [0, 0]
+  let seller = 0
+  let buyer = 0
   while (seller < sellers.length || buyer < buyers.length) {
     const price = Math.min(priceAt(sellers, seller), priceAt(buyers, buyer))
     if (priceAt(sellers, seller) === price) supply += (sellers[seller++] as Level<Order>).quantity
@@ -99,11 +100,13 @@ function levelsWithin(levels: Iterable<Level<Order>>, isWithin: (price: number) 
 export function uncross(clearing: Clearing, book: Book, price: number): boolean {
   const { asks, bids } = book
   for (;;) {
-    const [bid, ask] = [bids.best, asks.best]
+    const bid = bids.best
+    const ask = asks.best
     if (bid === undefined || ask === undefined || bid.price < price || ask.price > price) return true
     if (clearing.meetingsLeft === 0) return false
     clearing.meetingsLeft--
-    const [buyer, seller] = [bid.first as Order, ask.first as Order]
+    const buyer = bid.first as Order
+    const seller = ask.first as Order
     const [newer, older] = buyer.ordinal > seller.ordinal ? [buyer, seller] : [seller, buyer]
     if (isExpired(buyer, clearing.atMs)) end(clearing, buyer, 'expired')
     else if (isExpired(seller, clearing.atMs)) end(clearing, seller, 'expired')

@@ -59,7 +59,8 @@ function checkHolds(account: Account, say: Say): void {
 }
 
 function checkBook({ asks, bids, id, phase }: Book, say: Say): void {
-  const [ask, bid] = [asks.best?.price, bids.best?.price]
+  const ask = asks.best?.price
+  const bid = bids.best?.price
   if (phase === 'continuous' && ask !== undefined && bid !== undefined && bid >= ask) say(`${id} is crossed`)
 }
 

@@ -129,10 +129,8 @@ describe('configure_house', () => {
   it('HOUSE9: a change for one version of the settings does nothing with another', () => {
     const one = new Sale()
     const change = { type: 'configure_house', features: [] } as const
-    const [first, second] = [
-      { ...settings, outageThresholdMs: 701 },
-      { ...settings, outageThresholdMs: 702 },
-    ]
+    const first = { ...settings, outageThresholdMs: 701 }
+    const second = { ...settings, outageThresholdMs: 702 }
     const expected = settingsVersion(one.state.house.settings)
     expect(one.ask({ ...change, settings: first, expected })).toEqual({ ok: true, type: 'done' })
     expect(one.ask({ ...change, settings: second, expected })).toEqual({ ok: false, code: 'state_changed' })

@@ -51,7 +51,8 @@ describe('a command that its leader refuses', () => {
 
   it('REQUEST2: is another request than one that was answered, if it has the same id', () => {
     const one = sale()
-    const [accepted, low] = [one.ask(bid(500)), one.ask(bid(1, 'r2'))]
+    const accepted = one.ask(bid(500))
+    const low = one.ask(bid(1, 'r2'))
     expect([accepted.ok, low.ok]).toEqual([true, false])
     for (const requestId of ['r1', 'r2']) {
       expect(one.ask(refusalOfNewer([9_999, 'bob', requestId]))).toEqual(differs)

@@ -99,7 +99,8 @@ describe('a replay', () => {
   it('LEDGER10: gives the result of the machine for random auctions of every format', () => {
     const soldFormats = new Set<string>()
     for (let seed = 1; seed <= 120; seed++) {
-      const [stream, group] = [new Stream(seed), new TestGroup()]
+      const stream = new Stream(seed)
+      const group = new TestGroup()
       group.apply({ version: 1, atMs: 1, commands: [{ type: 'open_ledger', seed: 's' }] })
       const all = Array.from({ length: 300 }, () => group.apply(stream.next()).events).flat()
       for (const terms of all

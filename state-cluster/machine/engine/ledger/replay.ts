@@ -256,7 +256,8 @@ class Replay implements AuctionFacts {
     if (id === this.recorded.sellerId) return 'a bid of the seller (BID12)'
     const isAbsentee = event.atMs === this.absenteeBidsAt && hasAbsenteeRequestId(event)
     if (!isAbsentee) this.absenteeBidsAt = undefined
-    const [bound, current] = [event.version ?? 1, this.recorded.version ?? 1]
+    const bound = event.version ?? 1
+    const current = this.recorded.version ?? 1
     if (isAbsentee ? bound > current : bound !== current)
       return `a bid on version ${bound} while version ${current} applied (PROOF2)`
     if (event.via === 'book' && event.secret.kind === 'exact' && !this.hasAct('execute_written_bid', event))

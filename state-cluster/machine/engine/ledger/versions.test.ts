@@ -193,7 +193,8 @@ describe('after a correction', () => {
   it.each([{ opensAtMs: later }, { format: 'sealed' }])(
     'PROOF5: hidden bids change no event or outbox entry (%o)',
     (terms) => {
-      const [empty, hidden] = [new Scene(terms), new Scene(terms)]
+      const empty = new Scene(terms)
+      const hidden = new Scene(terms)
       hidden.offer('ann', 200)
       empty.nextRequest()
       for (const scene of [empty, hidden]) scene.correct()

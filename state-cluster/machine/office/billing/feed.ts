@@ -52,7 +52,8 @@ export function readFeed(
 
 /** The position from which the feed has every event at or after a time. After a clock shift that is the beginning. */
 export function findFeedStart({ group, past }: DomainState, fromMs: number): number {
-  let [low, high] = [0, group.shifts === 0 ? group.eventsMade : 0]
+  let low = 0
+  let high = group.shifts === 0 ? group.eventsMade : 0
   while (low < high) {
     const middle = Math.floor((low + high) / 2)
     const [pointer] = past.eventsAfter('billingFeed', '', middle, 1)

@@ -36,7 +36,8 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
     const { atMs, state } = context
     const { buyers } = state
     if (buyers.resolve(fromId) === buyers.resolve(intoId)) return { ok: true, type: 'done' }
-    const [from, into] = [buyers.get(fromId), buyers.get(intoId)]
+    const from = buyers.get(fromId)
+    const into = buyers.get(intoId)
     if (from === undefined || into === undefined || from.isRemoved || into.isRemoved)
       return refuse('state_changed')
     const [first, second] = prefersFrom ? [from, into] : [into, from]

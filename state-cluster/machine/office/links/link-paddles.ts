@@ -209,7 +209,8 @@ const linkPaddlesCommand = declareBookCommand('link_paddles', 544, {
     const { sale } = book
     if (sale === undefined) return refuse('sale_not_found')
     if (bidderId === intoId || isUnnamedId(bidderId) || isUnnamedId(intoId)) return refuseField('into')
-    const [known, kept] = [sale.paddleOf(bidderId), sale.paddleOf(intoId)?.person]
+    const known = sale.paddleOf(bidderId)
+    const kept = sale.paddleOf(intoId)?.person
     if (isMerge && (known === undefined || known === kept)) return unchanged
     if (sale.sellerId === intoId) return refuse('own_auction')
     const isDone = kept !== undefined && (isMerge ? known?.person === kept : known?.main === kept.main)

@@ -59,7 +59,9 @@ function play(seed: number, swaps = false): number {
   for (let step = 0; step < 80; step++) {
     const { askingBid, status } = room.view(auctionId)
     const amount = askingBid + random.pick([0, 0, 30, 100, 450])
-    const [bidderId, intoId, paddle] = [random.pick(guests), random.pick(guests), random.below(5)]
+    const bidderId = random.pick(guests)
+    const intoId = random.pick(guests)
+    const paddle = random.below(5)
     const bid = () => send('place_bid', { amount, kind: random.pick(['max', 'exact']) }, bidderId)
     const unlink = () => send('unlink_paddle', { bidderId })
     const swap = () => {

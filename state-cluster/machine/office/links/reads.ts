@@ -38,7 +38,8 @@ const linkPreview = readOfGroup({
   scope: ofBook,
   run({ state }, { bidderId, bookId, intoId, isMerge }) {
     const book = state.books.get(bookId)
-    const [from, into] = [book?.paddleOf(bidderId), book?.paddleOf(intoId)]
+    const from = book?.paddleOf(bidderId)
+    const into = book?.paddleOf(intoId)
     const joining = from === undefined || from.main === into?.main ? [] : from.party
     const lots = listOpenLots(joining).filter((lot) => countPublicBidders(lot, joining) > 0)
     const charges = joining.flatMap((one) =>

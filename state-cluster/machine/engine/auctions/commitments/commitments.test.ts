@@ -130,7 +130,8 @@ describe('bids that are commitments', () => {
     one.runTo(closesAtMs)
     one.pass(revealForMs + 4_000)
     one.ask({ type: 'acquire_monitor_lease', monitorId: 'm1', ttlMs: 60_000 })
-    const [serverId, epoch] = ['s1' as ServerId, 1]
+    const serverId = 's1' as ServerId
+    const epoch = 1
     one.ask({ type: 'reassign', monitorId: 'm1', token: 1, serverId, epoch })
     // It had the whole phase before it when s1 was heard of last.
     expect(one.view()).toMatchObject({ owner: 's2', revealing: true, closesAt: one.atMs + revealForMs })

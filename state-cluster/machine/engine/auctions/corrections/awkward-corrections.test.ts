@@ -37,7 +37,8 @@ function play(seed: number): number {
   for (let step = 0; step < 70; step++) {
     const { askingBid, status } = room.view(auctionId)
     const amount = askingBid + sign * random.pick([0, 0, -50, -100, 30, 100, 450])
-    const [guest, paddle] = [random.pick(guests), random.below(4)]
+    const guest = random.pick(guests)
+    const paddle = random.below(4)
     const bid = () => send('place_bid', { amount, kind: random.pick(['max', 'max', 'exact']) }, guest)
     const undo = () => send('retract_bid')
     if (status !== 'open' && random.chance(0.3)) send(status === 'scheduled' ? 'open_lot' : 'reopen_lot')

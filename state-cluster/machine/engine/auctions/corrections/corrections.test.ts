@@ -52,7 +52,8 @@ it('UNDO1: a mistake and its correction leave the same winner and balances as no
     const random = new Random(seed)
     const mode = random.pick(['live', 'silent'] as const)
     const terms = random.chance(0.5) ? { reserve: 5_000 + random.below(40_000) } : {}
-    const [wrong, right] = [start(mode, terms), start(mode, terms)]
+    const wrong = start(mode, terms)
+    const right = start(mode, terms)
     for (const room of [wrong, right]) room.clerk('open_lot', '1')
     const bid = (bidder: string, ...alsoIn: Room[]): boolean => {
       const amount = wrong.view(id).askingBid + random.pick([0, 0, 130, 2_700, 30_000])

@@ -66,7 +66,8 @@ export interface BidMove {
 export function moveBids(bids: StandingBid[], { movedSeqs = [], movedTo }: BidMove): StandingBid[] {
   const to = bids.find(({ seq }) => seq === movedTo)
   if (to === undefined) return bids
-  const [moved, bidderId] = [new Set(movedSeqs), findPlacer(to)]
+  const moved = new Set(movedSeqs)
+  const bidderId = findPlacer(to)
   return bids.map((bid) => {
     if (!moved.has(bid.seq)) return bid.seq < (movedSeqs[0] ?? 0) ? bid : { ...bid, result: undefined }
     return {

@@ -117,7 +117,8 @@ describe('a reverse auction', () => {
           if (!up.ok && !down.ok) expect(down.code).toBe(up.code.replace('low', 'high'))
         }
         for (const one of [rising, falling]) one.manage('close_auction')
-        const [up, down] = [rising.view(), falling.view()]
+        const up = rising.view()
+        const down = falling.view()
         expect([down.status, down.winner, down.bidCount, down.reserve]).toEqual([
           up.status,
           up.winner,

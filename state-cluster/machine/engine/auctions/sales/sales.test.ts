@@ -24,7 +24,7 @@ describe('a sale', () => {
     ])
       expect(room.make(change, 'other' as SaleId)).toMatchObject({ code: 'terms_invalid' })
     expect(room.make({}, 'a:1' as SaleId)).toMatchObject({ code: 'terms_invalid' })
-    const [page] = [saleReads.sales.run([room.group.source], { groupId: 0 as never, limit: 10 })]
+    const page = saleReads.sales.run([room.group.source], { groupId: 0 as never, limit: 10 })
     expect(page).toMatchObject({ sales: [{ id: saleId, sellerId: 'sam', lots: 0, paddles: 0 }] })
     expect(page).not.toHaveProperty('next')
     room.check()
@@ -281,7 +281,8 @@ describe('the auctioneer', () => {
     room.accept('ann', 800, 'max', lot('1'))
     const page = (after: number, limit = 10, number = '1') =>
       saleReads.lotPaddles.run([room.group.source], { auctionId: lot(number) as AuctionId, after, limit })
-    const [ann, bob] = [room.paddle('ann'), room.paddle('bob')]
+    const ann = room.paddle('ann')
+    const bob = room.paddle('bob')
     expect(page(0)).toEqual([
       { paddle: ann, bidder: 'bidder-2' },
       { paddle: bob, bidder: 'bidder-1' },

@@ -241,7 +241,8 @@ function listSectionMoves({ arrangement, terms }: Sale, before: SaleTerms): Part
   const opening = new Set(arrangement?.work?.opening)
   let hasMoved = false
   for (const id of [noSection, ...terms.sections.map((section) => section.id)]) {
-    const [old, now] = [termsOfSection(before, id), termsOfSection(terms, id)]
+    const old = termsOfSection(before, id)
+    const now = termsOfSection(terms, id)
     const changes = (['closesAtMs', 'closesEveryMs'] as const).map(
       (name) => (now[name] ?? 0) - (old[name] ?? 0),
     )

@@ -294,7 +294,8 @@ export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, 
         cardsOf(book)
       }
       const { attempts, byInvoice, payments, returns } = cardsOf(book)
-      const [attempt, returned] = [attempts.get(id), returns.get(id)]
+      const attempt = attempts.get(id)
+      const returned = returns.get(id)
       if (action === 'apply') return apply(context, book, payments.get(id) as Payment, command, note)
       if (action === 'credit') return creditRefund(context, book, problem, command, note)
       if (attempt !== undefined && isUndecided(attempt))

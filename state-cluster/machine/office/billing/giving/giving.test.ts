@@ -146,7 +146,8 @@ it('GIVE4: an item bears tax but no premium, is never oversold, and returns to t
 
 it('GIVE5: pledges follow a merged paddle with their payment, and orders follow a tax exemption', () => {
   const room = open({ charges: { ...noCharges, taxBasisPoints: 1_000 } })
-  const [appealId, itemId] = [room.addAppeal(), idOf(room.setItem({ stock: 2 }))]
+  const appealId = room.addAppeal()
+  const itemId = idOf(room.setItem({ stock: 2 }))
   room.donate('ann', 100)
   room.donate('bob', 2_000, { appealId })
   room.pay(room.invoice('bob'), 2_000)

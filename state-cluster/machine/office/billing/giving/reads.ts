@@ -185,7 +185,8 @@ const pledge = readOfGroup({
   run({ state }, { bookId, id }) {
     const book = state.books.get(bookId)
     if (book === undefined) return undefined
-    const [found, held] = [givingOf(book).byId.get(id), heldPledgesOf(book).byId.get(id)]
+    const found = givingOf(book).byId.get(id)
+    const held = heldPledgesOf(book).byId.get(id)
     return found ? viewPledge(book, found) : held && viewHeldPledge(book, held)
   },
 })

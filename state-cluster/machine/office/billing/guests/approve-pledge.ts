@@ -20,7 +20,8 @@ export const approvePledgeCommand = declareBookCommand('approve_pledge', 577, { 
     const { id, subject: by } = command
     return withStaffBook(context, command, (book) => {
       const { byId, waiting } = heldPledgesOf(book)
-      const [giving, held] = [givingOf(book), byId.get(id)]
+      const giving = givingOf(book)
+      const held = byId.get(id)
       if (held === undefined) return refuseField('id')
       if (giving.byId.has(id)) return { ok: true, type: 'giving_record', id, isRepeat: true }
       if (!waiting.has(id)) return refuseState('declined')

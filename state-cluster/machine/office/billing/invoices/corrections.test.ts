@@ -35,7 +35,8 @@ const reissue = (room: InvoiceRoom, invoiceId: string | undefined): string =>
 
 /** Plays a checkout. With `errs`, the same checkout also has mistakes, some of which are corrected only at the end. */
 function playCheckout(seed: number, errs: boolean) {
-  const [random, slips] = [new Random(seed), new Random(seed + 1e6)]
+  const random = new Random(seed)
+  const slips = new Random(seed + 1e6)
   const premium = [{ from: 0, basisPoints: 2_250 }]
   const room = new InvoiceRoom({
     charges: { premium, taxBasisPoints: 887.5, taxOn: random.pick(taxBases), feePerLot: 90 },
@@ -114,7 +115,8 @@ it('INVOICE12 to INVOICE16: mistakes and their corrections leave the same winner
 it('INVOICE17: a corrected invoice or statement goes out again, but only to those who were sent it', () => {
   const room = new InvoiceRoom()
   for (const [at, payerId] of people.entries()) room.sell(String(at + 1), payerId)
-  const [ann, bob] = [room.invoice('ann'), room.invoice('bob')]
+  const ann = room.invoice('ann')
+  const bob = room.invoice('bob')
   room.ask({ type: 'set_consignor', consignor: consignor('cleo') })
   room.onBook('note_sent', { invoiceIds: [ann.id], consignorId: 'cleo' })
   room.check()
@@ -151,11 +153,13 @@ it("INVOICE17: a payer is told when a merge uses their credit, or a joined paddl
   const room = new InvoiceRoom()
   room.sell('1', 'ann', 1_000)
   room.sell('2', 'bob', 1_000)
-  const [ann, bob] = [room.invoice('ann'), room.invoice('bob')]
+  const ann = room.invoice('ann')
+  const bob = room.invoice('bob')
   room.pay(ann, 100, { kind: 'refund', overpays: true })
   room.pay(bob, bob.total + 500, { keepsCredit: true })
   const queue = vi.spyOn(EntryContext.prototype, 'queue')
-  const [from, into] = [ann.paddle, bob.paddle]
+  const from = ann.paddle
+  const into = bob.paddle
   room.onBook('merge_paddles', { from, into, reason: 'One person' })
   expect(queue.mock.calls.map(([entry]) => entry)).toContainEqual(
     expect.objectContaining({ kind: 'INVOICE', recipient: 'bob', auctionId: bob.id }),

@@ -36,7 +36,8 @@ interface Invoicing {
 /** A corrected lot stays collected while it waits for its new invoice. */
 export function findInvoicing(book: Book, { id }: Purchase): Invoicing {
   const invoices = invoicesOf(book)
-  const [placed, line] = [invoices.placements.get(id), invoices.lines.get(id)]
+  const placed = invoices.placements.get(id)
+  const line = invoices.lines.get(id)
   const earlier = line?.type === 'purchase_recorded' ? invoices.findEarlierHandOver(line) : undefined
   const collection = placed ? placed.invoice.findHandOver(placed.position) : earlier
   return {

@@ -110,7 +110,8 @@ describe('invoices', () => {
     room.deposit('bob', 'received', 100, 'wire-b')
     room.sell('1', 'ann')
     room.sell('2', 'bob')
-    const [ann, bob] = [room.invoice('ann'), room.invoice('bob')]
+    const ann = room.invoice('ann')
+    const bob = room.invoice('bob')
     const first = room.pay(ann, 900, { reference: 'r' })
     room.check()
     expect(room.pay(ann, 900, { reference: 'r', balance: 900 })).toEqual({ ...first, isRepeat: true })
@@ -199,7 +200,8 @@ describe('invoices', () => {
 
   it('INVOICE8: collection can be taken back, and a void lot is not handed over', () => {
     const room = new InvoiceRoom()
-    const [one, two] = [room.sell('1', 'ann'), room.sell('2', 'ann')]
+    const one = room.sell('1', 'ann')
+    const two = room.sell('2', 'ann')
     const { id: invoiceId } = room.invoice('ann')
     const collect = (more: object) =>
       room.onBook('record_collection', { invoiceId, isCollected: true, ...more })

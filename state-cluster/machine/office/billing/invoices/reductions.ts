@@ -124,7 +124,8 @@ export function assignDiscounts(context: ApplyContext, book: Book, invoice: Invo
 
 function spreadDiscount(invoice: Invoice, discount: Share): Reduction[] {
   const reductions: Reduction[] = []
-  let [net, tax] = [sumNet(discount), Math.max(0, discount.tax)]
+  let net = sumNet(discount)
+  let tax = Math.max(0, discount.tax)
   for (const position of listReducible(invoice)) {
     if (net <= 0 && tax === 0) break
     const left = invoice.leftOf(position)

@@ -132,7 +132,8 @@ export function writeCreditNote(
 ): CreditNoteIssued {
   const { currency, groupId, invoiceId, payerId } = invoice.issued
   const lines = positions.map((position) => invoice.lines[position] as Line)
-  const [linesTotal, linesTax] = [sumOf(lines, 'total'), sumOf(lines, 'tax')]
+  const linesTotal = sumOf(lines, 'total')
+  const linesTax = sumOf(lines, 'tax')
   const left = invoice.total - invoice.credited
   const worth = amount === undefined ? measureCancellation(invoice, positions) : sumShares(reductions)
   const total = Math.min(amount ?? sumGross(worth), left)

@@ -125,13 +125,16 @@ it('INVOICE18: money that was given back in cash cannot also go back to the card
 it.each([1, 2, 3, 4, 5, 6])(
   'INVOICE18: after random corrections, each invoice and each card has exactly its money (seed %i)',
   (seed) => {
-    const [room, random] = [new CardRoom({ charges }), new Random(seed)]
+    const room = new CardRoom({ charges })
+    const random = new Random(seed)
     const people = ['ann', 'bob']
     for (const [at, payerId] of [...people, ...people].entries()) room.sell(String(at + 1), payerId)
     room.issue(people)
     for (let step = 0; step < 80; step++) {
       const invoice = random.pick([...room.invoices()])
-      const [invoiceId, amount, card] = [invoice.id, 1 + random.below(900), `pi_${random.below(step + 1)}`]
+      const invoiceId = invoice.id
+      const amount = 1 + random.below(900)
+      const card = `pi_${random.below(step + 1)}`
       const paymentId = invoice.payments[random.below(invoice.payments.length + 1)]?.id ?? ''
       const acts = [
         () => room.paid({}, `pi_${step}`, { payerId: invoice.bidderId, invoiceId, amount }),

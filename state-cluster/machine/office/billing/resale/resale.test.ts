@@ -395,7 +395,8 @@ describe('offers and relisting', () => {
     const late = room.offer('cy', 600)
     room.pass(1_000)
     expect(room.answer(late, 'cy')).toBe('expired')
-    const [toAnn, toBob] = [room.offer('ann', 600), room.offer('bob', 600)]
+    const toAnn = room.offer('ann', 600)
+    const toBob = room.offer('bob', 600)
     expect(room.offer('ann', 600)).toBe(toAnn)
     expect(room.outbox().filter(({ kind }) => kind === 'OFFER')).toMatchObject(
       [late, toAnn, toBob].map((auctionId) => ({ auctionId })),

@@ -39,7 +39,8 @@ export function refuseSectionEdit(
     const next = findSection(after, id)
     if (next === undefined) return refuseSection('terms_locked', id)
     if (next.mode !== mode) return refuseSection('terms_locked', id, 'mode')
-    const [old, now] = [termsOfSection(before, id), termsOfSection(after, id)]
+    const old = termsOfSection(before, id)
+    const now = termsOfSection(after, id)
     if (now.closesAtMs === undefined && own.some(followsSchedule))
       return refuseSection('terms_invalid', id, 'closesAt')
     if (mode === 'live' || !own.some((lot) => isLocked(lot) || visibleCount(lot) > 0)) continue

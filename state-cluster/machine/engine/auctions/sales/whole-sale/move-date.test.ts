@@ -4,7 +4,8 @@ import { lot, saleId } from '../../../../testing/room.ts'
 import { startMs } from '../../../../testing/sale.ts'
 import { buildRates, WholeSaleRoom } from '../../../../testing/whole-sale.ts'
 
-const [hourMs, dayMs] = [3_600_000, 86_400_000]
+const hourMs = 3_600_000
+const dayMs = 86_400_000
 const at = (hours: number): number => startMs + hours * hourMs
 
 /** Lots 1 and 2 close after 48 and 49 hours, and lot 3, which has its own duration, after 5. Lots 1 and 3 have bids. */
