@@ -277,7 +277,7 @@ process.on('message', (phase: Phase) => {
     () => process.send?.({ fault: `${phase} did not finish` }),
     (seconds + 600) * 1_000,
   )
-  runPhase(phase)
+  void runPhase(phase)
     .then((report) => process.send?.(report))
     .finally(() => clearTimeout(timer))
 })
