@@ -46,6 +46,7 @@ import {
   readPartnerNames,
   readPeople,
 } from '../directory/contacts.ts'
+import { readFamily } from '../directory/aliases.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import {
@@ -229,10 +230,14 @@ async function admitBidder(
   config: SaleContext['config'],
 ): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
-  const { bidderId, limit, number, reason } = body
+  const { limit, number, reason } = body
   if (status === undefined && (taxExempt === undefined || (limit ?? number) !== undefined))
     return problemAnswer('field_invalid', { detail: `status must be one of ${paddleStatuses.join(', ')}` })
-  const admit = async () => status && (await proposeAdmission(call, { ...body, saleId, status }, config))
+
+  // An id that was merged away must not get a paddle beside the person's own.
+  const [bidderId = body.bidderId] = await readFamily(call.cluster, body.bidderId)
+  const admit = async () =>
+    status && (await proposeAdmission(call, { ...body, bidderId, saleId, status }, config))
   const show = () => showPaddleToStaff(sources, call, saleId, bidderId)
   if (taxExempt === undefined) return (await admit()) ?? show()
   return withTaxExemption(

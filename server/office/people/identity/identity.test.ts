@@ -178,6 +178,18 @@ test('PERSON4 a merge replaces two issued invoices with one, and keeps a block',
   expect((await venue.ask(two.token, `/sales/${sale.id}/paddle`, {})).body['code']).toBe('bidder_blocked')
 })
 
+test('PERSON4 a paddle for an id that was merged away goes to the person', async () => {
+  const kept = await venue.register(ann)
+  const duplicate = await venue.register(ann)
+  await merge(kept.id, duplicate.id)
+
+  const paddle = await venue.operate(`/sales/${sale.id}/paddles`, {
+    bidderId: duplicate.id,
+    status: 'approved',
+  })
+  expect(paddle).toMatchObject({ bidderId: kept.id, status: 'approved' })
+})
+
 test('PERSON4 a record with a bid outside sales keeps its id, and two of those stay apart', async () => {
   const listed = await venue.list(sale, { ...ann, paddle: 106 })
   const one = await venue.register({ name: 'Annie' }, sale)
