@@ -16,7 +16,7 @@ import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withAnyBook } from '../book-commands.ts'
 import { isMarketplaceBook } from '../consignors/platform-fee.ts'
 import { recordId } from '../ids.ts'
-import { invoicesOf } from '../invoices/invoice.ts'
+import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { findInvoicePosition, findPosition } from '../invoices/position.ts'
 import { planCredit } from '../invoices/reductions.ts'
 import { formatNumber } from '../invoices/series.ts'
@@ -123,6 +123,10 @@ function* findAll(book: Book, payerId: SubjectId): Iterable<Problem> {
   yield* findOutsideRefunds(book, payerId)
 }
 
+/** Returns `undefined` if the invoice has too little left to credit, as when the refund was for a lot that is already cancelled. */
+const planRefundCredit = (invoice: Invoice, amount: number): ReturnType<typeof planCredit> =>
+  amount > invoice.total - invoice.credited ? undefined : planCredit(invoice, amount)
+
 /** One problem for each refund, however many invoices it has opened. It leads to the first of them. */
 function findOutsideRefunds(book: Book, payerId: SubjectId): Iterable<Problem> {
   if (!cardsOf(book).hasOutsideRefunds) return []
@@ -137,8 +141,10 @@ function findOutsideRefunds(book: Book, payerId: SubjectId): Iterable<Problem> {
       const { begunAtMs, last, payment } = refund
       const earlier = found.get(refund)
       const invoiceId = earlier?.invoiceId ?? invoice?.id
-      // After a set-off, the debt can exceed what is left of the invoice to credit.
-      const canCredit = invoice !== undefined && amount <= invoice.total - invoice.credited
+      const canCredit =
+        invoice !== undefined &&
+        planRefundCredit(invoice, amount) !== undefined &&
+        earlier?.actions.includes('credit') !== false
       found.set(refund, {
         ...viewAbout(compact({ ...last, invoiceId, reference: payment.recorded.reference }), begunAtMs),
         payerId,
@@ -342,7 +348,7 @@ function creditRefund(
   for (const invoice of invoicesOf(book).byPayer.get(payerId)?.invoices ?? []) {
     const amount = findUnexplained(book, invoice).get(refund)
     if (amount === undefined) continue
-    const reductions = amount > invoice.total - invoice.credited ? undefined : planCredit(invoice, amount)
+    const reductions = planRefundCredit(invoice, amount)
     if (reductions === undefined) return refuse('terms_invalid')
     const refusal = refuseFull(invoice)
     if (refusal !== undefined) return refusal
