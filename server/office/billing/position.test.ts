@@ -144,6 +144,16 @@ test('CARD13: nobody is asked or charged for a refund from outside, until staff 
   expect(await send(invoice)).toMatchObject({ status: 'paid' })
 })
 
+test('CARD13: the cashier can take the amount on the checkout list while another waits', async () => {
+  const { sale } = await refundFromOutside()
+  await sale.sell(700)
+  await sale.issue()
+  const [{ balance }] = (await send(`${sale.path}/checkout?bidderId=${sale.personId}`))['buyers']
+
+  await send(`${sale.path}/payments`, { bidderId: sale.personId, amount: balance, balance, method: 'cash' })
+  expect(await sale.readPosition()).toEqual({ ...nothing, waiting: 20_000 })
+})
+
 test.each(['the problem', 'the lot'])(
   'CARD13: crediting %s explains a refund from outside for good',
   async (what) => {

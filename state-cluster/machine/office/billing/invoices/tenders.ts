@@ -17,6 +17,7 @@ import { refuse } from '../../../core/refuse.ts'
 import type { Book } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
 import { cardsOf } from '../cards/records.ts'
+import { measureWaiting } from '../cards/waiting.ts'
 import { isFromStripe } from '../cards/whereabouts.ts'
 import { refuseField } from '../resale/admission.ts'
 import { isPartner } from '../shared-bills.ts'
@@ -152,10 +153,15 @@ export function takeTender(
   if (first === undefined) return refuse('invoice_not_found')
   const { payerId } = first.issued
   const balance = invoices.reduce((sum, one) => sum + one.balance, 0)
-  const known = findRepeat(book, invoices, request, balance)
+  // The checkout list leaves out what waits for staff, so a cashier may have seen either amount.
+  const asked = invoices.reduce((sum, one) => sum - measureWaiting(book, one), balance)
+  const current = asked > 0 && request.balance === asked ? asked : balance
+
+  const known = findRepeat(book, invoices, request, current)
   if (known !== undefined) return { ok: true, type: 'invoice_record', id: known, isRepeat: true }
   if (isCounted(book, payerId, request)) return refuse('reference_used')
-  if ((request.balance ?? balance) !== balance) return refuse('balance_changed')
+  if ((request.balance ?? current) !== current) return refuse('balance_changed')
+
   const split =
     kind === 'payment'
       ? splitPayment(book, invoices, amount, keepsCredit)
