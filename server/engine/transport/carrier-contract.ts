@@ -25,6 +25,15 @@ export function carrierContract(openEdge: OpenEdge): void {
       expect((await fetch(`http://127.0.0.1:${edge.port}/`)).status).toBe(200)
     })
 
+    test('EDGE2 a port that was assigned automatically can be used again immediately', async () => {
+      const { edge, url } = await open()
+      await socketTo(url)
+      edge.close()
+
+      const { edge: next } = await open({}, { port: edge.port })
+      expect(next.port).toBe(edge.port)
+    })
+
     test('EDGE2 after it stops listening, open connections continue and no new ones are accepted', async () => {
       const { edge, url, sockets } = await open({
         message: (_session, bytes) => sockets[0]?.send(bytes.slice()),

@@ -428,8 +428,8 @@ class NativeEdge<SocketSession> implements Edge {
     const { tls } = this.#options
     const generation = this.#newGeneration(tls)
     let listener = this.#listen(generation.app)
-    if (tls !== undefined && listener !== undefined && this.port === 0) {
-      // `renew` must listen again, which fails on an auto-assigned port that has connections. So bind it
+    if (listener !== undefined && this.port === 0) {
+      // `renew` and a restart listen again, which fails on an auto-assigned port that has or had connections. So bind it
       // explicitly.
       this.port = this.#native.us_socket_local_port(listener as us_socket)
       this.#native.us_listen_socket_close(listener)
