@@ -21,6 +21,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Shares the paddle with': 'Comparte la paleta con',
   'No contact details.': 'No hay datos de contacto.',
   'Across all sales': 'En todos los remates',
+  'Across your sales': 'En tus remates',
   'Other sales': 'Otros remates',
   'Take “{0}” ({1}) off the bill?': '¿Quitar «{0}» ({1}) de la cuenta?',
   'Cancel the pledge': 'Anular la aportación',

@@ -52,7 +52,13 @@ function listAddresses(holders: readonly Entry[], { bidderId, withId }: Act): Pr
   )
 }
 
-export async function readActPreview(call: Call, saleId: string, act: Act): Promise<PreviewBody> {
+/** `otherIds` are named in `people` even if no item concerns them. */
+export async function readActPreview(
+  call: Call,
+  saleId: string,
+  act: Act,
+  otherIds: readonly SubjectId[] = [],
+): Promise<PreviewBody> {
   const { cluster } = call
   const sale = await cluster.read(reads.sale, { saleId: saleId as SaleId })
   if (sale === undefined) return emptyPreview
@@ -70,7 +76,12 @@ export async function readActPreview(call: Call, saleId: string, act: Act): Prom
     .filter((item) => maySee(call, sale, item))
   const withheld = found.length - items.length
 
-  const named = [act.bidderId, act.withId, ...items.flatMap(({ bidderId, toId }) => [bidderId, toId])]
+  const named = [
+    act.bidderId,
+    act.withId,
+    ...items.flatMap(({ bidderId, toId }) => [bidderId, toId]),
+    ...otherIds,
+  ]
   const ids = [...new Set(named.filter((id) => id !== undefined))]
   const holders = await readHolders(call, sale, ids)
   const people = ids.map((bidderId) => {

@@ -136,6 +136,9 @@ test('a bidder without a record has a paddle and bids, and a partner has the sha
   await venue.operate(`${path}/links`, { bidderId: bob, withId: ann })
   const partner = await readPerson(venue.house.operatorToken, bob)
   expect(partner.sale).toMatchObject({ paddle: { paddle: 12, linkedTo: ann }, payerIds: [ann] })
+  expect(partner.sale?.people).toContainEqual({ bidderId: ann, name: 'Ann Lee' })
+  const holder = await readPerson(venue.house.operatorToken, ann)
+  expect(holder.sale?.people).toContainEqual({ bidderId: bob, name: expect.any(String) })
   expect((await venue.ask(venue.house.operatorToken, '/people/nobody/overview')).status).toBe(404)
 })
 

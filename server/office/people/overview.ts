@@ -131,7 +131,7 @@ async function describePlace(
   const [described, preview, payerIds] = await Promise.all([
     seesPaddles ? describePaddle(orders, call, sale, paddle) : undefined,
     // A block moves nothing, so its preview is the list of what the person holds.
-    readActPreview(call, sale.id, { act: 'block', bidderId }),
+    readActPreview(call, sale.id, { act: 'block', bidderId }, seesPaddles ? paddle.linkedWith : []),
     listPayers(call, sale, bidderId),
   ])
   const holdings = preview.items.filter(

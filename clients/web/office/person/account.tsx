@@ -165,6 +165,7 @@ function BalancePanel({
   onPay,
 }: BalanceProps): JSX.Element {
   const app = useApp()
+  const isOperator = useIsOperator()
   const sendOnce = useSendOnce()
   const position = account.positions.find((one) => one.currency === currency)
   const asked = measureUnmet({ amount: owed, carried, waiting })
@@ -182,7 +183,7 @@ function BalancePanel({
   }
   return (
     <Panel title={t`Balance in ${currency}`}>
-      <p class="hint">{t`Across all sales`}</p>
+      <p class="hint">{isOperator ? t`Across all sales` : t`Across your sales`}</p>
       {position && <Balance position={position} currency={currency} />}
       {amount > 0 && (
         <Figures

@@ -145,7 +145,9 @@ const lotHistories = readOfGroup({
       prices: listPrices(source, lot, afterSeqs.get(lot.id) ?? 0),
       bidderIds: lot.bidders
         .filter((bidder) => isKnownToBid(bidder) && hasBid(bidder))
-        .flatMap((bidder) => sales.ofLot(lot)?.paddleOf(bidder.id)?.person.bidderId ?? []),
+        // People who share a paddle are one bidder, and a link keeps only one of their bids.
+        .flatMap((bidder) => sales.ofLot(lot)?.paddleOf(bidder.id)?.party ?? [])
+        .map(({ person }) => person.bidderId),
     }))
     return { histories, examined: page.count }
   },
