@@ -153,3 +153,17 @@ test.runIf(here)("the home page shows live prices on a phone's first screen, bel
   expect(await prices.nth(0).textContent()).toBe('$100')
   await inspect('home', visitor)
 })
+
+test.runIf(here)('visitors read that a sale has ended early, and see no bid on a withdrawn lot', async () => {
+  id = await addSale('Cut short', 9, ['A kite', 'A drum'])
+  await bid('kim', '1')
+  await http.manage(lotIdOf(id, '1'), 'cancel')
+  await http.send('POST', `/sales/${id}/close`, {})
+
+  const visitor = await openPhone()
+  await visitor.goto(`${house.url}/#/sales`)
+  await waitForText(visitor.locator('.sale-card', { hasText: 'Cut short' }), 'Sale ended')
+  await visitor.goto(`${house.url}/#/auction/${lotIdOf(id, '1')}`)
+  await waitForText(visitor, 'Opening bid')
+  expect(await visitor.locator('main').textContent()).not.toContain('Current bid')
+})

@@ -24,6 +24,7 @@ export function headline(
 ): { readonly label: string; readonly amount: number } {
   if (auction.status === 'sold' && auction.price !== null)
     return { label: t`Sold for`, amount: auction.price }
+  if (auction.status === 'cancelled') return { label: t`Opening bid`, amount: auction.openingBid }
   if (auction.price !== null) {
     const label = auction.status === 'passed' ? t`Best bid` : isStale ? t`Last known bid` : t`Current bid`
     return { label, amount: auction.price }

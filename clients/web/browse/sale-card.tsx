@@ -1,7 +1,10 @@
 /** The picture card of a sale, and the read that lists sales. */
 import type { JSX } from 'preact'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { isEnded } from '../../core/index.ts'
 import { describeKind, describeSchedule } from '../auction/sale-words.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
@@ -21,10 +24,25 @@ export async function readSales({ http }: Pick<App, 'http'>): Promise<readonly S
   return pages.flatMap(({ sales }) => sales).reverse()
 }
 
+/** Whether staff have closed every lot before the announced time. The first lots rule that out for most sales, without a request. */
+async function hasEndedEarly(
+  { http, session }: App,
+  sale: SaleBody,
+  first: readonly AuctionView[],
+): Promise<boolean> {
+  const isAnnouncedAhead = (sale.closesAt ?? 0) > session.serverNowMs()
+  if (!isAnnouncedAhead || first.length === 0 || !first.every(isEnded)) return false
+
+  const { summary } = await callRoute(http, 'GET /sales/:id/index', { id: sale.id, query: {} })
+  return summary.over === summary.count
+}
+
 function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge: boolean }): JSX.Element {
-  const { http, session } = useApp()
+  const app = useApp()
+  const { http, session } = app
   const { coverPicture, description, draft, id, lots, place, title } = sale
   const first = useLoad(() => http.lots(id, { limit: lotsSearched })).data?.lots ?? []
+  const hasEnded = useLoad(() => hasEndedEarly(app, sale, first), [sale, first.length]).data
   const image = coverPicture ?? first.flatMap(({ item }) => detailsOf(item).images ?? [])[0]
   const facts = [
     draft ? t`Draft` : describeKind(sale),
@@ -41,7 +59,9 @@ function SaleCard({ sale, isLarge }: { readonly sale: SaleBody; readonly isLarge
             {description}
           </p>
         )}
-        <p class="hint sale-card-when">{describeSchedule(sale, first[0], session.serverNowMs())}</p>
+        <p class="hint sale-card-when">
+          {hasEnded ? t`Sale ended` : describeSchedule(sale, first[0], session.serverNowMs())}
+        </p>
         {place !== undefined && <p class="hint">{place}</p>}
         {isLarge && <span class="button button-primary">{t`Browse the lots`}</span>}
       </div>

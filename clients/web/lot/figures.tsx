@@ -34,7 +34,7 @@ export function Price({
   alias,
 }: FigureProps & { readonly alias: string | undefined }): JSX.Element {
   const { label, amount } = headline(auction, isStale)
-  const bidder = auction.winner ?? auction.highBidder
+  const bidder = auction.status === 'cancelled' ? null : (auction.winner ?? auction.highBidder)
   const facts = [
     bidder !== null && (bidder === alias ? t`You` : aliasInWords(bidder)),
     bidsInWords(auction),

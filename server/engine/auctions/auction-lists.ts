@@ -73,7 +73,9 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
   if (order !== undefined && (status ?? 'open') !== 'open')
     return invalid('order=closing lists only open auctions: leave status out')
   const tagged = tag === undefined ? {} : { tag }
+  // The index has the status at the close, and staff may have sold the lot or cancelled its sale since.
   const fits = (view: AuctionView): boolean =>
+    (status === undefined || view.status === status) &&
     (currency === undefined || view.currency === currency) &&
     (q === undefined || hasWords(searchTextOf(wireView(view)), q))
   const page = await pageOf(part, async (one) => {

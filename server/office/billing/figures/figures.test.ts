@@ -1,5 +1,6 @@
 /** The figures of a sale's overview and of the list of sales, over HTTP, with three groups. */
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import type { AuctionsBody } from '../../../../protocol/http/http-answers.ts'
 import type { SaleTotalsBody } from '../../../../protocol/office/billing/accounts.ts'
 import type { SaleFiguresBody, SaleProgressBody } from '../../../../protocol/office/billing/figures.ts'
 import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
@@ -155,4 +156,24 @@ test('FIGURES3: each job sees its own figures, and only of its own sales', async
   })
   expect((await office.send<SaleProgressBody>(path)).sales).toHaveLength(2)
   expect((await office.ask(`/progress?sales=${Array(51).fill('a')}`)).status).toBe(400)
+})
+
+test('FIGURES3: both partners have bid, although their link keeps only one bid', async () => {
+  const sale = await openSale([{}])
+  await sale.bid('ann', 1, 1_000)
+  await sale.bid('bob', 1, 3_000)
+  await office.send(`${sale.path}/links`, { bidderId: 'bob', withId: 'ann' })
+  expect((await sale.readFigures()).bidderIds?.toSorted()).toEqual(['ann', 'bob'])
+})
+
+test('RESALE7: the list of sold auctions leaves out a lot whose purchase was cancelled', async () => {
+  const sale = await openSale([{ tags: ['undone'] }])
+  await sale.bid('ann', 1, 1_000)
+  await sale.close(1)
+  const listSold = async () => (await office.send<AuctionsBody>('/auctions?status=sold&tag=undone')).auctions
+  expect(await listSold()).toHaveLength(1)
+
+  const { purchases } = await office.send<{ purchases: [{ id: string }] }>(`${sale.path}/purchases`)
+  await office.send(`/purchases/${purchases[0].id}/void`, { reason: 'A slip' })
+  expect(await listSold()).toEqual([])
 })
