@@ -55,8 +55,10 @@ export function apply(state: State, entry: MachineEntry): Applied {
   if (entry.version !== entryVersion) fail('the entry version is known', { version: entry.version })
   if (!Number.isSafeInteger(atMs) || atMs < group.lastAtMs || atMs > stampMsMax)
     fail('the stamps of entries never fall and are dates', { atMs, lastAtMs: group.lastAtMs })
+
   const silentMs = atMs - group.lastAtMs
   group.lastAtMs = atMs
+
   const context = new EntryContext(state, atMs)
   try {
     return runEntry(context, entry, silentMs)
@@ -70,14 +72,19 @@ export function apply(state: State, entry: MachineEntry): Applied {
 function runEntry(context: EntryContext, entry: MachineEntry, silentMs: number): Applied {
   const { state } = context
   const { group } = state
+
   if (entry.parks !== undefined) for (const park of entry.parks) parkJob(context, park)
   for (const beginEntry of atBeginOfEntry) beginEntry(context, silentMs, entry.commands)
+
   const replies = answerInOrder(context, entry)
+
+  // The remaining work belongs to the entry, not to its last command.
   context.position = undefined
   context.beginCommand()
   state.requests.expire(context.atMs, expiryPerEntry + 2 * replies.length)
   state.refusals.expire(context.atMs, expiryPerEntry + 2 * replies.length)
   for (const endEntry of atEndOfEntry) endEntry(context)
+
   const { events, gained, outboxCount, traced, traces } = context
   const firstPosition = group.eventsMade + 1
   group.eventsMade += events.length
@@ -95,6 +102,7 @@ function answerInOrder(context: EntryContext, { bounded, commands }: MachineEntr
   const { group, limits } = context.state
   const replies: Reply[] = []
   if (bounded !== undefined && bounded.cuts < group.cutsIn(bounded.lane)) return replies
+
   let last: Command | undefined
   /**
    * The work done before the current subject's commands. They get their own budget, so that other clients'
@@ -109,8 +117,10 @@ function answerInOrder(context: EntryContext, { bounded, commands }: MachineEntr
       group.noteCut(bounded.lane)
       break
     }
+
     if (!follows) workBefore = work
     last = command
+
     context.position = replies.length
     context.beginCommand()
     replies.push(answer(context, command))
@@ -147,12 +157,17 @@ function answerOnce(
   const { subject, requestId } = command
   const id = idHash(requestId)
   const digest = digestOf(definition, rules, command)
+
+  // A retry gets its original reply: from the request memory, or else from the row that the request changed.
   const known = context.knownReply(command, id.a, digest) ?? paceArchive(context, command)
   if (known !== undefined) return known
   const key = keyOf(command, rules, digest, id)
   const last = rules.lastReply(context, command, key)
   if (last !== undefined) return last
+
+  // A request that may already have run must not run again.
   if (mayBeForgotten(context, command, rules)) return refuse('outcome_unknown')
+
   const reply = run(context, command, definition)
   if (reply.ok) {
     rules.noteLast(state, command, key, reply)
@@ -195,12 +210,14 @@ function mayBeForgotten(
 ): boolean {
   const { ageMs = 0, subject } = command
   if (ageMs === 0) return false
+
   const { group, refusals, requests } = state
   const sentMs = atMs - ageMs
   const mayHaveBeenRefused =
     refusals.mayHaveExpired(sentMs, atMs) ||
     (group.has('final_refusals') && refusals.mayHaveEvicted(subject, sentMs))
   if (mayHaveBeenRefused) return rules.isMade?.(state, command) !== true
+
   return requests.mayHaveEvicted(subject, sentMs) && !rules.wasNeverAccepted(state, command)
 }
 

@@ -1,9 +1,10 @@
 /**
  * place_bid: a bid on an open auction, decided by its format.
  *
- * Input: bidder, auction, amount, kind. Replies: bid · amount_invalid · auction_not_found · state_changed · room_only · own_auction ·
- * would_lower · auction_not_open or auction_closed · not_admitted · commitment_needed · already_leading or bid_too_low · limit_exceeded · over_limit,
- * checked in this order.
+ * Input: bidder, auction, amount, kind.
+ * Replies, in the order of the checks: amount_invalid · auction_not_found · state_changed · room_only ·
+ * would_lower · own_auction · auction_not_open or auction_closed · not_admitted · commitment_needed ·
+ * quantity_invalid · bid_binding · already_leading or bid_too_low · limit_exceeded · over_limit · bid.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
  * auction_extended by soft close, or the events of a close if the bid ends the auction.
  * Outbox entries: NEW_BID, OUTBID, and those of a close. A sealed bid produces no events or outbox entries
@@ -25,6 +26,7 @@ import { currentVersions, refuseUnseen } from './binding.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
 import { revealForMsOf } from './commitments/terms.ts'
 import type { BidPlaced } from './events.ts'
+import type { BidDecision } from './formats/format.ts'
 import { beforeBid } from './last-bid.ts'
 import { close, softClose } from './lifecycle.ts'
 import type { LotState } from './lot-state.ts'
@@ -40,44 +42,73 @@ import { isRoomOnly } from './sales/sections/terms.ts'
 import { keepSealed } from './sealed-bids.ts'
 import { isBeyond, refuseBid, standingIn, visibleBids, visibleReserve } from './visibility.ts'
 
+type Acceptance = Extract<BidDecision, { isAccepted: true }>
+
+/** Checks a bid, lets the auction's format decide it, and records it. Nothing is recorded before the last check. */
 export function placeBid(
   context: ApplyContext,
   sent: PlaceBid,
   from: keyof typeof bidOrigins = 'bidder',
 ): Reply {
+  const { state } = context
   const origin: BidOrigin = bidOrigins[from]
-  const command = sendAsParty(context.state, sent)
+  const command = sendAsParty(state, sent)
   const { amount, kind, quantity, subject } = command
   if (!isAmount(amount)) return refuse('amount_invalid')
-  const auction = context.state.auctions.get(command.auctionId)
-  if (auction === undefined) return refuseMissing(context.state, command.auctionId)
-  const unseen = refuseUnseen(context.state, auction, command.seen)
+
+  const auction = state.auctions.get(command.auctionId)
+  if (auction === undefined) return refuseMissing(state, command.auctionId)
+
+  // These checks apply to absentee bids too, so they come first.
+  const unseen = refuseUnseen(state, auction, command.seen)
   if (unseen !== undefined) return unseen
-  if (!origin.reachesRoom && isRoomOnly(context.state, auction)) return refuse('room_only')
+  if (!origin.reachesRoom && isRoomOnly(state, auction)) return refuse('room_only')
   if (command.mustNotLower && wouldLower(auction, command)) return refuse('would_lower')
-  if (kind === 'max' && origin.mayWait && (quantity ?? 1) === 1 && takesAbsenteeBids(auction))
-    return leaveBid(context, auction, command)
-  const via = origin.via !== undefined && context.state.group.has('corrections') ? origin.via : undefined
+
+  // An absentee bid waits for its lot to open, so it branches off before the check that the lot is open.
+  const mayWait = kind === 'max' && origin.mayWait && (quantity ?? 1) === 1
+  if (mayWait && takesAbsenteeBids(auction)) return leaveBid(context, auction, command)
+
+  // Admission comes before the amount, so that a bidder who may not bid learns nothing from the refusal.
+  // For a bid without a paddle, the caller has checked that the lot is open.
   const isCalled = origin.isCalled(auction.terms.isLive === true, kind)
-  // The caller has checked that the lot is open for a bid without a paddle.
-  const refusal =
-    isCalled && isUnnamedId(subject) ? undefined : refuseUnlessBiddable(context, auction, subject)
+  const hasNoPaddle = isCalled && isUnnamedId(subject)
+  const refusal = hasNoPaddle ? undefined : refuseUnlessBiddable(context, auction, subject)
   if (refusal !== undefined) return refusal
-  if (revealForMsOf(auction) !== undefined) return refuse('commitment_needed')
-  const known = auction.bidderOf(subject)
+
+  return decideBid(context, auction, command, origin, isCalled)
+}
+
+/** Decides a bid whose bidder may bid on the auction now. */
+function decideBid(
+  context: ApplyContext,
+  auction: Auction,
+  command: PlaceBid,
+  origin: BidOrigin,
+  isCalled: boolean,
+): Reply {
+  const { amount, kind, quantity, subject } = command
   const { format } = auction
-  const bidder = format.isSealed && known?.order === 0 ? undefined : known
-  const atMs = clockTimeOf(auction, context.atMs)
+  if (revealForMsOf(auction) !== undefined) return refuse('commitment_needed')
   // A quantity of 1 is valid in every format.
   if (quantity !== undefined && quantity !== 1 && format.hasUnits !== true) return refuse('quantity_invalid')
-  const hidden =
-    origin.hiddenAmount === 'refused' ? refuseOverHiddenAmount(auction, bidder, context.atMs) : undefined
-  if (hidden !== undefined) return hidden
+
+  // A sealed format treats a bidder who has no standing bid as a new bidder.
+  const known = auction.bidderOf(subject)
+  const bidder = format.isSealed && known?.order === 0 ? undefined : known
+
+  // This check comes before the format's decision, which would reveal something about the hidden amount.
+  if (origin.hiddenAmount === 'refused') {
+    const hidden = refuseOverHiddenAmount(auction, bidder, context.atMs)
+    if (hidden !== undefined) return hidden
+  }
+
+  const via = origin.via !== undefined && context.state.group.has('corrections') ? origin.via : undefined
   const decision = format.decideBid(auction, {
     bidder,
     amount,
     kind,
-    atMs,
+    atMs: clockTimeOf(auction, context.atMs),
     quantity,
     isAbsentee: origin.opensLot,
     isCalled,
@@ -85,22 +116,35 @@ export function placeBid(
     isFromBook: origin.hiddenAmount === 'ignored',
   })
   if (!decision.isAccepted) return refuseBid(decision.code, auction, context.atMs, decision.askingBid)
+
+  // The limits come after the decision, because a paddle's limit counts the maximum that the format accepted.
   if (isFull(context, auction, known, amount)) return refuse('limit_exceeded')
-  const counted = origin.limited === 'amount' ? amount : decision.maxBid
-  const beyond =
-    origin.limited === 'nothing'
-      ? undefined
-      : refuseBeyondLimit(context.state, auction, subject, counted, origin.via !== undefined)
-  if (beyond !== undefined) return beyond
+  if (origin.limited !== 'nothing') {
+    const counted = origin.limited === 'amount' ? amount : decision.maxBid
+    const beyond = refuseBeyondLimit(context.state, auction, subject, counted, origin.via !== undefined)
+    if (beyond !== undefined) return beyond
+  }
+
   if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
   if (format.isSealed) return keepSealed(context, auction, command, decision)
+  return acceptPublicBid(context, auction, command, origin, decision, via)
+}
 
-  const { highBidder: before, price: priceBefore } = auction
-  const { leads, price, maxBid } = decision
-  // The fields are listed by name because a spread would cost more than all the code above.
+/** Records a bid that every watcher sees, notifies the bidders, and then extends or closes the auction. */
+function acceptPublicBid(
+  context: ApplyContext,
+  auction: Auction,
+  command: PlaceBid,
+  origin: BidOrigin,
+  { ends, leads, maxBid, price }: Acceptance,
+  via: BidPlaced['via'],
+): BidAccepted {
+  const { highBidder: leaderBefore, price: priceBefore } = auction
+
+  // The fields are listed by name, because a spread would cost more than all the checks of a bid.
   const placed = recordBid(context, auction, command, {
-    amount,
-    kind,
+    amount: command.amount,
+    kind: command.kind,
     leads,
     price,
     maxBid,
@@ -108,14 +152,17 @@ export function placeBid(
     via,
   })
   if (auction.lot !== undefined) noteSource(context, auction, auction.lot, leads ? origin : undefined)
+
   if (!isUnnamed(placed.bidder)) notify(context, 'NEW_BID', auction, placed.bidder.id, placed.price)
-  const outbid = decision.leads ? before : placed.bidder
+  const outbid = leads ? leaderBefore : placed.bidder
   if (outbid !== undefined && outbid !== auction.highBidder && !isUnnamed(outbid)) {
     publishPrivate(context, 'outbid', outbid, placed.price, placed.askingBid)
     notify(context, 'OUTBID', auction, outbid.id, placed.price)
   }
-  if (decision.ends) close(context, auction)
-  else softClose(context, auction, auction.highBidder !== before || auction.price !== priceBefore)
+
+  // The reply is built after the close, so that a bidder whose bid ends the auction gets the final standing.
+  if (ends) close(context, auction)
+  else softClose(context, auction, auction.highBidder !== leaderBefore || auction.price !== priceBefore)
   return acceptedReply(auction, placed)
 }
 
@@ -138,14 +185,15 @@ function noteSource(
     auction.lot = { ...lot, floorLeads: true, ...(via === 'telephone' && { source: via }) }
     return
   }
+
   const isForAbsent = via === 'book' || (origin?.opensLot === true && state.group.has('sale_day'))
   const source = isForAbsent ? 'absentee' : !origin && lot.last?.source
   if (source) auction.lot = { ...lot, source }
 }
 
 /**
- * Refuses a floor bid for a bidder that has a sealed bid on the lot, or leads it and may have a hidden maximum. The refusal
- * is the same at every amount; otherwise the staff could find the hidden one by trial (CLERK3).
+ * Refuses a floor bid for a bidder that has a sealed bid on the lot, or leads it and may have a hidden maximum.
+ * The refusal is the same at every amount; otherwise the staff could find the hidden amount by trial (CLERK3).
  */
 function refuseOverHiddenAmount(
   auction: Auction,
@@ -154,6 +202,7 @@ function refuseOverHiddenAmount(
 ): Rejected | undefined {
   if (bidder === undefined) return undefined
   if (auction.format.isSealed) return refuse('bid_binding')
+
   const mayHaveMaximum = bidder === auction.highBidder && auction.lot?.floorLeads !== true
   return mayHaveMaximum ? refuseBid('already_leading', auction, atMs) : undefined
 }
@@ -166,10 +215,12 @@ function isFull(
   amount: Amount,
 ): boolean {
   const { biddersMax, offersMax, rankedBiddersMax, unitBiddersMax } = state.limits
+  if (known !== undefined)
+    return known.offers.length >= offersMax && !known.offers.some(({ price }) => price === amount)
+
   const { hasUnits, ranking } = auction.format
-  const most = hasUnits === true ? unitBiddersMax : ranking === undefined ? biddersMax : rankedBiddersMax
-  if (known === undefined) return auction.bidders.length >= most
-  return known.offers.length >= offersMax && !known.offers.some(({ price }) => price === amount)
+  if (hasUnits === true) return auction.bidders.length >= unitBiddersMax
+  return auction.bidders.length >= (ranking === undefined ? biddersMax : rankedBiddersMax)
 }
 
 /** `undefined` when the subject may bid on the auction now. */
@@ -179,11 +230,14 @@ export function refuseUnlessBiddable(
   subject: SubjectId,
 ): Rejected | undefined {
   if (auction.terms.sellerId === subject) return refuse('own_auction')
-  if (auction.status === 'open')
-    return context.atMs < auction.closesAtMs && !auction.isRevealing
-      ? refuseStranger(context.state, auction, subject)
-      : refuseByTime('auction_closed', auction)
-  return refuseByTime(auction.hasEnded ? 'auction_closed' : 'auction_not_open', auction)
+  if (auction.status !== 'open')
+    return refuseByTime(auction.hasEnded ? 'auction_closed' : 'auction_not_open', auction)
+
+  // The entry's timestamp decides, because the command that closes the auction may arrive after the deadline.
+  const isInTime = context.atMs < auction.closesAtMs && !auction.isRevealing
+  if (!isInTime) return refuseByTime('auction_closed', auction)
+
+  return refuseStranger(context.state, auction, subject)
 }
 
 /** The details of an accepted bid that its bidder may see. */
@@ -211,47 +265,73 @@ export function recordBid(
   command: PlaceBid | BuyNow,
   outcome: BidOutcome,
 ): PlacedBid {
-  const { amount, kind } = outcome
   assertPriceAndTime(context, auction, command.subject, outcome)
+
+  // A lot remembers its state before the bid, so that the bid can be retracted.
   const { lot } = auction
   if (lot !== undefined) {
     const opened = context.state.sales.ofLot(auction)?.opened
     auction.lot = beforeBid(auction, lot, command.subject, opened)
   }
+
   const { seq } = stamp(context, auction)
-  let bidder = auction.bidderOf(command.subject)
-  if (bidder === undefined) {
-    const id = context.state.interned.text(command.subject)
-    bidder = new Bidder(auction, {
-      id,
-      alias: auction.bidders.length + 1,
-      maxBid: outcome.maxBid,
-      maxSeq: seq,
-    })
-    context.state.auctions.addBidder(auction, bidder)
-  } else {
-    // On a ladder, a maximum can exceed the buy-now price while the reserve is not met. A buy-now replaces it, and so
-    // does the next bid of a bidder who lost to that buy-now, if the lot is reopened.
-    const isBound = command.type === 'place_bid' && bidder === auction.highBidder
-    if (isBound && isBeyond(auction, bidder.maxBid, outcome.maxBid))
-      fail('a leader never takes its maximum back', { id: auction.id, seq })
-    bidder.maxBid = outcome.maxBid
-    bidder.maxSeq = seq
-  }
+  const bidder = recordMaximum(context, auction, command, outcome.maxBid, seq)
   // An absentee bid keeps the versions under which it was left.
   if (outcome.isAbsentee !== true) bidder.binding = currentVersions(context.state, auction)
   if (lot !== undefined) nameBidder(context.state, bidder)
   context.state.buyers.noteBid(bidder.id)
   context.state.changes.touch(bidder)
+
   auction.bidCount++
   auction.price = outcome.price
-  const { highBidder: before } = auction
+  const { highBidder: leaderBefore } = auction
   if (outcome.leads) auction.highBidder = bidder
-  if (lot !== undefined) noteClaims(context.state, auction, bidder, before)
+  if (lot !== undefined) noteClaims(context.state, auction, bidder, leaderBefore)
   if (auction.highBidder === undefined || isBeyond(auction, outcome.price, auction.highBidder.maxBid))
     fail('the price is within the maximum of a high bidder', { id: auction.id, seq })
 
+  // The event comes last, because it describes the auction after the bid.
+  return publishBid(context, auction, command, outcome, bidder, seq)
+}
+
+/** Sets the bidder's maximum, and returns the bidder. A first bid adds the bidder to the auction. */
+function recordMaximum(
+  { state }: ApplyContext,
+  auction: Auction,
+  command: PlaceBid | BuyNow,
+  maxBid: Amount,
+  seq: number,
+): Bidder {
+  const known = auction.bidderOf(command.subject)
+  if (known === undefined) {
+    const id = state.interned.text(command.subject)
+    const bidder = new Bidder(auction, { id, alias: auction.bidders.length + 1, maxBid, maxSeq: seq })
+    state.auctions.addBidder(auction, bidder)
+    return bidder
+  }
+
+  // On a ladder, a maximum can exceed the buy-now price while the reserve is not met. A buy-now replaces it,
+  // and so does the next bid of a bidder who lost to that buy-now, if the lot is reopened.
+  const isBound = command.type === 'place_bid' && known === auction.highBidder
+  if (isBound && isBeyond(auction, known.maxBid, maxBid))
+    fail('a leader never takes its maximum back', { id: auction.id, seq })
+
+  known.maxBid = maxBid
+  known.maxSeq = seq
+  return known
+}
+
+/** Publishes the `bid_placed` event of a bid that has been recorded. */
+function publishBid(
+  context: ApplyContext,
+  auction: Auction,
+  command: PlaceBid | BuyNow,
+  { amount, isAbsentee, kind, leads, via }: BidOutcome,
+  bidder: Bidder,
+  seq: number,
+): PlacedBid {
   const { askingBid, highBidder, price = auction.terms.openingBid } = visibleBids(auction, context.atMs)
+
   // The fields are listed by name, because an object spread would cost more than the rest of the bid.
   const event: BidPlaced = {
     type: 'bid_placed',
@@ -270,11 +350,13 @@ export function recordBid(
   if (command.type === 'place_bid' && command.arrival !== undefined)
     event.arrival = arrivalOf(command.arrival, context.atMs)
   if (bidder.binding !== undefined) Object.assign(event, pickVersions(bidder.binding))
-  if (outcome.via !== undefined) event.via = outcome.via
+  if (via !== undefined) event.via = via
   context.publish(event)
-  // A partner's phone gets no reply to this bid.
-  if (outcome.leads && !outcome.isAbsentee && findParty(context.state, auction, bidder.id))
+
+  // Only the sender gets the reply, so the other members of a party learn of the lead from an event.
+  if (leads && !isAbsentee && findParty(context.state, auction, bidder.id))
     publishPrivate(context, 'leading', bidder, price, askingBid)
+
   return { bidder, seq, price, askingBid }
 }
 
@@ -295,7 +377,9 @@ function assertPriceAndTime(
   const { id, highBidder, price: before } = auction
   if (context.atMs >= auction.closesAtMs) fail('late is late: no bid at or after the deadline', { id })
   if (before === undefined) return
-  // The price may stay when the leader raises its maximum or gets a paddle, or when an absentee bid ties with the leader's.
+
+  // The price may stay when the leader raises its maximum or gets a paddle, or when an absentee bid ties with
+  // the leader's.
   const mayStay = leads ? highBidder?.id === subject || via === 'book' : isAbsentee === true
   const isMonotone = isBeyond(auction, price, before) || (mayStay && price === before)
   if (!isMonotone) fail('price is monotone: a bid moves it forward', { id, seq: auction.seq })

@@ -25,7 +25,8 @@ export function proxyBidding(direction: Format['direction']): Bidding {
   const short: BidDecision = { isAccepted: false, code: isRising ? 'bid_too_low' : 'bid_too_high' }
   const oneStep = isRising ? stepUp : stepDown
   /** Round an amount to the ladder: towards the weaker bid, and towards the stronger bid. */
-  const [rungBefore, rungBeyond] = isRising ? [rungAtOrBelow, rungAtOrAbove] : [rungAtOrAbove, rungAtOrBelow]
+  const rungBefore = isRising ? rungAtOrBelow : rungAtOrAbove
+  const rungBeyond = isRising ? rungAtOrAbove : rungAtOrBelow
 
   /** Whether a bid of `one` beats one of `other`. */
   const beats = (one: Amount, other: Amount): boolean => (one - other) * sign > 0
@@ -74,27 +75,37 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     const isSplit = bid.maySplit === true && price !== undefined
     const asking = isAbsentee ? auction.terms.openingBid : isSplit ? offered : askingBid(auction)
     const amount = bid.isCalled === true ? offered : countedAs(auction, offered, asking)
+
+    // The first bid has no competitor, so a maximum starts at the asking bid.
     if (highBidder === undefined || price === undefined) {
       if (beats(asking, amount)) return short
       return lead(auction, amount, kind === 'exact' ? amount : asking)
     }
+
     // A plain bid from the book may take over an equal bid: the bidder's own, which came without a paddle.
     if (bid.isFromBook && (bidder === highBidder || (kind === 'exact' && amount === highBidder.maxBid))) {
       const next = kind === 'exact' ? greater(amount, price) : price
       return lead(auction, greater(amount, highBidder.maxBid), next)
     }
+
+    // The leader does not bid against itself: a stronger maximum is no reason for the price to move.
     if (bidder === highBidder) {
       if (!beats(amount, highBidder.maxBid)) return alreadyLeading
       if (kind === 'max') return lead(auction, amount, price)
       return beats(asking, amount) ? short : lead(auction, amount, amount)
     }
+
     // At the end of the range the asking bid is the price itself; an equal price is no better bid.
     const isEnough = isAbsentee ? !beats(price, amount) : beats(amount, price)
     if (beats(asking, amount) || !isEnough) return short
+
+    // The challenger takes the lead only by beating the leader's limit, so the earlier of equal limits wins.
     if (beats(amount, highBidder.maxBid)) {
       const next = kind === 'exact' ? amount : lesser(amount, oneStep(auction.terms, highBidder.maxBid))
       return lead(auction, amount, next)
     }
+
+    // The leader's proxy responds with one increment, as far as its limit allows.
     const next = lesser(highBidder.maxBid, oneStep(auction.terms, amount))
     return { isAccepted: true, leads: false, price: next, maxBid: amount, ends: false }
   }
