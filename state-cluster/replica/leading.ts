@@ -121,6 +121,7 @@ export class Leading {
     if (!this.isLeader) return 'unavailable'
     const isApplicable = this.#isApplicable(command)
     if (!isApplicable && !this.isReady) return 'unavailable'
+
     const { commandsLeft, bytesLeft } = this.pending
     const room = { commandsMax: commandsLeft, bytesMax: bytesLeft }
     return this.#writer.add(isApplicable ? command : refusalOf(command), room, followers, lane)
@@ -238,9 +239,12 @@ export class Leading {
     const { raft, settings } = this.#options
     const { pending } = this
     this.#endBatches()
+
+    // The initializing command needs a timestamp, and client commands must wait until it is applied.
     if (!this.knowsTime || !this.#hasTime()) return
     this.#begin()
     if (!this.isReady) return
+
     const { group } = this.#options.applied().state
     // Older replicas cannot read an entry that has a lane.
     const hasLanes = group.has('bounded_entries')
@@ -248,12 +252,16 @@ export class Leading {
       if (hasLanes) pending.prefer(1 - this.#lastLane)
       const { lane } = pending.queued[0] as Waiting
       const batches = firstEntryOf(pending.queued, settings, hasLanes ? lane : undefined)
+
+      // A clock shift changes the time base, so no other entry may be in flight with it.
       const isShift = isShiftClock(batches[0])
       if (this.#isShifting || (isShift && pending.inFlightEntriesOf(raft.term) > 0)) return
+
       const atMs = this.#stampMs()
       const bounded = hasLanes ? { lane, cuts: group.cutsIn(lane) } : undefined
       // Raft drops proposals during a leadership transfer or with too much uncommitted. They stay queued.
       if (raft.propose(entryOf(atMs, batches, bounded)) !== null) return
+
       this.#lastLane = lane
       this.#lastStampMs = isShift ? 0 : atMs
       if (isShift) this.#shiftIndex = raft.lastIndex
@@ -301,6 +309,7 @@ export class Leading {
     const { applied, raft } = this.#options
     const command = this.#beginning
     if (command === undefined || this.#beginningIndex > applied().appliedIndex) return
+
     const atMs = this.#stampMs()
     const opening = command.type === 'configure_house' ? this.#opening(command.features) : undefined
     const entry = encodeEntry({
@@ -308,6 +317,7 @@ export class Leading {
       atMs,
       commands: opening ? [command, opening] : [command],
     })
+
     // Raft drops the proposal during a leadership transfer. The next leader proposes it again.
     if (raft.propose(pack(entry)) !== null) return
     this.#lastStampMs = atMs
@@ -324,6 +334,7 @@ export class Leading {
     if (!stampClock.isCounted) this.correctTime()
     if (stampClock.isCounted) return true
     if (clock.monotonicMs() < this.#agreementUntilMs) return false
+
     stampClock.passed(wallClocks.passed(voters()))
     if (stampClock.nowMs() === 0) stampClock.begin(clock.nowMs())
     return true

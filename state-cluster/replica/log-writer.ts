@@ -72,15 +72,20 @@ export class LogWriter<Installed> {
       this.#held.push(message)
       return
     }
+
     const { snapshot, term, vote } = message
     // A vote is never delayed, and it also releases the delayed appends before it.
     const isVote = term > 0 && (term !== this.#known.term || vote !== this.#known.vote)
     const isUrgent = snapshot !== null || isVote
     const waitMs = isUrgent || message.entries.length === 0 ? 0 : this.#options.slowdownMs()
+
+    // The first delayed append starts the one timer that releases them all.
     if (waitMs > 0 && this.#held.length === 0) {
       this.#options.slowed(waitMs)
       this.#options.after(waitMs, () => this.#options.run(() => this.#release()))
     }
+
+    // An append never overtakes one that is held.
     if (waitMs > 0 || this.#held.length > 0) this.#held.push(message)
     else this.#take(message)
     if (isUrgent) this.#release()
@@ -103,13 +108,17 @@ export class LogWriter<Installed> {
 
   #write({ entries, term, vote, commit, responses }: Message): void {
     const { store, log, written, run, failed } = this.#options
+
     // Raft leaves term, vote and commit at 0 when none of them has changed.
     if (term > 0) this.#known = { term, vote, commit }
     const isDue = this.#isDue(entries.length > 0)
     if (entries.length === 0 && !isDue && responses.length === 0) return
+
     const known = this.#known
     const append: LogAppend = { entries, commit: known.commit, hardState: isDue ? known : undefined }
     if (isDue) this.#given = known
+
+    // The log settles before the responses leave, because Raft then reads these entries from the log.
     store.commit(log.writesOf(append)).then(
       () =>
         run(() => {
@@ -155,10 +164,13 @@ export class LogWriter<Installed> {
   async #replaceState({ snapshot, term, vote, commit }: Message): Promise<Installed> {
     const { store, log, installer } = this.#options
     const { position, writes } = installer.begin(snapshot as Snapshot)
+
     const latest = term > 0 ? { term, vote, commit } : this.#known
     const hardState = { ...latest, commit: Math.max(latest.commit, position.index) }
     this.#known = hardState
     this.#given = hardState
+
+    // One commit replaces the log and adopts the snapshot, so that a crash cannot separate them.
     await store.commit([...log.writesOfReplacement(position, hardState), ...writes])
     log.replaced(position, hardState)
     return await installer.finish()

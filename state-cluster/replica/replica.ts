@@ -7,10 +7,14 @@
  *
  * In each iteration ("turn") the replica drains Raft's Ready, writes, sends and applies. No acknowledgement,
  * to a client or a peer, is sent before the data it depends on is durable. Every committed entry is applied
- * once, in order. The members agree on setting aside a command that throws (failed-entries.ts). Any other broken
- * invariant, a disk failure or a damaged value stops the replica, which reports the cause once to `onFatal`.
- * The clock, randomness, disk and peers are injected, so the simulator runs this
- * same code.
+ * once, in order.
+ *
+ * This class decides when each part runs, and the parts do the work. To follow a bid, read `add`, `#turn`,
+ * `#drain`, `#applyBatch` and `#answer`, with leading.ts for the entry and log-writer.ts for the disk.
+ *
+ * The members agree on setting aside a command that throws (failed-entries.ts). Any other broken invariant, a
+ * disk failure or a damaged value stops the replica, which reports the cause once to `onFatal`. The clock,
+ * randomness, disk and peers are injected, so the simulator runs this same code.
  *
  * Source: docs/internals/raft.md, the caller's duties and the replica's turn.
  */
@@ -156,6 +160,8 @@ export class Replica {
     this.#ports = ports
     this.#onProgress = onProgress
     this.#applied = appliedState
+
+    // Raft starts from the log, and the log from the checkpoint. Most other parts need one of the two.
     this.#log = DiskLog.open({
       reader: store,
       groupId,
@@ -170,11 +176,14 @@ export class Replica {
       random: (bound) => Math.floor(timing.random() * bound),
       applied: appliedState.appliedIndex,
     })
+
     this.#probe = new CommitProbe(this.#raft, settings, appliedState.appliedIndex)
     this.#members = this.#newMembers()
     this.#transfers = this.#newTransfers()
     this.#arrival = new SnapshotArrival({ store, groupId, pause: this.#pause, failed: this.#failed })
     this.#writer = this.#newWriter()
+
+    // A getter, because a snapshot or a recovery replaces the applied state.
     const applied = (): AppliedState => this.#applied
     this.#stampClock = new StampClock(timing.clock)
     this.#stampClock.applied(appliedState.state.group.lastAtMs)
@@ -192,6 +201,7 @@ export class Replica {
       isFirstGroup: groupId === 0,
       randomBytes: timing.randomBytes,
     })
+
     this.#logKeeping = new LogKeeping({
       raft: this.#raft,
       silenceTicks: Math.ceil(settings.memberSilenceMs / settings.tickMs),
@@ -199,6 +209,7 @@ export class Replica {
     })
     this.#removal = new HistoryRemoval(store, groupId, applied)
     this.#checkpointing = this.#newCheckpointing()
+
     const run = (work: () => void): void => this.#guardedTurn(work)
     this.#fastElection = new FastElection({ nodeId, raft: this.#raft, timing, run })
     this.#replayUpTo = this.#log.lastIndex()
@@ -212,11 +223,6 @@ export class Replica {
       tick: () => this.#tick,
       again: () => this.#deferTurn(),
     })
-  }
-
-  /** Whether history that the last checkpoint counts as removed is still on disk. */
-  get isRemoving(): boolean {
-    return this.#removal.isDue
   }
 
   #newCheckpointing(): Checkpointing {
@@ -311,20 +317,17 @@ export class Replica {
   start(): void {
     this.#guard(() => {
       this.#checkpointing.finish()
+
       const { voters, learners, votersOutgoing } = this.#log.initialState().confState
       const isAlone = voters.length === 1 && learners.length === 0 && votersOutgoing.length === 0
       if (isAlone && voters[0] === this.#nodeId) this.#raft.campaign()
+
       this.#scheduleTick()
       this.#deferTurn()
     })
   }
 
   // ── Input ────────────────────────────────────────────────────────────────────────────────────────────
-
-  /** Whether every entry that was in the log at startup has been applied or replaced. */
-  get hasReplayed(): boolean {
-    return this.#applied.appliedIndex >= this.#replayUpTo
-  }
 
   /** Proposes a command from this process, batched with the others of this iteration. */
   add(command: Command, followers = 0, lane?: Lane): Added {
@@ -356,6 +359,7 @@ export class Replica {
     this.#guard(() => {
       this.#members.received(message.from, this.#tick)
       this.#logKeeping.heard(message.from, this.#tick)
+
       if (message.type === 'MsgSnap') this.#heldSnapshot = message
       // Drop a MsgApp while a snapshot is held. Rejecting it would trigger another snapshot, and the leader
       // resends it anyway.
@@ -363,8 +367,14 @@ export class Replica {
         checkStaleFolder(message, this.#ownLog())
         this.#raft.step(message)
       }
+
       this.#deferTurn()
     })
+  }
+
+  #ownLog(): OwnLog {
+    const { term, lastIndex } = this.#raft
+    return { nodeId: this.#nodeId, groupId: this.groupId, term, lastIndex }
   }
 
   /**
@@ -392,6 +402,7 @@ export class Replica {
   peerGone(nodeId: number): void {
     this.#members.gone(nodeId)
     if (this.#end || nodeId !== this.#raft.basicStatus().lead || nodeId === this.#nodeId) return
+
     this.#guard(() => {
       this.#raft.forgetLeader()
       this.#deferTurn()
@@ -399,10 +410,21 @@ export class Replica {
     this.#fastElection.begin(this.#members.voters, nodeId)
   }
 
+  // ── Feed ─────────────────────────────────────────────────────────────────────────────────────────────
+
   /** Reports this group's applied entries and leader changes, in order. Returns the function that unsubscribes. */
   watch(watcher: GroupWatcher): () => void {
     return this.#feed.watch(watcher)
   }
+
+  /**
+   * Calls the listener for each applied entry with events or outbox entries. Returns an unsubscribe function.
+   */
+  subscribe(listener: FeedListener): () => void {
+    return this.#feed.subscribe(listener)
+  }
+
+  // ── Confirming leadership ────────────────────────────────────────────────────────────────────────────
 
   get leader(): LeaderView {
     return this.#feed.leader
@@ -436,6 +458,25 @@ export class Replica {
 
   readonly #takesCommands = (): boolean => !this.#recovery && this.#leading.canStamp
 
+  // ── Checkpoints and log retention ────────────────────────────────────────────────────────────────────
+
+  /** Resolves when everything applied so far is checkpointed. Rejects if the replica stops first. */
+  async checkpointed(): Promise<void> {
+    const { appliedIndex } = this.#applied
+    const { clock } = this.#ports.timing
+    while (this.#applied.checkpointer.position.index < appliedIndex) {
+      if (this.#end) throw this.#end
+      this.#checkpointing.want()
+      this.#deferTurn()
+      await sleep(clock, this.#settings.tickMs)
+    }
+  }
+
+  /** Whether history that the last checkpoint counts as removed is still on disk. */
+  get isRemoving(): boolean {
+    return this.#removal.isDue
+  }
+
   /** Handles a node's announcement that members need the log after this index. Only the leader's counts. */
   logNeeded(nodeId: number, index: number): void {
     if (nodeId === this.#raft.basicStatus().lead) this.#logKeeping.noteNeeded(index, this.#tick)
@@ -462,24 +503,11 @@ export class Replica {
     this.#ports.onNeeded?.(Math.min(this.#keepAfter(), this.#applied.checkpointer.position.index))
   }
 
+  // ── Comparing states ─────────────────────────────────────────────────────────────────────────────────
+
   /** The hash of another replica's state at an index. A replica that differs from a majority stops serving. */
   hashOf(nodeId: number, index: number, hash: string): void {
     this.#guard(() => this.#compare(nodeId, index, hash))
-  }
-
-  /** Handles another replica's report that it cannot get past an entry. */
-  failureOf(nodeId: number, report: FailureReport): void {
-    this.#guardedTurn(() => this.#failedEntries.receive(nodeId, report))
-  }
-
-  /** See `FailedEntries.confirm`. */
-  confirmSetAside(isAccepted: boolean): Standstill | undefined {
-    return this.#failedEntries.confirm(isAccepted)
-  }
-
-  #ownLog(): OwnLog {
-    const { term, lastIndex } = this.#raft
-    return { nodeId: this.#nodeId, groupId: this.groupId, term, lastIndex }
   }
 
   #noteHash(entry: Entry): void {
@@ -494,6 +522,7 @@ export class Replica {
   #compareStates(): void {
     if (!this.#leading.isReady || this.#members.voters.length === 1) return
     if ((this.#tick - this.#comparedTick) * this.#settings.tickMs < compareMsMin) return
+
     this.#comparedTick = this.#tick
     this.#raft.propose(EMPTY_BYTES)
     this.#deferTurn()
@@ -506,18 +535,6 @@ export class Replica {
       `the state of node ${this.#nodeId} in group ${this.groupId} differs from that of a majority as of ` +
         `entry ${index}: it must not be used`,
     )
-  }
-
-  /** Resolves when everything applied so far is checkpointed. Rejects if the replica stops first. */
-  async checkpointed(): Promise<void> {
-    const { appliedIndex } = this.#applied
-    const { clock } = this.#ports.timing
-    while (this.#applied.checkpointer.position.index < appliedIndex) {
-      if (this.#end) throw this.#end
-      this.#checkpointing.want()
-      this.#deferTurn()
-      await sleep(clock, this.#settings.tickMs)
-    }
   }
 
   // ── Members ──────────────────────────────────────────────────────────────────────────────────────────
@@ -543,6 +560,7 @@ export class Replica {
     if (!this.#leading.canStamp) {
       return Promise.resolve(refused('in_progress', "the cluster's clock is being set: retry"))
     }
+
     const outcome = this.#members.change(change, this.#tick)
     this.#deferTurn()
     return outcome
@@ -616,18 +634,16 @@ export class Replica {
     if (ownMs !== undefined && !isRight(this.#nodeId)) this.#members.handOver(this.#tick, isRight)
   }
 
-  /**
-   * Calls the listener for each applied entry with events or outbox entries. Returns an unsubscribe function.
-   */
-  subscribe(listener: FeedListener): () => void {
-    return this.#feed.subscribe(listener)
-  }
-
   // ── Reads and status ────────────────────────────────────────────────────────────────────────────────
 
   /** The applied state, for status and tests. It stays available after the replica has stopped. */
   get applied(): AppliedState {
     return this.#applied
+  }
+
+  /** Whether every entry that was in the log at startup has been applied or replaced. */
+  get hasReplayed(): boolean {
+    return this.#applied.appliedIndex >= this.#replayUpTo
   }
 
   /** Whether an entry has failed, and the replica is not past it yet. */
@@ -648,6 +664,7 @@ export class Replica {
       throw new ClusterError('unavailable', 'this replica is installing a snapshot')
     }
     if (this.#recovery) throw new ClusterError('unavailable', 'this replica cannot apply an entry')
+
     try {
       return work(this.#applied)
     } catch (error) {
@@ -688,25 +705,6 @@ export class Replica {
     }
   }
 
-  /**
-   * Stops accepting commands and writes a final checkpoint. Commands in flight get `unknown`. The caller
-   * closes the store afterwards.
-   */
-  async stop(): Promise<void> {
-    if (this.#end) return
-    this.#finish(new ClusterError('stopped', 'this process is stopping'))
-    const recovery = this.#recovery
-    try {
-      if (recovery !== undefined) await recovery
-      await this.#checkpointing.ended()
-      // A recovery, or a snapshot that is half installed, is finished at the next start.
-      if (recovery !== undefined || this.#writer.isInstalling) return
-      if (this.#applied.unsavedCount > 0) await this.#applied.checkpoint(() => undefined)
-    } catch (error) {
-      this.#ports.onFatal(asError(error))
-    }
-  }
-
   // ── Turns ────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Schedules an iteration after the current event-loop iteration, so that input is batched. */
@@ -729,48 +727,65 @@ export class Replica {
     })
   }
 
+  /** One iteration: propose, write and send, apply one batch, and then consider a checkpoint. */
   #turn(): void {
     if (this.#recovery) {
       this.#turnInRecovery()
       return
     }
+
+    // Propose first, so that the disk and the followers are busy while older entries are applied.
     this.#leading.proposeQueued()
     this.#drain()
+
     // Hash before applying, so that only events whose commands were already answered are hashed.
     this.#applied.ledger?.hashBatch()
+
     this.#stepHeldSnapshot()
     const batch = this.#applyQueue.shift()
     if (batch !== undefined) {
       this.#applyBatch(batch)
       if (this.#recovery) return
+
+      // Applying makes room for more entries in flight, and requeues the commands of an entry that was cut.
       this.#leading.proposeQueued()
       this.#drain()
     }
+
     this.#applied.gather()
     if (!this.#writer.isInstalling && this.#heldSnapshot === undefined) this.#checkpointing.look(this.#tick)
+
+    // Further batches wait for the next iteration, so that input is read between them.
     if (this.#applyQueue.length > 0) this.#deferTurn()
   }
 
   #scheduleTick(): void {
     this.#cancelTick = this.#ports.timing.clock.setTimer(this.#settings.tickMs, () => {
-      this.#guard(() => {
-        this.#tick += 1
-        this.#raft.tick()
-        this.#leading.correctTime()
-        this.#leading.expire(this.#tick)
-        this.#reads.expire(this.#tick)
-        this.#probe.advance(this.#tick, this.#applied.appliedIndex, this.#takesCommands)
-        this.#noteUnknown()
-        this.#transfers.expire(this.#tick)
-        this.#tellNeeded()
-        if (this.#tick % this.#settings.electionTicks === 0 && this.#leading.isReady && !this.#recovery) {
-          if (this.#leading.canStamp) this.#members.promote(this.#tick)
-          this.#leadByRightClock()
-        }
-        this.#deferTurn()
-        this.#scheduleTick()
-      })
+      this.#guard(() => this.#runTick())
     })
+  }
+
+  #runTick(): void {
+    this.#tick += 1
+    this.#raft.tick()
+    this.#leading.correctTime()
+
+    // Commands expire before `#noteUnknown`, which reports those whose outcome is now unknown.
+    this.#leading.expire(this.#tick)
+    this.#reads.expire(this.#tick)
+    this.#probe.advance(this.#tick, this.#applied.appliedIndex, this.#takesCommands)
+    this.#noteUnknown()
+    this.#transfers.expire(this.#tick)
+
+    // The leader's periodic jobs.
+    this.#tellNeeded()
+    if (this.#tick % this.#settings.electionTicks === 0 && this.#leading.isReady && !this.#recovery) {
+      if (this.#leading.canStamp) this.#members.promote(this.#tick)
+      this.#leadByRightClock()
+    }
+
+    this.#deferTurn()
+    this.#scheduleTick()
   }
 
   /** Processes every pending Ready from Raft. */
@@ -785,6 +800,7 @@ export class Replica {
         else this.#send(message)
       }
     }
+
     const { lead, term } = this.#raft.basicStatus()
     // Clients move their reads and feeds away from a follower that names no leader.
     this.#feed.leads(this.#failedEntries.isStalled && lead !== this.#nodeId ? NONE : lead, term)
@@ -818,16 +834,17 @@ export class Replica {
     const before = this.#notedRole
     this.#notedRole = raftState
     if (raftState === before) return
+
     if (raftState === 'StateLeader') {
       this.#transfers.elected()
       this.#note({ type: 'elected', term })
+      return
     }
+
     // A pre-vote and the vote after it are one campaign.
-    else if (
-      raftState === 'StatePreCandidate' ||
-      (raftState === 'StateCandidate' && before !== 'StatePreCandidate')
-    )
-      this.#note({ type: 'campaign', term })
+    const isNewCampaign =
+      raftState === 'StatePreCandidate' || (raftState === 'StateCandidate' && before !== 'StatePreCandidate')
+    if (isNewCampaign) this.#note({ type: 'campaign', term })
   }
 
   #noteRole(): void {
@@ -852,17 +869,21 @@ export class Replica {
   #stepHeldSnapshot(): void {
     const held = this.#heldSnapshot
     if (held === undefined) return
+
     this.#checkpointing.hurry()
     const isBehind = this.#recovery ? !this.#failedEntries.isWaiting : this.#applyQueue.length > 0
     if (isBehind || this.#checkpointing.isBusy) return
+
     const { term, lead } = this.#raft.basicStatus()
     // The sender is no longer the leader, but a snapshot holds only committed state. Treating it as sent by
     // the current leader saves a second full transfer.
     const isLate = held.term < term
     if (isLate && lead === NONE) return
+
     this.#heldSnapshot = undefined
     if (lead !== this.#nodeId) this.#raft.step(isLate ? { ...held, term, from: lead } : held)
     this.#drain()
+
     // Raft ignored the snapshot because its log already has those entries.
     if (!this.#writer.isInstalling) this.#arrival.done()
     else if (this.#recovery) {
@@ -876,9 +897,12 @@ export class Replica {
     const { index, term, confState } = applied.position
     const reason = this.#applied.appliedIndex === 0 ? 'new_member' : 'compacted'
     this.#note({ type: 'snapshot_installed', index, reason })
+
     this.#applied = applied
     this.#stampClock.applied(applied.state.group.lastAtMs)
     this.#members.replaced(confState, members)
+
+    // This replica never applied the entries up to the snapshot, so it has neither their replies nor events.
     this.#leading.pending.skipTo(index, term)
     this.#feed.gap(index)
     this.#turnSoon()
@@ -894,6 +918,7 @@ export class Replica {
     const { knowsTime: knewTime } = this.#leading
     const { group, limits } = this.#applied.state
     const { cuts, eventsMade } = group
+
     let count = 0
     for (const entry of message.entries) {
       count++
@@ -904,16 +929,26 @@ export class Replica {
         this.#recover(failed, cuts)
         return
       }
+
       this.#noteHash(entry)
       if (group.cuts !== cuts || group.eventsMade - eventsMade >= limits.workPerEntryMax) break
     }
+
     this.#feed.applied(this.#applied.appliedIndex)
+    // The responses tell Raft that the whole batch is applied, so they stay with any entries that remain.
     if (count === message.entries.length) this.#deliver(message.responses)
     else this.#applyQueue.unshift({ ...message, entries: message.entries.slice(count) })
+
     const done = this.#applied.appliedIndex
     if (done <= this.#replayUpTo) this.#onProgress?.({ phase: 'entries', done, total: this.#replayUpTo })
     if (!knewTime && this.#leading.knowsTime) this.#checkClock()
+    this.#wakeReadyWaiters()
+  }
+
+  /** Resolves the promises of `whenReady`, if this replica now accepts commands. */
+  #wakeReadyWaiters(): void {
     if (this.#readyWaiters.length === 0 || !this.#leading.isReady) return
+
     const waiters = this.#readyWaiters
     this.#readyWaiters = []
     for (const { resolve } of waiters) resolve()
@@ -938,6 +973,8 @@ export class Replica {
 
   #applyEntry(entry: Entry): void {
     const { index, term } = entry
+
+    // A membership change, which may carry audit events.
     if (entry.type !== 'EntryNormal') {
       const { beside, confState } = this.#earlyChanges.get(index) ?? this.#members.apply(entry)
       this.#earlyChanges.delete(index)
@@ -947,6 +984,8 @@ export class Replica {
       this.#leading.applied(index, term, [])
       return
     }
+
+    // An entry without commands: an empty one, or a decision about a failed entry.
     if (isDecision(entry)) this.#failedEntries.passDecision(entry)
     if (entry.data.length === 0 || isDecision(entry)) {
       this.#applied.pass(entry)
@@ -954,12 +993,15 @@ export class Replica {
       this.#members.passed(entry)
       return
     }
+
+    // A batch of commands.
     const { group } = this.#applied.state
     const { cuts } = group
     const applied = this.#applied.apply(entry)
     this.#answer(entry, applied, group.cuts !== cuts)
   }
 
+  /** Settles the replies to the entry's commands, then publishes its events. */
   #answer(entry: Entry, applied: Applied, isCut: boolean): void {
     const { index, term } = entry
     if (isCut && this.#leading.isReady) this.#note({ type: 'entry_cut', index })
@@ -971,13 +1013,16 @@ export class Replica {
   #report({ index }: Entry, applied: Applied): void {
     const { events: all, firstPosition, outboxCount, gained, traces } = applied
     this.#stampClock.applied(this.#applied.state.group.lastAtMs)
+
     if (traces.length > 0) {
       const { isLeader } = this.#leading
       const atMs = this.#applied.state.group.lastAtMs
       this.#ports.onTraces?.(traces, { index, atMs, isLeader, traced: applied.traced ?? [] })
     }
+
     const events = fedPartOf(all)
     if (events.length === 0 && outboxCount === 0 && gained.length === 0) return
+
     const { state } = this.#applied
     const deadlines = deadlinesOf(state, events)
     this.#feed.batch({
@@ -994,19 +1039,32 @@ export class Replica {
 
   // ── Recovering from an entry that failed ─────────────────────────────────────────────────────────────
 
-  /** `cuts` are the group's before the entry. */
+  /** Handles another replica's report that it cannot get past an entry. */
+  failureOf(nodeId: number, report: FailureReport): void {
+    this.#guardedTurn(() => this.#failedEntries.receive(nodeId, report))
+  }
+
+  /** See `FailedEntries.confirm`. */
+  confirmSetAside(isAccepted: boolean): Standstill | undefined {
+    return this.#failedEntries.confirm(isAccepted)
+  }
+
+  /** Starts the recovery. `cuts` are the group's counts of cut entries from before the failed entry. */
   #recover(failed: FailedEntry, cuts: readonly number[]): void {
     this.#applied.abandon()
+
     const resume = (contained: Contained | undefined): void => {
       this.#recovery = undefined
       this.#wakeReaders()
       if (contained === undefined) return
+
       const { applied, entry, state } = contained
       this.#applied = state
       this.#checkpointing.finish()
       this.#answer(entry, applied, String(state.state.group.cuts) !== String(cuts))
       this.#feed.applied(entry.index)
     }
+
     this.#recovery = this.#failedEntries
       .recover(failed)
       .then((contained) => this.#guardedTurn(() => resume(contained)), this.#failed)
@@ -1029,6 +1087,7 @@ export class Replica {
     for (let at = 0; at < this.#applyQueue.length; at++) {
       const message = this.#applyQueue[at] as Message
       if (message.responses.length === 0) continue
+
       for (const entry of message.entries)
         if (entry.type !== 'EntryNormal') this.#earlyChanges.set(entry.index, this.#members.apply(entry))
       this.#applyQueue[at] = { ...message, responses: [] }
@@ -1042,6 +1101,26 @@ export class Replica {
   }
 
   // ── Stopping ─────────────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Stops accepting commands and writes a final checkpoint. Commands in flight get `unknown`. The caller
+   * closes the store afterwards.
+   */
+  async stop(): Promise<void> {
+    if (this.#end) return
+    this.#finish(new ClusterError('stopped', 'this process is stopping'))
+
+    const recovery = this.#recovery
+    try {
+      if (recovery !== undefined) await recovery
+      await this.#checkpointing.ended()
+      // A recovery, or a snapshot that is half installed, is finished at the next start.
+      if (recovery !== undefined || this.#writer.isInstalling) return
+      if (this.#applied.unsavedCount > 0) await this.#applied.checkpoint(() => undefined)
+    } catch (error) {
+      this.#ports.onFatal(asError(error))
+    }
+  }
 
   /** Runs the work of a timer or a transfer, then schedules an iteration. */
   #guardedTurn(work: () => void): void {
@@ -1071,10 +1150,14 @@ export class Replica {
 
   #finish(end: ClusterError): void {
     this.#end = end
+
+    // Stop the background work.
     this.#cancelTick?.()
     this.#fastElection.end()
     this.#checkpointing.stop()
     this.#failedEntries.stop()
+
+    // Release every caller that is still waiting.
     this.#wakeReaders()
     this.#transfers.end()
     this.#leading.end(end.code)

@@ -145,10 +145,12 @@ export class DiskLog implements Storage {
     const { reader, groupId, checkpoint } = options
     const [startIndex, startTerm] = readNumbersOfStart(reader, groupId)
     const { last, commitKnown, entries } = readTail(options, startIndex)
+
     const { term, vote, commit: commitOfRow } = readHardState(reader, groupId)
     const commit = Math.max(commitOfRow, commitKnown)
     // The commit index on disk may be less than what was applied and checkpointed.
     const hardState = { term, vote, commit: Math.max(commit, checkpoint.index) }
+
     if (checkpoint.index < startIndex || hardState.commit > last) {
       const facts = `start ${startIndex}, checkpoint ${checkpoint.index}, commit ${commit}, end ${last}`
       throw corrupt('log', `its parts do not fit together (${facts})`)
@@ -167,8 +169,11 @@ export class DiskLog implements Storage {
     const end = this.lastIndex() + 1
     assert(hi <= end, `entries are read up to the last one (${lo} to ${hi} of ${end})`)
     if (lo >= end) throw new StorageError('unavailable')
+
     const tail = this.#tail
     if (lo >= tail.first) return lo < hi ? tail.slice(lo, hi, maxSize) : []
+
+    // The range starts before the cached tail: read that part from the disk, and the rest from memory.
     const out: Entry[] = []
     let size = 0
     for (const entry of this.#fromDisk(lo, Math.min(hi, tail.first))) {
@@ -216,12 +221,15 @@ export class DiskLog implements Storage {
     const { entries, commit, hardState } = append
     const groupId = this.#groupId
     this.#unsettled.push(append)
+
     const writes: StoreWrite[] = []
     for (const entry of entries) {
       if (entry.index <= this.#startIndex) continue
       const key = entryKey(groupId, entry.index)
       writes.push({ key, value: encodeEntry(key, entry, commit) })
     }
+
+    // A new leader's entries may replace a longer suffix, whose remainder is deleted in the same commit.
     const last = entries.at(-1)?.index
     if (last !== undefined && last > this.#startIndex) {
       for (let index = last + 1; index <= this.#writtenLast; index++) {
@@ -229,6 +237,7 @@ export class DiskLog implements Storage {
       }
       this.#writtenLast = last
     }
+
     if (hardState !== undefined) {
       const key = hardStateKey(groupId)
       writes.push({ key, value: encodeHardState(key, hardState) })
@@ -239,15 +248,19 @@ export class DiskLog implements Storage {
   /** Makes a durable append readable by Raft. Call it in the same order as `writesOf`. */
   settle(append: LogAppend): void {
     assert(this.#unsettled.shift() === append, 'appends become durable in their order')
+
     const { entries: all, commit, hardState } = append
     if (hardState !== undefined) this.#hardState = hardState
     else if (all.length > 0) {
       const { term, vote, commit: before } = this.#hardState
       this.#hardState = { term, vote, commit: Math.max(before, commit) }
     }
+
     const entries = all.filter(({ index }) => index > this.#startIndex)
     const first = entries[0]
     if (first === undefined) return
+
+    // Drop the entries that this append replaces.
     const tail = this.#tail
     if (first.index < tail.first) {
       this.#kept.droppedFrom(first.index)
@@ -257,6 +270,7 @@ export class DiskLog implements Storage {
         this.#tailBytes -= entrySize(tail.at(index))
       tail.dropFrom(first.index)
     }
+
     for (const entry of entries) this.#remember(entry)
     this.#trim()
   }
@@ -270,7 +284,10 @@ export class DiskLog implements Storage {
     const key = entryKey(this.#groupId, index)
     const before = this.#reader.get(key)
     assert(before !== undefined && this.term(index) === term, 'only an entry of the log is rewritten')
+
     await commit({ key, value: encodeEntry(key, entry, commitBeside(before)) })
+
+    // The cached tail changes only once the new data is durable.
     const tail = this.#tail
     if (index < tail.first) return
     const later = tail.slice(index, this.lastIndex() + 1, Number.POSITIVE_INFINITY)
@@ -300,6 +317,8 @@ export class DiskLog implements Storage {
     const goal = Math.min(this.#checkpoint.index, this.#tail.first - 1, this.lastIndex(), wanted)
     const to = Math.min(goal, this.#startIndex + entriesMax)
     if (to <= this.#startIndex) return undefined
+
+    // The term is read before the start moves, while its entry is still readable.
     const groupId = this.#groupId
     const term = this.term(to)
     const startKey = logStartKey(groupId)
@@ -307,6 +326,7 @@ export class DiskLog implements Storage {
     for (let index = this.#startIndex + 1; index <= to; index++) {
       writes.push({ key: entryKey(groupId, index), value: undefined })
     }
+
     this.#startIndex = to
     this.#startTerm = term
     this.#kept.removedUpTo(to)
@@ -400,19 +420,24 @@ function readTail(
   let last = startIndex
   let commitKnown = 0
   let size = 0
+
   const range = entryRange(groupId, startIndex + 1, indexEnd)
   for (const { key, value } of reader.range({ ...range, reverse: true })) {
     const next = entries.at(-1)?.index
     if (next !== undefined && numberOfKey(key) !== next - 1) throw missing(next - 1)
+
     const entry = decodeEntry(key, value)
     if (last === startIndex) {
       last = entry.index
       commitKnown = commitBeside(value)
     }
+
     size += entrySize(entry)
     if (size > tailBytesMax) return { last, commitKnown, entries: entries.reverse() }
     entries.push(entry)
   }
+
+  // The whole log fits into the tail, so it must reach back to the start.
   const first = entries.at(-1)?.index ?? startIndex + 1
   if (first !== startIndex + 1) throw missing(first - 1)
   return { last, commitKnown, entries: entries.reverse() }
