@@ -1,3 +1,5 @@
+/** The HTTP routes for bids. They propose the same commands as the bid frames of a socket. */
+
 import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { isShortOfAskingBid } from '../../../protocol/auctions/formats.ts'
@@ -14,7 +16,6 @@ import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { listOwnBids } from './auction-lists.ts'
-
 import { withAuction } from './routes.ts'
 
 export interface BidContext {
@@ -34,6 +35,7 @@ export function bidHandlers(context: BidContext) {
     complete: (base: Pick<BidRequest, 'auctionId' | 'requestId' | 'ageMs'>) => BidRequest,
   ): Outcome =>
     withAuction(call, (auctionId) => bid(context, call, complete({ ...requestOf(call), auctionId })))
+
   return {
     listOwnBids,
     placeBid: (call, body) => bid(context, call, { ...body, ...requestOf(call), type: 'place_bid' }),
@@ -44,26 +46,32 @@ export function bidHandlers(context: BidContext) {
   } satisfies Partial<Handlers>
 }
 
+/** Proposes a bid of any kind, and turns the state machine's reply into the response. */
 async function bid(context: BidContext, call: Call, request: BidRequest): Promise<HttpAnswer> {
   const { arrivals, clock, cluster, metrics } = context
   const { auctionId } = request
+
   const identity = identityOf(call)
   const refusal = refusalNow(context, identity)
   if (refusal !== undefined) return refusal
+
   const sinceMs = clock.monotonicMs()
   const command = buildBidCommand(request, identity.subject, arrivals)
   const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span)
+
   // Sealed bids are not counted, because the metrics would reveal how many there are.
   if (!isSealedBid(reply)) {
     metrics.bids.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
     metrics.bidSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
   }
+
   if (!reply.ok) {
     const view = isShortOfAskingBid(reply.code)
       ? await call.cluster.read(reads.auction, { auctionId })
       : undefined
     return rejectionAnswer(reply, { bidCount: view?.bidCount })
   }
+
   assert(reply.type === 'bid', 'the reply to a bid is a bid')
   context.bidChanged(identity.subject, auctionId)
   return jsonAnswer(201, {

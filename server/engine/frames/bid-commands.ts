@@ -35,6 +35,7 @@ export function buildBidCommand(
   const { ageMs, auctionId, requestId } = bid
   // An age of 0 means a first attempt.
   const age = ageMs === undefined || ageMs === 0 ? undefined : { ageMs }
+
   switch (bid.type) {
     case 'place_bid': {
       const { amount, kind = 'max', type } = bid

@@ -19,18 +19,24 @@ export type BidFrame = ClientFrameOf<BidType>
 export function bidAnswer({ clock, metrics }: CommandContext): Answer<BidFrame> {
   return ({ frame, session, sinceMs }, outcome) => {
     const { id, requestId, auctionId } = frame
+
+    // The cluster returned an error code instead of the state machine's reply.
     if (typeof outcome === 'string') {
       const code = faultOf(outcome)
       metrics.bids.add(1, { outcome: code })
       refuse(session, id, { code, message: faultMessage(outcome) })
       return
     }
+
     if (outcome.ok) {
       assert(outcome.type === 'bid', 'the reply to a bid is a bid')
       session.send(encodeServerFrame(acceptedFrame(id, requestId, outcome)))
     } else if (outcome.code === 'outcome_unknown') {
       refuse(session, id, { code: outcome.code, message: forgotten, final: true })
-    } else session.send(encodeServerFrame(rejectedFrame(id, requestId, auctionId, outcome)))
+    } else {
+      session.send(encodeServerFrame(rejectedFrame(id, requestId, auctionId, outcome)))
+    }
+
     // Sealed bids are not counted, because the metrics would reveal how many there are.
     if (isSealedBid(outcome)) return
     metrics.bids.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })

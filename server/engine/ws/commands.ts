@@ -25,7 +25,7 @@ import type { SocketSession } from './socket-session.ts'
 
 export interface CommandContext extends FaultContext {
   readonly clock: Clock
-  /** Commands in progress. */
+  /** Commands in flight. */
   readonly pending: Tally
   readonly backlog: Backlog
 }
@@ -55,7 +55,10 @@ export class Commands {
     this.#context = context
   }
 
-  /** Answers the frame when the outcome of its command is known. */
+  /**
+   * Responds to the frame when the outcome of its command is known. Call it directly after adding the command,
+   * which must still be the last one of its batch.
+   */
   wait<Frame extends ClientFrame>(
     session: SocketSession,
     frame: Frame,
@@ -67,24 +70,31 @@ export class Commands {
     const at = isWaiting ? added.count - 1 : 0
     // The cast is safe because `answer` is only ever called with this frame.
     const ofFrame = answer as unknown as Answer<ClientFrame>
-    const one: Waiting = { session, frame, sinceMs: clock.monotonicMs(), at, answer: ofFrame }
+    const command: Waiting = { session, frame, sinceMs: clock.monotonicMs(), at, answer: ofFrame }
+
+    // `#end` undoes these counts, also for a command that was refused before it joined a batch.
     session.commandCount += 1
     pending.add()
-    if (isWaiting) {
-      this.#waitingFor(added).push(one)
-      backlog.add()
-    } else this.#end(one, added)
+    if (!isWaiting) {
+      this.#end(command, added)
+      return
+    }
+
+    this.#waitingFor(added).push(command)
+    backlog.add()
   }
 
+  /** The batch's waiting commands. The first call for a batch subscribes to its outcome. */
   #waitingFor(batch: Batch): Waiting[] {
     const known = this.#waiting.get(batch)
     if (known !== undefined) return known
+
     const waiting: Waiting[] = []
     this.#waiting.set(batch, waiting)
     void batch.outcome.then((outcome) => {
       this.#waiting.delete(batch)
       this.#context.backlog.remove(waiting.length)
-      for (const one of waiting) this.#end(one, outcomeAt(outcome, one.at))
+      for (const command of waiting) this.#end(command, outcomeAt(outcome, command.at))
     })
     return waiting
   }
@@ -93,6 +103,8 @@ export class Commands {
     const { answer, frame, session } = waiting
     session.commandCount -= 1
     this.#context.pending.remove()
+
+    // An error in one response must not keep the rest of the batch from theirs.
     try {
       answer(waiting, outcome)
     } catch (error) {

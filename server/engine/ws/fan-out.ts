@@ -27,6 +27,7 @@ import {
   isPublic,
   type OwnSince,
   type Position,
+  type PrivateEvent,
   type PublicEvent,
   reads,
   type Standing,
@@ -102,6 +103,8 @@ export class FanOut {
     return this.#subscriptionCount >= this.#context.subscriptionsMax
   }
 
+  // ── Sessions ─────────────────────────────────────────────────────────────────────────────────────────
+
   /** Registers a new session to receive its bidder's private frames. */
   enter(session: SocketSession): void {
     const { identity } = session
@@ -117,6 +120,7 @@ export class FanOut {
     this.#dropped.delete(session)
     if (session.section !== undefined) this.#sections.vacate(session.section)
     session.section = undefined
+
     const { identity } = session
     if (identity === undefined) return
     const sessions = this.#sessionsOf.get(identity.subject)
@@ -124,16 +128,12 @@ export class FanOut {
     if (sessions?.size === 0) this.#sessionsOf.delete(identity.subject)
   }
 
-  /** Sends a private frame that is not an event of the history. */
-  sendPrivate(subject: string, frame: PrivateEventFrame): void {
-    for (const session of this.#sessionsOf.get(subject) ?? [])
-      if (reaches(session.identity, frame.auctionId)) session.send(encodeServerFrame(frame))
-  }
-
   /** The number of sessions that one user (token subject) has on this server. */
   sessionCount(subject: string): number {
     return this.#sessionsOf.get(subject)?.size ?? 0
   }
+
+  // ── Subscribing ──────────────────────────────────────────────────────────────────────────────────────
 
   /** Responds to `subscribe` with a snapshot or the events after `since`. Replaces an existing subscription. */
   async subscribe(
@@ -149,17 +149,22 @@ export class FanOut {
     const { topic } = subscription
     // A client that requests an edit again on the same socket may not know that event, so it gets a snapshot.
     const isAgain = previous !== undefined
+
     try {
-      const own = since === undefined ? undefined : this.#own(session, auctionId, since)
+      // The cheapest way to resume is from the tail in memory. Only a bidder's own standing needs a read.
       if (since !== undefined) {
-        // Only a bidder's own standing needs a read.
+        const own = this.#own(session, auctionId, since)
         if (own !== undefined) this.#owe(subscription, await own)
         if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since, isAgain)) return
+
+        // Another subscriber's read may be about to fill the tail.
         if (topic.reading !== undefined) {
           await topic.reading
           if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since, isAgain)) return
         }
       }
+
+      // Otherwise read the missed events. A client that cannot resume gets a snapshot.
       const missed =
         since === undefined ? undefined : await this.#readFor(topic, this.#missed(subscription, since))
       if (hasEnded(subscription)) return
@@ -172,6 +177,7 @@ export class FanOut {
         const { isConfirmed, view } = await this.#readFor(topic, topic.snapshot.ask())
         const you = view === undefined ? undefined : await this.#standing(session, auctionId)
         if (hasEnded(subscription)) return
+
         if (view === undefined) {
           const missing = await missingAuction(this.#context.cluster, auctionId)
           if (hasEnded(subscription)) return
@@ -179,6 +185,7 @@ export class FanOut {
           session.send(encodeServerFrame({ type: 'error', replyTo, ...missing }))
           return
         }
+
         this.#owe(subscription, undefined)
         session.send(snapshotFrame(replyTo, view, you, isConfirmed))
         subscription.fromSeq = view.seq
@@ -189,17 +196,83 @@ export class FanOut {
       this.#context.readFailed(session, replyTo, error)
       return
     }
+
+    // Events may have been published during the reads.
     await this.#catchUp(subscription)
   }
 
+  /** Ends a session's subscription to an auction. Returns false if it had none. */
+  unsubscribe(session: SocketSession, auctionId: AuctionId): boolean {
+    const subscription = session.subscriptions.get(auctionId)
+    if (subscription === undefined) return false
+    this.#end(subscription)
+    return true
+  }
+
+  /** Returns the auction's topic, and creates it for the first subscriber. */
+  #openTopic(auctionId: AuctionId): Topic {
+    const known = this.#topics.get(auctionId)
+    if (known !== undefined) return known
+
+    const tail = new EventTail()
+    const topic: Topic = {
+      auctionId,
+      subscriptions: new Set(),
+      joiners: new Set(),
+      audiences: new Map(),
+      lastSeq: 0,
+      lastEpoch: 0,
+      tail,
+      snapshot: new SharedRead(() => this.#snapshot(auctionId, tail)),
+      reading: undefined,
+    }
+    this.#topics.set(auctionId, topic)
+    return topic
+  }
+
+  #begin(session: SocketSession, auctionId: AuctionId, isQuiet: boolean): Subscription {
+    const topic = this.#openTopic(auctionId)
+    const subscription: Subscription = {
+      session,
+      topic,
+      stage: 'reading',
+      isQuiet,
+      fromSeq: 0,
+      seen: undefined,
+      own: undefined,
+      owed: [],
+    }
+
+    topic.subscriptions.add(subscription)
+    topic.joiners.add(subscription)
+    session.subscriptions.set(auctionId, subscription)
+    this.#subscriptionCount += 1
+    return subscription
+  }
+
+  #end(subscription: Subscription): void {
+    const { session, topic } = subscription
+    if (subscription.stage === 'live') this.#stopLive(subscription)
+    subscription.stage = 'ended'
+
+    topic.joiners.delete(subscription)
+    topic.subscriptions.delete(subscription)
+    session.subscriptions.delete(topic.auctionId)
+    this.#subscriptionCount -= 1
+    if (topic.subscriptions.size === 0) this.#topics.delete(topic.auctionId)
+  }
+
+  // ── Catching up ──────────────────────────────────────────────────────────────────────────────────────
+
   /**
-   * Resumes after `since` without a read: when a server dies, thousands of its clients resume here at once. `false`:
-   * the tail does not have that position.
+   * Resumes after `since` without a read, because thousands of clients resume here concurrently when another
+   * server dies. Returns false if the tail does not have that position.
    */
   #resumeFromTail(subscription: Subscription, replyTo: FrameId, since: Position, isAgain: boolean): boolean {
     const { session, topic } = subscription
     const missed = topic.tail.after(since)
     if (missed === undefined || (isAgain && missed[0]?.prompt !== undefined)) return false
+
     this.#resume(subscription, replyTo, since)
     for (const { seq, frame, prompt } of missed) {
       session.send(frame)
@@ -207,7 +280,7 @@ export class FanOut {
       subscription.fromSeq = seq
       this.#sendOwn(subscription)
     }
-    this.#await(subscription)
+    this.#waitForNextEvent(subscription)
     return true
   }
 
@@ -223,6 +296,7 @@ export class FanOut {
     return this.#ownReads.read(session.holder, identity.subject, { auctionId, fromSeq: seq })
   }
 
+  /** Keeps a bidder's missed private events, to be sent between the public events that they belong to. */
   #owe(subscription: Subscription, own: OwnSince | undefined): void {
     subscription.own = own
     subscription.owed = own === undefined ? [] : [...own.events]
@@ -249,7 +323,7 @@ export class FanOut {
   }
 
   /** Finishes catching up by sending the remaining private events. The next event makes the subscription live. */
-  #await(subscription: Subscription): void {
+  #waitForNextEvent(subscription: Subscription): void {
     this.#sendOwn(subscription, Number.POSITIVE_INFINITY)
     subscription.stage = 'waiting'
   }
@@ -282,6 +356,7 @@ export class FanOut {
           return cluster.read(reads.eventsSince, all)
         throw error
       })
+
     // Events read from `seq` 0 may belong to an earlier timeline, so their positions must not enter the tail.
     if (missed !== undefined && since.seq > 0) {
       const before = missed.slice(0, -eventsMax).at(-1)
@@ -297,95 +372,6 @@ export class FanOut {
     const view = await cluster.read(reads.auction, { auctionId })
     if (view !== undefined) tail.read(view, [])
     return { view, isConfirmed }
-  }
-
-  /** Ends a session's subscription to an auction. Returns false if it had none. */
-  unsubscribe(session: SocketSession, auctionId: AuctionId): boolean {
-    const subscription = session.subscriptions.get(auctionId)
-    if (subscription === undefined) return false
-    this.#end(subscription)
-    return true
-  }
-
-  /** Delivers the events of one applied entry to the sessions concerned. */
-  deliver(batch: FeedBatch): void {
-    // A direct send flushes the socket's section, which is cheapest before this batch's events are in it.
-    this.refreshes.deliver(batch)
-    for (const event of batch.events) {
-      if (isPublic(event)) {
-        this.#publish(event)
-        continue
-      }
-      if (!isPrivate(event)) continue
-      const sessions = this.#sessionsOf.get(event.bidderId)
-      if (sessions === undefined) continue
-      const frame = encodeServerFrame(privateEventFrame(event))
-      for (const session of sessions) if (reaches(session.identity, event.auctionId)) session.send(frame)
-    }
-    this.#sections.sweep()
-  }
-
-  /** The transport dropped a published message for this session, and perhaps later ones of the same flush. */
-  dropped(session: SocketSession, first: Published): void {
-    if (!this.#dropped.has(session)) this.#dropped.set(session, first)
-  }
-
-  /** Call when a slow client reads again. Resumes its stalled subscriptions while its socket has capacity. */
-  drained(session: SocketSession): void {
-    this.#settleDropped()
-    for (const subscription of session.subscriptions.values()) {
-      if (!session.hasRoom) return
-      if (subscription.stage === 'lagging') this.#rejoin(subscription)
-      else if (subscription.stage === 'blocked')
-        this.#catchUp(subscription).catch((error: unknown) =>
-          this.#context.readFailed(session, undefined, error),
-        )
-    }
-  }
-
-  #begin(session: SocketSession, auctionId: AuctionId, isQuiet: boolean): Subscription {
-    let topic = this.#topics.get(auctionId)
-    if (topic === undefined) {
-      const tail = new EventTail()
-      topic = {
-        auctionId,
-        subscriptions: new Set(),
-        joiners: new Set(),
-        audiences: new Map(),
-        lastSeq: 0,
-        lastEpoch: 0,
-        tail,
-        snapshot: new SharedRead(() => this.#snapshot(auctionId, tail)),
-        reading: undefined,
-      }
-      this.#topics.set(auctionId, topic)
-    }
-    const subscription: Subscription = {
-      session,
-      topic,
-      stage: 'reading',
-      isQuiet,
-      fromSeq: 0,
-      seen: undefined,
-      own: undefined,
-      owed: [],
-    }
-    topic.subscriptions.add(subscription)
-    topic.joiners.add(subscription)
-    session.subscriptions.set(auctionId, subscription)
-    this.#subscriptionCount += 1
-    return subscription
-  }
-
-  #end(subscription: Subscription): void {
-    const { session, topic } = subscription
-    if (subscription.stage === 'live') this.#stopLive(subscription)
-    subscription.stage = 'ended'
-    topic.joiners.delete(subscription)
-    topic.subscriptions.delete(subscription)
-    session.subscriptions.delete(topic.auctionId)
-    this.#subscriptionCount -= 1
-    if (topic.subscriptions.size === 0) this.#topics.delete(topic.auctionId)
   }
 
   async #standing(session: SocketSession, auctionId: AuctionId): Promise<Standing | undefined> {
@@ -410,25 +396,30 @@ export class FanOut {
 
   /**
    * Sends the events after `fromSeq` until none is left; then the subscription waits for the next event. Its
-   * `subscribe` was answered, so the client expects all that follows: what cannot be read is replaced by a `resync`.
+   * `subscribe` has had its response, so the client expects every later event. A `resync` replaces the events
+   * that cannot be read.
    */
   async #catchUp(subscription: Subscription): Promise<void> {
     const { session } = subscription
     subscription.stage = 'replaying'
+
     for (;;) {
       const { fromSeq, seen } = subscription
       if (seen === undefined || seen.seq <= fromSeq) break
+
       session.flush()
       if (!session.hasRoom) {
         subscription.stage = 'blocked'
         return
       }
+
       const page = await this.#page(subscription)
       if (hasEnded(subscription)) return
       this.#replay(subscription, page)
       if (page.length === 0) this.#resync(subscription, seen)
     }
-    this.#await(subscription)
+
+    this.#waitForNextEvent(subscription)
   }
 
   /** Reads the next page of events after `fromSeq`. Returns an empty list if the read fails. */
@@ -447,17 +438,54 @@ export class FanOut {
     }
   }
 
+  // ── Publishing ───────────────────────────────────────────────────────────────────────────────────────
+
+  /** Delivers the events of one applied entry to the sessions concerned. */
+  deliver(batch: FeedBatch): void {
+    // A direct send flushes the socket's section, which is cheapest before this batch's events are in it.
+    this.refreshes.deliver(batch)
+
+    for (const event of batch.events) {
+      if (isPublic(event)) this.#publish(event)
+      else if (isPrivate(event)) this.#deliverPrivate(event)
+    }
+
+    this.#sections.sweep()
+  }
+
+  /** Sends a private event to its bidder's sessions, whether or not they watch the auction. */
+  #deliverPrivate(event: PrivateEvent): void {
+    const sessions = this.#sessionsOf.get(event.bidderId)
+    if (sessions === undefined) return
+
+    const frame = encodeServerFrame(privateEventFrame(event))
+    for (const session of sessions) if (reaches(session.identity, event.auctionId)) session.send(frame)
+  }
+
+  /** Sends a private frame that is not an event of the history. */
+  sendPrivate(subject: string, frame: PrivateEventFrame): void {
+    for (const session of this.#sessionsOf.get(subject) ?? [])
+      if (reaches(session.identity, frame.auctionId)) session.send(encodeServerFrame(frame))
+  }
+
   #publish(event: PublicEvent): void {
     const topic = this.#topics.get(event.auctionId)
     if (topic === undefined || event.seq <= topic.lastSeq) return
+
     this.#settleDropped()
+
+    // Current watchers learn of a gap before any joiner goes live, because a joiner has its own position.
     if (topic.lastSeq !== 0 && event.seq !== topic.lastSeq + 1) this.#publishGap(topic, event)
+
     for (const joiner of topic.joiners) {
       see(joiner, event)
       if (joiner.stage === 'waiting' && event.seq > joiner.fromSeq) this.#goLive(joiner, event)
     }
+
     topic.lastSeq = event.seq
     topic.lastEpoch = event.epoch
+
+    // One frame serves every watcher, and the tail keeps it for clients that resume.
     const published = tailEvent(event)
     topic.tail.published(published)
     this.#publishFrame(topic, published.frame, event.seq)
@@ -483,10 +511,56 @@ export class FanOut {
   #goLive(joiner: Subscription, event: PublicEvent): void {
     const { session, topic } = joiner
     if (event.seq !== joiner.fromSeq + 1) this.#resync(joiner, before(event))
+
     session.flush()
     topic.joiners.delete(joiner)
     if (session.hasRoom) this.#startLive(joiner)
     else joiner.stage = 'lagging'
+  }
+
+  #startLive(subscription: Subscription): void {
+    const { session, topic } = subscription
+    session.section ??= this.#sections.seat()
+    const { section } = session
+    // Flush the section first, because its waiting messages are older than this subscription.
+    section.release()
+
+    const name = topicName(subscription)
+    const audience = topic.audiences.get(name) ?? { section, isJson: isJson(session), count: 0 }
+    audience.count += 1
+    topic.audiences.set(name, audience)
+
+    session.subscribe(name)
+    subscription.stage = 'live'
+  }
+
+  #stopLive(subscription: Subscription): void {
+    const { session, topic } = subscription
+    const name = topicName(subscription)
+    const audience = topic.audiences.get(name) as Audience
+    audience.count -= 1
+    if (audience.count === 0) topic.audiences.delete(name)
+    session.unsubscribe(name)
+  }
+
+  // ── Slow readers ─────────────────────────────────────────────────────────────────────────────────────
+
+  /** The transport dropped a published message for this session, and perhaps later ones of the same flush. */
+  dropped(session: SocketSession, first: Published): void {
+    if (!this.#dropped.has(session)) this.#dropped.set(session, first)
+  }
+
+  /** Call when a slow client reads again. Resumes its stalled subscriptions while its socket has capacity. */
+  drained(session: SocketSession): void {
+    this.#settleDropped()
+    for (const subscription of session.subscriptions.values()) {
+      if (!session.hasRoom) return
+      if (subscription.stage === 'lagging') this.#rejoin(subscription)
+      else if (subscription.stage === 'blocked')
+        this.#catchUp(subscription).catch((error: unknown) =>
+          this.#context.readFailed(session, undefined, error),
+        )
+    }
   }
 
   /** Sends a reader that caught up the last few events, after a `resync` for those before them. */
@@ -501,6 +575,7 @@ export class FanOut {
       for (const { seq, frame } of latest) if (seq > subscription.fromSeq) session.send(frame)
       subscription.fromSeq = topic.lastSeq
     }
+
     session.flush()
     if (session.hasRoom) this.#startLive(subscription)
   }
@@ -526,29 +601,6 @@ export class FanOut {
     })
   }
 
-  #startLive(subscription: Subscription): void {
-    const { session, topic } = subscription
-    session.section ??= this.#sections.seat()
-    const { section } = session
-    // Flush the section first, because its waiting messages are older than this subscription.
-    section.release()
-    const name = topicName(subscription)
-    const audience = topic.audiences.get(name) ?? { section, isJson: isJson(session), count: 0 }
-    audience.count += 1
-    topic.audiences.set(name, audience)
-    session.subscribe(name)
-    subscription.stage = 'live'
-  }
-
-  #stopLive(subscription: Subscription): void {
-    const { session, topic } = subscription
-    const name = topicName(subscription)
-    const audience = topic.audiences.get(name) as Audience
-    audience.count -= 1
-    if (audience.count === 0) topic.audiences.delete(name)
-    session.unsubscribe(name)
-  }
-
   /**
    * Unsubscribes slow readers before anything more is published, so that they never get an event after a
    * dropped one. The transport delivers in order, reports the first message that it drops, and drops the rest
@@ -556,6 +608,7 @@ export class FanOut {
    */
   #settleDropped(): void {
     if (this.#dropped.size === 0) return
+
     for (const [session, first] of this.#dropped) {
       if (session.section === undefined) continue
       const missed = this.#sections.missedFrom(session.section, first)
@@ -564,6 +617,7 @@ export class FanOut {
         const { topic } = subscription
         this.#stopLive(subscription)
         subscription.stage = 'lagging'
+
         const firstMissed = missed.find(({ auctionId }) => auctionId === topic.auctionId)
         // Events published before the subscription went live do not count as missed.
         const receivedSeq = firstMissed === undefined ? topic.lastSeq : firstMissed.seq - 1

@@ -123,20 +123,29 @@ export class Gateway {
     return this.#sessions.size
   }
 
-  /** Decides about an upgrade. A bad token gets a close code later: browsers hide the status of a refused upgrade. */
+  // ── Opening a session ────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Accepts or refuses an upgrade. A bad token gets a close code later, because browsers hide the status of a
+   * refused upgrade.
+   */
   upgrade(request: HttpRequest): UpgradeDecision<SocketSession> {
     const { clock, tokens, admission, metrics } = this.#context
+
     const header = request.header('sec-websocket-protocol')
     const { subprotocol, token: offered } = readOffer(header)
     if (subprotocol === undefined && header !== '') {
       const detail = `offer ${jsonSubprotocol} or ${msgpackSubprotocol} as a subprotocol`
       return { accept: false, answer: problemAnswer('field_invalid', { detail }) }
     }
+
     const authorization = request.header('authorization')
     const token = authorization === '' ? offered : (bearerToken(authorization) ?? '')
     const cached = token !== undefined && tokens.isKnown(token) ? tokens.verify(token) : undefined
     const known =
       cached !== undefined && !(cached instanceof Promise) && cached.ok ? cached.identity : undefined
+
+    // The rate limit comes before a new token is verified, because verifying is the expensive step.
     const address = admission.addressOf(request)
     const nowMs = clock.monotonicMs()
     const waitMs = admission.request(known, address, nowMs)
@@ -144,14 +153,13 @@ export class Gateway {
       metrics.rateLimited.add(1, { what: 'request' })
       return { accept: false, answer: rateAnswer(waitMs) }
     }
+
     const holder = admission.holder(undefined, address)
     const isNew = token !== undefined && cached === undefined
     const asksAuthority = isNew && tokens.asksAuthority(token)
-    const check = !isNew
-      ? cached
-      : asksAuthority
-        ? tokens.verify(token)
-        : this.#newTokens.verify(token, holder)
+    let check = cached
+    if (isNew) check = asksAuthority ? tokens.verify(token) : this.#newTokens.verify(token, holder)
+
     const session = new SocketSession(
       {
         id: randomBytes(9).toString('base64url'),
@@ -178,10 +186,12 @@ export class Gateway {
       this.#admit(session, check)
       return
     }
+
     if (session.asksAuthority && !admission.waiting.hold(session.holder)) {
       session.close(4429)
       return
     }
+
     this.#waiting.add(session)
     check
       .then((later) => {
@@ -193,60 +203,6 @@ export class Gateway {
       })
   }
 
-  message(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
-    const { clock, tokens, metrics } = this.#context
-    if (!session.isOpen) return
-    if (bytes.length > frameBytesMax) {
-      this.#context.metrics.frameErrors.add(1, { code: 'frame_too_large' })
-      const message = `a frame must be at most ${frameBytesMax} bytes`
-      refuse(session, undefined, { code: 'frame_too_large', message })
-      session.close(1009)
-      return
-    }
-    if (session.early !== undefined) {
-      this.#keepEarly(session, bytes, isBinary)
-      return
-    }
-    const nowMs = clock.monotonicMs()
-    session.heardMs = nowMs
-    session.receivedAtMs = clock.nowMs()
-    session.isPinged = false
-    metrics.frames.add(1)
-    const { identity } = session
-    if (identity !== undefined && tokens.isOver(identity)) {
-      session.close(4401)
-      return
-    }
-    const isOperator = hasRole(identity, 'operator')
-    const waitMs = isOperator ? 0 : this.#take(session, bytes.length, nowMs)
-    if (waitMs > 0 && session.strikes.take(nowMs) > 0) {
-      session.close(4429)
-      return
-    }
-    const { refusalCount } = session
-    this.#answer(session, bytes, isBinary, waitMs)
-    if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
-  }
-
-  /** Handles or rejects a frame. `waitMs` is above 0 if the frame exceeds the rate limit. */
-  #answer(session: SocketSession, bytes: Uint8Array, isBinary: boolean, waitMs: number): void {
-    const { backlog, config, isEnding } = this.#context
-    const isFull = backlog.isFull || session.commandCount >= config.commandsPerSocketMax
-    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
-    const read = this.#decode(session, bytes, isBinary)
-    if (waitMs > 0) this.#holdBack(session, read, waitMs)
-    else if (read.ok) {
-      if (read.ignoredFields !== undefined) session.noteIgnoredFields(read.frame.id, read.ignoredFields)
-      this.#paced.take(session, read.frame)
-    } else this.#refuseFrame(session, read)
-  }
-
-  /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
-  #take(session: SocketSession, bytes: number, nowMs: number): number {
-    const waitMs = session.frames.take(nowMs)
-    return waitMs > 0 ? waitMs : this.#context.admission.received(session.holder, bytes, nowMs)
-  }
-
   /** Buffers a frame until the token is verified. Closes the session if that exceeds the client's memory limits. */
   #keepEarly(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
     const cost = bytes.length + earlyFrameBytes
@@ -255,6 +211,7 @@ export class Gateway {
       session.close(4429)
       return
     }
+
     session.earlyBytes += cost
     session.early?.push({ bytes: bytes.slice(), isBinary })
   }
@@ -268,6 +225,206 @@ export class Gateway {
     session.earlyBytes = 0
     return true
   }
+
+  /** Starts the session after the token check, or refuses it with a close code that gives the reason. */
+  #admit(session: SocketSession, check: TokenCheck | undefined): void {
+    if (!session.isOpen) return
+    if (check?.ok === false) {
+      session.close(check.retryAfterMs === undefined ? 4401 : 1013)
+      return
+    }
+
+    // The identity is set first, because admission counts the socket by it.
+    if (check?.ok === true) {
+      session.identity = check.identity
+      session.holder = this.#context.admission.holder(check.identity, session.address)
+    }
+    const entry = this.#entry(session)
+    if (entry !== 'admitted') {
+      session.close(entry)
+      return
+    }
+
+    this.#sessions.add(session)
+    this.#context.opened?.()
+    this.#open.add()
+    this.#context.fanOut.enter(session)
+
+    // `hello` is the first frame of a session, so the buffered frames are handled after it.
+    this.#sendHello(session)
+    const early = session.early ?? []
+    session.early = undefined
+    for (const { bytes, isBinary } of early) this.message(session, bytes, isBinary)
+  }
+
+  #sendHello(session: SocketSession): void {
+    const { clock, config } = this.#context
+    const { identity } = session
+    const { cutOff, otherUrls } = this.#status
+
+    session.send(
+      encodeServerFrame({
+        type: 'hello',
+        version: protocolVersion,
+        sessionId: session.id,
+        serverTime: clock.nowMs(),
+        heartbeatMs: config.heartbeatMs,
+        canResume: true,
+        canRefresh: true,
+        ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
+        ...(cutOff && { cutOff }),
+        ...(otherUrls.length > 0 && { otherUrls }),
+      }),
+    )
+    session.flush()
+  }
+
+  /** Counts the socket against the connection limits. Returns the close code if it is refused. */
+  #entry(session: SocketSession): 'admitted' | CloseCode {
+    if (this.#isDraining) return 1012
+    const entry = this.#context.admission.socketOpened(session.identity, session.address)
+    if (entry === 'server_full') return 1013
+    return entry === 'address_full' ? 4429 : 'admitted'
+  }
+
+  // ── Incoming frames ──────────────────────────────────────────────────────────────────────────────────
+
+  /** Receives one frame. The checks that need no decoding come first, because they are the cheapest. */
+  message(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
+    const { clock, tokens, metrics } = this.#context
+    if (!session.isOpen) return
+
+    if (bytes.length > frameBytesMax) {
+      metrics.frameErrors.add(1, { code: 'frame_too_large' })
+      const message = `a frame must be at most ${frameBytesMax} bytes`
+      refuse(session, undefined, { code: 'frame_too_large', message })
+      session.close(1009)
+      return
+    }
+
+    // Until the token is verified, frames are only buffered. `#admit` passes them here again.
+    if (session.early !== undefined) {
+      this.#keepEarly(session, bytes, isBinary)
+      return
+    }
+
+    // Any frame shows that the client is alive, even one that is then refused.
+    const nowMs = clock.monotonicMs()
+    session.heardMs = nowMs
+    session.receivedAtMs = clock.nowMs()
+    session.isPinged = false
+    metrics.frames.add(1)
+
+    const { identity } = session
+    if (identity !== undefined && tokens.isOver(identity)) {
+      session.close(4401)
+      return
+    }
+
+    const isOperator = hasRole(identity, 'operator')
+    const waitMs = isOperator ? 0 : this.#take(session, bytes.length, nowMs)
+    if (waitMs > 0 && session.strikes.take(nowMs) > 0) {
+      session.close(4429)
+      return
+    }
+
+    const { refusalCount } = session
+    this.#answer(session, bytes, isBinary, waitMs)
+    if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
+  }
+
+  /** Handles or rejects a frame. `waitMs` is above 0 if the frame exceeds the rate limit. */
+  #answer(session: SocketSession, bytes: Uint8Array, isBinary: boolean, waitMs: number): void {
+    const { backlog, config, isEnding } = this.#context
+
+    // An overloaded server sheds a bid before decoding it, so that a refusal costs less than a bid.
+    const isFull = backlog.isFull || session.commandCount >= config.commandsPerSocketMax
+    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
+
+    // A frame over the rate limit is decoded too, because its error response names the frame's id.
+    const read = this.#decode(session, bytes, isBinary)
+    if (waitMs > 0) this.#holdBack(session, read, waitMs)
+    else if (!read.ok) this.#refuseFrame(session, read)
+    else {
+      if (read.ignoredFields !== undefined) session.noteIgnoredFields(read.frame.id, read.ignoredFields)
+      this.#paced.take(session, read.frame)
+    }
+  }
+
+  /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
+  #take(session: SocketSession, bytes: number, nowMs: number): number {
+    const waitMs = session.frames.take(nowMs)
+    return waitMs > 0 ? waitMs : this.#context.admission.received(session.holder, bytes, nowMs)
+  }
+
+  #decode(session: SocketSession, bytes: Uint8Array, isBinary: boolean): FrameRead {
+    const takesBinary = session.subprotocol === msgpackSubprotocol
+    if (isBinary !== takesBinary) {
+      const message = `${session.subprotocol} takes ${takesBinary ? 'binary' : 'text'} frames`
+      return { ok: false, code: 'wrong_encoding', message }
+    }
+    return isBinary ? decodeClientBinary(bytes) : decodeClientText(text.decode(bytes))
+  }
+
+  #handle<Type extends ClientFrame['type']>(
+    session: SocketSession,
+    frame: Extract<ClientFrame, { type: Type }>,
+  ): void {
+    const { handlers } = this.#context
+    const handler = handlers[frame.type as Type] as (
+      session: SocketSession,
+      frame: Extract<ClientFrame, { type: Type }>,
+    ) => void | Promise<void>
+
+    try {
+      const outcome = handler(session, frame)
+      if (outcome instanceof Promise)
+        outcome.catch((error: unknown) => refuseByFault(this.#context, session, frame, error))
+    } catch (error) {
+      refuseByFault(this.#context, session, frame, error)
+    }
+  }
+
+  #refuseFrame(session: SocketSession, read: FrameRefused): void {
+    const { code, replyTo, message, bid } = read
+    if (code !== 'amount_invalid') {
+      this.#context.metrics.frameErrors.add(1, { code })
+      refuse(session, replyTo, { code, message })
+      return
+    }
+
+    if (bid === undefined || replyTo === undefined) {
+      refuse(session, replyTo, { code: 'field_invalid', message })
+      return
+    }
+
+    // A bid with an invalid amount is a rejected bid, as it would be in the state machine.
+    this.#context.metrics.bids.add(1, { outcome: code })
+    const frame = rejectedFrame(replyTo, bid.requestId, bid.auctionId, { ok: false, code })
+    session.send(encodeServerFrame(frame))
+  }
+
+  /** Refuses a frame that exceeds the rate limit. */
+  #holdBack(session: SocketSession, read: FrameRead, waitMs: number): void {
+    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
+    const replyTo = read.ok ? read.frame.id : read.replyTo
+    const message = 'too many frames; slow down'
+    refuse(session, replyTo, { code: 'rate_limited', message, retryAfterMs: waitMs })
+  }
+
+  /** Receives a ping or a pong. Both count against the session's rate limit, as every frame does. */
+  control(session: SocketSession): void {
+    if (!session.isOpen) return
+    const nowMs = this.#context.clock.monotonicMs()
+    session.heardMs = nowMs
+    session.isPinged = false
+
+    if (hasRole(session.identity, 'operator') || session.frames.take(nowMs) === 0) return
+    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
+    if (session.strikes.take(nowMs) > 0) session.close(4429)
+  }
+
+  // ── Backpressure and closing ─────────────────────────────────────────────────────────────────────────
 
   /** Call when a socket's send buffer has drained. Resumes the deliveries that backpressure had paused. */
   drained(session: SocketSession): void {
@@ -287,21 +444,12 @@ export class Gateway {
     if (published !== undefined) this.#context.fanOut.dropped(session, published)
   }
 
-  /** A ping or a pong came. Both count against the session's rate, as every frame does. */
-  control(session: SocketSession): void {
-    if (!session.isOpen) return
-    const nowMs = this.#context.clock.monotonicMs()
-    session.heardMs = nowMs
-    session.isPinged = false
-    if (hasRole(session.identity, 'operator') || session.frames.take(nowMs) === 0) return
-    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
-    if (session.strikes.take(nowMs) > 0) session.close(4429)
-  }
-
   closed(session: SocketSession, code: number): void {
     session.detach()
     this.#endWaiting(session)
     this.#context.metrics.closes.add(1, { code: String(code) })
+
+    // A session that was never admitted holds nothing else.
     if (!this.#sessions.delete(session)) return
     this.#leave(session)
     this.#context.admission.socketClosed(session.identity, session.address)
@@ -319,16 +467,20 @@ export class Gateway {
     orders.leave(session)
   }
 
+  // ── All sessions ─────────────────────────────────────────────────────────────────────────────────────
+
   /**
-   * Checks every session: pings silent ones, and closes dead (4408), expired or revoked (4401) and unread ones (4413). Call it a
-   * few times per heartbeat.
+   * Checks every session: pings silent ones, and closes dead (4408), expired or revoked (4401) and unread ones
+   * (4413). Call it a few times per heartbeat.
    */
   tend(): void {
     const { config, clock, tokens } = this.#context
     const nowMs = clock.monotonicMs()
+
     // If this process was stalled, messages that clients sent in time may still be unread.
     const stoodStill = nowMs - this.#tendedMs > config.heartbeatMs
     this.#tendedMs = nowMs
+
     for (const session of this.#sessions) {
       if (stoodStill) session.heardMs = nowMs
       if (stoodStill || !session.hasUnread) session.readMs = nowMs
@@ -337,6 +489,7 @@ export class Gateway {
         if (unreadMs > closeGraceMs) session.terminate()
         continue
       }
+
       const silentMs = nowMs - session.heardMs
       if (session.identity !== undefined && tokens.isOver(session.identity)) session.close(4401)
       // The client reconnects with the same token, and then listens as the merged person.
@@ -379,104 +532,6 @@ export class Gateway {
   /** Closes every session. */
   closeAll(code: CloseCode): void {
     for (const session of [...this.#sessions]) session.close(code)
-  }
-
-  /** Starts the session after the token check, or refuses it with a close code that gives the reason. */
-  #admit(session: SocketSession, check: TokenCheck | undefined): void {
-    const { config, clock, fanOut } = this.#context
-    if (!session.isOpen) return
-    if (check?.ok === true) {
-      session.identity = check.identity
-      session.holder = this.#context.admission.holder(check.identity, session.address)
-    }
-    const entry =
-      check?.ok === false ? (check.retryAfterMs === undefined ? 4401 : 1013) : this.#entry(session)
-    if (entry !== 'admitted') {
-      session.close(entry)
-      return
-    }
-    this.#sessions.add(session)
-    this.#context.opened?.()
-    this.#open.add()
-    fanOut.enter(session)
-    const { identity } = session
-    const { cutOff, otherUrls } = this.#status
-    session.send(
-      encodeServerFrame({
-        type: 'hello',
-        version: protocolVersion,
-        sessionId: session.id,
-        serverTime: clock.nowMs(),
-        heartbeatMs: config.heartbeatMs,
-        canResume: true,
-        canRefresh: true,
-        ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
-        ...(cutOff && { cutOff }),
-        ...(otherUrls.length > 0 && { otherUrls }),
-      }),
-    )
-    session.flush()
-    const early = session.early ?? []
-    session.early = undefined
-    for (const { bytes, isBinary } of early) this.message(session, bytes, isBinary)
-  }
-
-  #entry(session: SocketSession): 'admitted' | CloseCode {
-    if (this.#isDraining) return 1012
-    const entry = this.#context.admission.socketOpened(session.identity, session.address)
-    if (entry === 'server_full') return 1013
-    return entry === 'address_full' ? 4429 : 'admitted'
-  }
-
-  #decode(session: SocketSession, bytes: Uint8Array, isBinary: boolean): FrameRead {
-    const takesBinary = session.subprotocol === msgpackSubprotocol
-    if (isBinary !== takesBinary) {
-      const message = `${session.subprotocol} takes ${takesBinary ? 'binary' : 'text'} frames`
-      return { ok: false, code: 'wrong_encoding', message }
-    }
-    return isBinary ? decodeClientBinary(bytes) : decodeClientText(text.decode(bytes))
-  }
-
-  #handle<Type extends ClientFrame['type']>(
-    session: SocketSession,
-    frame: Extract<ClientFrame, { type: Type }>,
-  ): void {
-    const { handlers } = this.#context
-    const handler = handlers[frame.type as Type] as (
-      session: SocketSession,
-      frame: Extract<ClientFrame, { type: Type }>,
-    ) => void | Promise<void>
-    try {
-      const outcome = handler(session, frame)
-      if (outcome instanceof Promise)
-        outcome.catch((error: unknown) => refuseByFault(this.#context, session, frame, error))
-    } catch (error) {
-      refuseByFault(this.#context, session, frame, error)
-    }
-  }
-
-  #refuseFrame(session: SocketSession, read: FrameRefused): void {
-    const { code, replyTo, message, bid } = read
-    if (code !== 'amount_invalid') {
-      this.#context.metrics.frameErrors.add(1, { code })
-      refuse(session, replyTo, { code, message })
-      return
-    }
-    if (bid === undefined || replyTo === undefined) {
-      refuse(session, replyTo, { code: 'field_invalid', message })
-      return
-    }
-    this.#context.metrics.bids.add(1, { outcome: code })
-    const frame = rejectedFrame(replyTo, bid.requestId, bid.auctionId, { ok: false, code })
-    session.send(encodeServerFrame(frame))
-  }
-
-  /** Refuses a frame beyond the rate. */
-  #holdBack(session: SocketSession, read: FrameRead, waitMs: number): void {
-    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
-    const replyTo = read.ok ? read.frame.id : read.replyTo
-    const message = 'too many frames; slow down'
-    refuse(session, replyTo, { code: 'rate_limited', message, retryAfterMs: waitMs })
   }
 }
 
