@@ -147,6 +147,7 @@ interface State {
   readonly member?: RunningMember
 }
 
+/** Starts every service. They stop in the reverse order, so each one starts after those that it uses. */
 async function startHouse(
   start: StartService,
   options: Options,
@@ -158,7 +159,10 @@ async function startHouse(
 }> {
   const { config, clock, logger, metrics } = options
   const { dataDir } = config.server
+
+  // Check this first, because starting the state creates the folder.
   const hadBuyers = existsSync(join(dataDir, 'state'))
+
   const traces = await start(tracesService(config.traces, 'house', options))
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
@@ -186,6 +190,7 @@ async function startHouse(
     traces: tracesOf('notifier'),
   })
 
+  // The after-sale services start after the server, so the server gets their desk through a function.
   let orders: { readonly desk: OrderDesk; readonly providers: Providers } | undefined
   const server = await startServing(start, options, state, {
     config: { ...places.config, ...office.mail, ...office.cards },
@@ -202,8 +207,8 @@ async function startHouse(
 
   // Orders may share their databases and brokers with the original, so in drill mode they do not run at all.
   await startUnlessDrill(start, drill, options, async (start) => {
-    if (config.afterSale.afterSale) stopWhenReplaced(drill, options.onFatal)
-    if (config.afterSale.afterSale)
+    if (config.afterSale.afterSale) {
+      stopWhenReplaced(drill, options.onFatal)
       orders = await startOrders(start, {
         config: { ...config.afterSale, stripeKey: office.cards.stripeKey },
         dataDir,
@@ -214,8 +219,10 @@ async function startHouse(
         logger: logger.child({ role: 'after-sale' }),
         metrics,
       })
+    }
     await backups.startShipping(start)
   })
+
   await start(officeService(office, server, notifier, backups.followOffice))
 
   const directUrl = findDirectUrl(server.url, { ...config.member, ...config.server })
@@ -223,55 +230,130 @@ async function startHouse(
   return { server, member, providers: orders?.providers, drill: drill.reason }
 }
 
-/** Starts the server. A member's reports to the monitors; a single one takes over the work of any earlier servers. */
-async function startServing(
+/** Starts the state in this process or, for a member, its replica process and the link to all replicas. */
+async function startState(
   start: StartService,
-  { clock, config, logger, logs, metrics }: Options,
-  { cluster, member }: State,
-  parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'>,
-): Promise<RunningServer> {
-  const serverId = member?.name ?? config.server.serverId
-  const listSigners = await startSigners(start, config.server.dataDir, member)
-  const { server } = await start({
-    name: 'server',
-    startDeadlineMs: deadlines.startDeadlineMs,
-    stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
-    async start() {
-      const server = await startServer({
-        ...parts,
-        config: { ...parts.config, serverId },
-        cluster,
-        clock,
-        random: Math.random,
-        logger: logger.child({ role: 'server' }),
-        metrics: member?.addReplicaMetrics(metrics) ?? metrics,
-        members:
-          member &&
-          administerMembers(member, {
-            mayInvite: config.backup.backupDownloads,
-            drill: parts.drill,
-            domain: config.domain.domain,
-          }),
-        ...(member && config.server.serverUrls.length === 0 && { readServerUrls: followUrls(member) }),
-        listSigners,
-        webDir,
-        searchLogs: houseLogs(logs, () => config.process.healthToken),
-      })
-      return { server, heartbeats: member && reportToMonitors(member, server) }
-    },
-    async stop({ heartbeats, server }) {
-      heartbeats?.leave()
-      await server.drain()
-      await server.close()
-      heartbeats?.close()
-    },
-  })
+  options: Options,
+  onTraces: ReturnType<typeof logSpans>,
+): Promise<State> {
+  const { config, clock, logger, onProgress, onFatal } = options
+  const address = config.member.memberAddress
+  if (address !== undefined) {
+    const member = await startMember(start, options, { address, onTraces })
+    return { cluster: member.cluster, member }
+  }
 
-  if (member === undefined) await start(takeOverService({ cluster, serverId, clock, logger }))
-  return server
+  const { dataDir } = config.server
+  const { groupCount, acceptClock } = config.state
+  const onRare = rareEvents(options)
+  const cluster = await start({
+    ...deadlines,
+    name: 'state',
+    startDeadlineMs: loadDeadlineMs,
+    start: async () =>
+      await openSingleNode({
+        dataDir,
+        clock,
+        groupCount,
+        lastNodeId: await prepareAlone(options),
+        settings: { acceptClock, opensLedger: config.state.ledger },
+        onRare,
+        onTraces,
+        onProgress,
+        onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
+        onClock: (event, facts) => logger.warn(event, facts),
+        onFatal,
+      }),
+    stop: (cluster) => cluster.close(),
+  })
+  return { cluster, backupSource: cluster.backupSource }
 }
 
-/** Returns the notifier, and the server's options that concern it. */
+/**
+ * Starts the backups, except for shipping, which the caller starts once the keys and PostgreSQL exist. The
+ * backup starts before the server and so stops after it, with the last bid.
+ */
+async function startBackups(
+  start: StartService,
+  { clock, config, logger, metrics }: Options,
+  { backupSource: source, cluster, member }: State,
+  office: OfficeSettings,
+) {
+  const deployment = describeDeployment(config, join(config.server.dataDir, 'pictures'))
+  const shared = {
+    config: office.backup,
+    deployment,
+    clock,
+    metrics,
+    logger: logger.child({ role: 'backup' }),
+  }
+
+  const folder = await FolderDrill.open({
+    ...shared,
+    get config() {
+      return office.backup
+    },
+    dataDir: deployment.dataDir,
+    clusterId: cluster.clusterId,
+    isOnlyNode: member === undefined,
+  })
+  const { drill } = folder
+  await start({ ...deadlines, name: 'drill', start: async () => undefined, stop: async () => folder.stop() })
+
+  const backup =
+    member === undefined
+      ? new BackupSwitch({ ...shared, folder, source: () => source }, config.afterSale.afterSale)
+      : await MemberBackup.start(start, member, folder, deployment)
+  // A member's replica process stops its own backup, and there is no embedded PostgreSQL.
+  const local = backup instanceof BackupSwitch ? backup : undefined
+  const followOffice = (): Promise<void> => backup.switchTo(office.backup)
+  await start({ ...deadlines, name: 'backup', start: followOffice, stop: async () => await local?.stop() })
+
+  const archives = {
+    clock,
+    deployment,
+    openState: () =>
+      member?.callReplica(member.name, 'snapshot', new Uint8Array()) ??
+      openLocalState(source as BackupSource),
+    get config() {
+      return office.backup
+    },
+  }
+  const upgrade = new UpgradeBackup({
+    archives,
+    isWanted: config.state.upgradeBackup,
+    version: readVersion(),
+    logger: shared.logger,
+    hasFeaturesOff: async () => (await listFeaturesOff(cluster)).length > 0,
+  })
+  await start({
+    ...deadlines,
+    name: 'upgrade backup',
+    startDeadlineMs: loadDeadlineMs,
+    start: () => upgrade.start(),
+    stop: () => upgrade.stop(),
+  })
+
+  return {
+    drill,
+    followOffice,
+    forServer: {
+      ...backupDownloads(archives),
+      beforeUpgrade: upgrade.beforeFeatures,
+      drill,
+      readBackupHealth: async (): Promise<BackupHealth> => backup.readHealth(),
+    },
+    startShipping: (start: StartService) =>
+      start({
+        ...deadlines,
+        name: 'backup shipping',
+        start: () => backup.startShipping(),
+        stop: async () => await local?.releasePostgres(),
+      }),
+  }
+}
+
+/** Starts the notifier. Returns it, and the server's options that concern it. */
 async function startNotifications(
   start: StartService,
   { clock, config, logger, metrics }: Options,
@@ -318,6 +400,58 @@ async function startNotifications(
   return { notifier, forServer }
 }
 
+/**
+ * Starts the server. A member's server reports to the monitors. A single server takes over the work of any
+ * earlier servers.
+ */
+async function startServing(
+  start: StartService,
+  { clock, config, logger, logs, metrics }: Options,
+  { cluster, member }: State,
+  parts: Omit<ServerOptions, 'cluster' | 'clock' | 'random' | 'logger' | 'metrics'>,
+): Promise<RunningServer> {
+  const serverId = member?.name ?? config.server.serverId
+  const listSigners = await startSigners(start, config.server.dataDir, member)
+  const { server } = await start({
+    name: 'server',
+    startDeadlineMs: deadlines.startDeadlineMs,
+    stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
+    async start() {
+      const server = await startServer({
+        ...parts,
+        config: { ...parts.config, serverId },
+        cluster,
+        clock,
+        random: Math.random,
+        logger: logger.child({ role: 'server' }),
+        metrics: member?.addReplicaMetrics(metrics) ?? metrics,
+        members:
+          member &&
+          administerMembers(member, {
+            mayInvite: config.backup.backupDownloads,
+            drill: parts.drill,
+            domain: config.domain.domain,
+          }),
+        ...(member && config.server.serverUrls.length === 0 && { readServerUrls: followUrls(member) }),
+        listSigners,
+        webDir,
+        searchLogs: houseLogs(logs, () => config.process.healthToken),
+      })
+      return { server, heartbeats: member && reportToMonitors(member, server) }
+    },
+    async stop({ heartbeats, server }) {
+      // The monitors learn of the stop first, so that they do not take it for a failure.
+      heartbeats?.leave()
+      await server.drain()
+      await server.close()
+      heartbeats?.close()
+    },
+  })
+
+  if (member === undefined) await start(takeOverService({ cluster, serverId, clock, logger }))
+  return server
+}
+
 /** Accepts changes from the office once every service runs, and no longer when the first stops. */
 function officeService(
   office: OfficeSettings,
@@ -336,119 +470,4 @@ function officeService(
     start: async () => office.open({ backup, cards, mail }),
     stop: () => office.close(),
   }
-}
-
-/** Shipping starts last, when the keys and PostgreSQL exist. It stops after the server, so that it has the last bid. */
-async function startBackups(
-  start: StartService,
-  { clock, config, logger, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
-  { backupSource: source, cluster, member }: State,
-  office: OfficeSettings,
-) {
-  const deployment = describeDeployment(config, join(config.server.dataDir, 'pictures'))
-  const shared = {
-    config: office.backup,
-    deployment,
-    clock,
-    metrics,
-    logger: logger.child({ role: 'backup' }),
-  }
-  const folder = await FolderDrill.open({
-    ...shared,
-    get config() {
-      return office.backup
-    },
-    dataDir: deployment.dataDir,
-    clusterId: cluster.clusterId,
-    isOnlyNode: member === undefined,
-  })
-  const { drill } = folder
-  await start({ ...deadlines, name: 'drill', start: async () => undefined, stop: async () => folder.stop() })
-  const backup =
-    member === undefined
-      ? new BackupSwitch({ ...shared, folder, source: () => source }, config.afterSale.afterSale)
-      : await MemberBackup.start(start, member, folder, deployment)
-  // A member's replica process stops its own backup, and there is no embedded PostgreSQL.
-  const local = backup instanceof BackupSwitch ? backup : undefined
-  const followOffice = (): Promise<void> => backup.switchTo(office.backup)
-  await start({ ...deadlines, name: 'backup', start: followOffice, stop: async () => await local?.stop() })
-  const archives = {
-    clock,
-    deployment,
-    openState: () =>
-      member?.callReplica(member.name, 'snapshot', new Uint8Array()) ??
-      openLocalState(source as BackupSource),
-    get config() {
-      return office.backup
-    },
-  }
-  const upgrade = new UpgradeBackup({
-    archives,
-    isWanted: config.state.upgradeBackup,
-    version: readVersion(),
-    logger: shared.logger,
-    hasFeaturesOff: async () => (await listFeaturesOff(cluster)).length > 0,
-  })
-  await start({
-    ...deadlines,
-    name: 'upgrade backup',
-    startDeadlineMs: loadDeadlineMs,
-    start: () => upgrade.start(),
-    stop: () => upgrade.stop(),
-  })
-  return {
-    drill,
-    followOffice,
-    forServer: {
-      ...backupDownloads(archives),
-      beforeUpgrade: upgrade.beforeFeatures,
-      drill,
-      readBackupHealth: async (): Promise<BackupHealth> => backup.readHealth(),
-    },
-    startShipping: (start: StartService) =>
-      start({
-        ...deadlines,
-        name: 'backup shipping',
-        start: () => backup.startShipping(),
-        stop: async () => await local?.releasePostgres(),
-      }),
-  }
-}
-
-async function startState(
-  start: StartService,
-  options: Options,
-  onTraces: ReturnType<typeof logSpans>,
-): Promise<State> {
-  const { config, clock, logger, onProgress, onFatal } = options
-  const address = config.member.memberAddress
-  if (address !== undefined) {
-    const member = await startMember(start, options, { address, onTraces })
-    return { cluster: member.cluster, member }
-  }
-
-  const { dataDir } = config.server
-  const { groupCount, acceptClock } = config.state
-  const onRare = rareEvents(options)
-  const cluster = await start({
-    ...deadlines,
-    name: 'state',
-    startDeadlineMs: loadDeadlineMs,
-    start: async () =>
-      await openSingleNode({
-        dataDir,
-        clock,
-        groupCount,
-        lastNodeId: await prepareAlone(options),
-        settings: { acceptClock, opensLedger: config.state.ledger },
-        onRare,
-        onTraces,
-        onProgress,
-        onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
-        onClock: (event, facts) => logger.warn(event, facts),
-        onFatal,
-      }),
-    stop: (cluster) => cluster.close(),
-  })
-  return { cluster, backupSource: cluster.backupSource }
 }

@@ -112,6 +112,7 @@ export class Detector {
       }
       this.#servers.set(serverId, one)
     }
+
     // Only the newest connection counts. An older one is half-open or belongs to a process that is gone.
     if (one.connection !== undefined) this.#byConnection.delete(one.connection)
     one.connection = connection
@@ -131,13 +132,17 @@ export class Detector {
   received(connection: number, heartbeat: Heartbeat): void {
     const one = this.#byConnection.get(connection)
     if (one === undefined) return
+
     one.sockets = heartbeat.sockets
     one.isCutOff = heartbeat.isCutOff === true
     for (const { groupId, epoch } of heartbeat.epochs) one.epochs.set(groupId, epoch)
+
     // A briefly starved server may be starved again, but a long hang does not raise its timeout.
     const { patienceMax, silentTicksMax } = this.#limits
     if (one.silentTicks <= patienceMax * silentTicksMax)
       one.pauseTicks = Math.max(one.pauseTicks, one.silentTicks)
+
+    // This resets `silentTicks`, so it comes after the gap is recorded.
     this.#revive(one)
   }
 
@@ -149,8 +154,10 @@ export class Detector {
   closed(connection: number, nowMs: number): void {
     const one = this.#byConnection.get(connection)
     if (one === undefined) return
+
     this.#byConnection.delete(connection)
     one.connection = undefined
+
     // If the server was already found silent and handled, its closing socket is not a second failure.
     if (!one.isLeaving && !one.isSettled) this.#fell(one, 'closed', nowMs)
   }
@@ -163,9 +170,11 @@ export class Detector {
   tick(nowMs: number, sinceMs: number = tickMs): void {
     for (const one of this.#servers.values()) {
       if (one.connection === undefined || one.isLeaving) continue
+
       if (sinceMs > asleepMs) one.silentTicks = 0
       else if (sinceMs <= lateMs) one.silentTicks += 1
       one.pauseTicks *= remembered
+
       if (one.silentTicks >= this.#silentTicksOf(one) && one.down === undefined)
         this.#fell(one, 'silent', nowMs)
     }
@@ -210,6 +219,7 @@ export class Detector {
     const one = this.#servers.get(serverId)
     if (one === undefined) return
     if (one.down !== undefined) one.isSettled = true
+
     this.#prune(one, nowMs)
     if (one.connection === undefined && one.downs.length === 0) this.#servers.delete(serverId)
   }
@@ -228,9 +238,11 @@ export class Detector {
   #fell(one: Followed, reason: Suspect['reason'], nowMs: number): void {
     this.#prune(one, nowMs)
     one.downs.push(nowMs)
+
     const { flapsFree, flapGraceMs, flapGraceMsMax } = this.#limits
     const further = one.downs.length - flapsFree
     const graceMs = further <= 0 ? 0 : Math.min(flapGraceMsMax, flapGraceMs * 2 ** (further - 1))
+
     one.down = { reason, untilMs: nowMs + graceMs }
     one.isSettled = false
   }

@@ -55,6 +55,7 @@ export async function startMonitor(options: MonitorOptions): Promise<RunningMoni
   const silenceMs = scaleTimeout(timing, options.silenceMs ?? detectorLimits.silentTicksMax * tickMs)
   const leaseMs = Math.min(scaleTimeout(timing, options.leaseMs), longestLeaseMs)
   const { clock, timeoutScale = 1 } = timing
+
   const detector = new Detector({ ...detectorLimits, silentTicksMax: Math.ceil(silenceMs / tickMs) })
   const monitor = new Monitor({
     cluster,
@@ -68,6 +69,8 @@ export async function startMonitor(options: MonitorOptions): Promise<RunningMoni
     reassigned,
     failedOver,
   })
+
+  // The port opens first, so that a monitor that cannot listen never takes the lease.
   const listener = await openListener({
     detector,
     timing,
@@ -79,6 +82,7 @@ export async function startMonitor(options: MonitorOptions): Promise<RunningMoni
     changed: () => monitor.look(),
   })
   monitor.start()
+
   return {
     address: listener.address,
     status: () => monitor.status(),

@@ -41,14 +41,17 @@ const plainEnds: ReadonlySet<TransportErrorCode> = new Set(['closed', 'not_greet
 export function openListener(options: ListenerOptions): Promise<Acceptor> {
   const { detector, timing, logger, listen, address, instance, name, changed } = options
   let lastConnection = 0
+
   const ended = (cause: TransportError, remote = ''): void => {
     if (!plainEnds.has(cause.code)) logger.warn('heartbeat_refused', { remote, reason: cause.message })
   }
+
   const opened = (connection: Connection, theirs: Hello): ConnectionHandlers => {
     const number = ++lastConnection
     const serverId = theirs.serverId as ServerId
     detector.opened(serverId, number)
     logger.info('server_connected', { serverId, instance: theirs.instance })
+
     return {
       frame(kind, body) {
         const message = decodeServerMessage(kind, body)
@@ -63,6 +66,7 @@ export function openListener(options: ListenerOptions): Promise<Acceptor> {
       },
     }
   }
+
   return Acceptor.open({
     listen,
     address,

@@ -104,7 +104,7 @@ export class Monitor {
   readonly #groups: readonly Group[]
   readonly #recent: Reassignment[] = []
   readonly #timers = new Set<CancelTimer>()
-  readonly #underWay = new Set<Promise<void>>()
+  readonly #inFlight = new Set<Promise<void>>()
   #lastTickMs: number
   #isStopped = false
 
@@ -136,7 +136,7 @@ export class Monitor {
   async stop(): Promise<void> {
     this.#isStopped = true
     for (const cancel of this.#timers) cancel()
-    await Promise.all(this.#underWay)
+    await Promise.all(this.#inFlight)
   }
 
   /** Reassigns the work of all current suspects. Called at every tick and when a connection closes. */
@@ -208,11 +208,12 @@ export class Monitor {
       // A ClusterError means that the cluster did not respond. The work is retried in the next round.
       if (!(error instanceof ClusterError)) this.#context.fault(error, 'monitor')
     })
-    this.#underWay.add(done)
+    this.#inFlight.add(done)
     await done
-    this.#underWay.delete(done)
+    this.#inFlight.delete(done)
   }
 
+  /** Acquires or renews the group's lease, or learns which monitor holds it. */
   async #lease(group: Group): Promise<void> {
     const { cluster, clock, logger, monitorId, leaseMs } = this.#context
     const askedMs = clock.monotonicMs()
@@ -222,12 +223,14 @@ export class Monitor {
       ttlMs: leaseMs,
     })
     if (!reply.ok || reply.type !== 'lease') return
+
     if (reply.monitorId !== monitorId) {
       if (group.token !== undefined) logger.warn('monitor_replaced', { groupId: group.groupId })
       group.token = undefined
       group.predecessor = reply.monitorId
       return
     }
+
     if (group.token !== reply.token) {
       group.actingSinceMs = clock.monotonicMs()
       logger.info('monitor_acting', { groupId: group.groupId, lease: reply.token })
@@ -241,8 +244,10 @@ export class Monitor {
         from: findMonitorName(group.predecessor),
         to: [findMonitorName(monitorId)],
       })
+
     group.predecessor = undefined
     group.token = reply.token
+    // The lease may have begun long before the reply arrived, so it counts from the request.
     group.untilMs = askedMs + leaseMs
     this.look()
   }
@@ -252,37 +257,49 @@ export class Monitor {
     const { cluster, clock, detector } = this.#context
     const owners = await cluster.read(reads.owners, { groupId: group.groupId })
     group.owners = owners
+
     const nowMs = clock.monotonicMs()
     const hasSettled =
       this.#isActing(group) && nowMs - group.actingSinceMs >= scaleTimeout(this.#context, settleMs)
+
     const quietAloneSinceMs = new Map<ServerId, number>()
     const hasLive = owners.servers.some(({ standing }) => standing === 'live')
     for (const { serverId, standing, epoch, auctions, outboxEntries, lastConductedMs } of owners.servers) {
       if (standing === 'dead' || standing === 'left') detector.settled(serverId, nowMs)
+
       const hasWork = auctions + outboxEntries > 0
       const isQuiet = owners.atMs - lastConductedMs > scaleTimeout(this.#context, pulseLostMs)
       if (standing === 'live') {
-        const hasOther = owners.servers.some(
-          (other) =>
-            other.serverId !== serverId &&
-            other.standing === 'live' &&
-            owners.atMs - other.lastConductedMs <= scaleTimeout(this.#context, pulseLostMs),
-        )
-        if (!hasSettled || !isQuiet || !hasOther) continue
+        // If no server has owner heartbeats, the cause is probably the state nodes, and moving work is no help.
+        if (!hasSettled || !isQuiet || !this.#hasOtherWorkingServer(owners, serverId)) continue
 
         const sinceMs = group.quietAloneSinceMs.get(serverId) ?? nowMs
         quietAloneSinceMs.set(serverId, sinceMs)
         const isCutOffAlone =
           detector.isCutOff(serverId) && nowMs - sinceMs >= scaleTimeout(this.#context, cutOffAloneMs)
         if (isCutOffAlone || !detector.isUp(serverId)) this.#handOver(group, serverId, epoch, 'no_pulse')
-      } else if (hasWork && hasLive && (standing === 'dead' || (standing === 'left' && isQuiet)))
-        this.#handOver(group, serverId, epoch, 'left_behind')
+      } else {
+        const isGone = standing === 'dead' || (standing === 'left' && isQuiet)
+        if (isGone && hasWork && hasLive) this.#handOver(group, serverId, epoch, 'left_behind')
+      }
     }
     group.quietAloneSinceMs = quietAloneSinceMs
   }
 
+  /** Whether another live server has a recent owner heartbeat. */
+  #hasOtherWorkingServer({ atMs, servers }: OwnersView, serverId: ServerId): boolean {
+    return servers.some(
+      (other) =>
+        other.serverId !== serverId &&
+        other.standing === 'live' &&
+        atMs - other.lastConductedMs <= scaleTimeout(this.#context, pulseLostMs),
+    )
+  }
+
+  /** Starts to reassign a server's work, if this monitor holds the lease and is not doing that already. */
   #handOver(group: Group, serverId: ServerId, epoch: number, reason: Reassignment['reason']): void {
     if (this.#isStopped || group.busy.has(serverId) || !this.#isActing(group)) return
+
     group.busy.add(serverId)
     void this.#run(() => this.#reassign(group, serverId, epoch, reason)).then(() => {
       group.busy.delete(serverId)
@@ -295,9 +312,11 @@ export class Monitor {
     epoch: number,
     reason: Reassignment['reason'],
   ): Promise<void> {
-    const { cluster, clock, detector, logger, monitorId } = this.#context
+    const { cluster, clock, logger, monitorId } = this.#context
     const { groupId, token } = group
     const sinceMs = clock.monotonicMs()
+
+    // One command moves a limited amount of work, so repeat it until none is left.
     let auctions = 0
     let outboxEntries = 0
     for (let more = true; more && token !== undefined && !this.#isStopped; ) {
@@ -312,19 +331,23 @@ export class Monitor {
       outboxEntries += reply.outboxEntries
       more = reply.more
     }
+
     const tookMs = Math.round(clock.monotonicMs() - sinceMs)
     logger.warn('server_reassigned', { groupId, serverId, epoch, reason, auctions, outboxEntries, tookMs })
-    const what = { atMs: clock.nowMs(), groupId, serverId, reason, auctions, outboxEntries, tookMs }
-    this.#recent.unshift(what)
-    this.#context.reassigned?.(what)
-    this.#announce(group, epoch, what)
+    const reassignment = { atMs: clock.nowMs(), groupId, serverId, reason, auctions, outboxEntries, tookMs }
+    this.#recent.unshift(reassignment)
+    this.#context.reassigned?.(reassignment)
+    this.#announce(group, epoch, reassignment)
     this.#recent.length = Math.min(this.#recent.length, recentMax)
-    detector.settled(serverId, clock.monotonicMs())
+
+    this.#settle(serverId)
   }
 
+  /** Reports a failover, unless the server had left by a planned stop. */
   #announce({ owners }: Group, epoch: number, { atMs, auctions, groupId, serverId }: Reassignment): void {
     const servers = owners?.servers ?? []
     if (servers.some((one) => one.serverId === serverId && one.standing === 'left')) return
+
     const heirs = servers.filter((one) => one.standing === 'live' && one.serverId !== serverId)
     this.#context.failedOver?.({
       at: atMs,

@@ -8,14 +8,61 @@
  */
 import { type ClusterTier, describeCluster, listClusterLines } from '../protocol/operating/cluster-picture.ts'
 import type { ClusterView } from '../protocol/operating/cluster-view.ts'
+import type { Watched } from './detector.ts'
 import type { MonitorStatus } from './monitor.ts'
 import { style } from './page-style.ts'
 
 /** One whole HTML page. `nowMs`: epoch ms. */
 export function monitorPage(status: MonitorStatus, nowMs: number): string {
-  const { cluster, groups, recent, watched } = status
+  const owners = listOwnerRows(status)
+  const state = listGroupRows(status)
+  const moved = listReassignmentRows(status, nowMs)
+
+  const acting = status.isActing ? 'This monitor is active.' : 'This monitor is on standby.'
+  const held = status.groups.map(({ groupId, owners: view }) => {
+    const lease = view?.lease
+    return lease === undefined
+      ? `group ${groupId}: no monitor yet`
+      : `group ${groupId}: ${text(lease.monitorId)}, token ${lease.token}`
+  })
+
+  return `<!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="1">
+<meta name="viewport" content="width=device-width"><title>Martillo monitor</title><style>${style}</style>
+<h1>Martillo cluster</h1><p class="old bad">This view is not current: the monitor does not respond.</p>
+${status.view === undefined ? '' : drawCluster(status.view)}
+<h2>Monitor ${text(status.monitorId)}</h2><p>${acting} <span class="quiet">${held.join(' · ')}</span></p>
+<h3>Owners</h3>${table(['server', 'group', 'status', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last heartbeat'], owners)}
+<h3>Groups</h3>${table(['group', 'state', 'term', 'committed', 'lag', 'open', 'auctions', 'outbox'], state)}
+<h3>Reassignments by this monitor</h3>${table(['ago', 'server', 'group', 'reason', 'auctions', 'outbox', 'took'], moved)}</html>`
+}
+
+function listOwnerRows({ groups, watched }: MonitorStatus): string[][] {
   const links = new Map(watched.map((one) => [one.serverId as string, one]))
-  const state = cluster.groups.map((group) => [
+  return groups.flatMap(({ groupId, owners: view }) =>
+    (view?.servers ?? []).map((server) => {
+      const link = links.get(server.serverId)
+      return [
+        text(server.serverId),
+        `${groupId}`,
+        server.standing === 'dead' ? bad('dead') : server.standing,
+        `${server.epoch}`,
+        drawLinkState(link),
+        `${link?.sockets ?? '–'}`,
+        `${server.auctions}`,
+        `${server.outboxEntries}`,
+        seconds((view?.atMs ?? 0) - server.lastConductedMs),
+      ]
+    }),
+  )
+}
+
+function drawLinkState(link: Watched | undefined): string {
+  if (link === undefined) return '–'
+  return link.state === 'up' || link.state === 'left' ? link.state : bad(link.state)
+}
+
+function listGroupRows({ cluster }: MonitorStatus): string[][] {
+  return cluster.groups.map((group) => [
     `${group.groupId}`,
     group.ready ? 'has a leader' : bad('no leader'),
     `${group.term}`,
@@ -25,27 +72,10 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
     `${group.auctions}`,
     `${group.outboxLength}`,
   ])
-  const owners = groups.flatMap(({ groupId, owners: view }) =>
-    (view?.servers ?? []).map((server) => {
-      const link = links.get(server.serverId)
-      return [
-        text(server.serverId),
-        `${groupId}`,
-        server.standing === 'dead' ? bad('dead') : server.standing,
-        `${server.epoch}`,
-        link === undefined
-          ? '–'
-          : link.state === 'up' || link.state === 'left'
-            ? link.state
-            : bad(link.state),
-        `${link?.sockets ?? '–'}`,
-        `${server.auctions}`,
-        `${server.outboxEntries}`,
-        seconds((view?.atMs ?? 0) - server.lastConductedMs),
-      ]
-    }),
-  )
-  const moved = recent.map((one) => [
+}
+
+function listReassignmentRows({ recent }: MonitorStatus, nowMs: number): string[][] {
+  return recent.map((one) => [
     seconds(nowMs - one.atMs),
     text(one.serverId),
     `${one.groupId}`,
@@ -54,21 +84,6 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
     `${one.outboxEntries}`,
     `${one.tookMs} ms`,
   ])
-  const acting = status.isActing ? 'This monitor is active.' : 'This monitor is on standby.'
-  const held = groups.map(({ groupId, owners: view }) => {
-    const lease = view?.lease
-    return lease === undefined
-      ? `group ${groupId}: no monitor yet`
-      : `group ${groupId}: ${text(lease.monitorId)}, token ${lease.token}`
-  })
-  return `<!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="1">
-<meta name="viewport" content="width=device-width"><title>Martillo monitor</title><style>${style}</style>
-<h1>Martillo cluster</h1><p class="old bad">This view is not current: the monitor does not respond.</p>
-${status.view === undefined ? '' : drawCluster(status.view)}
-<h2>Monitor ${text(status.monitorId)}</h2><p>${acting} <span class="quiet">${held.join(' · ')}</span></p>
-<h3>Owners</h3>${table(['server', 'group', 'status', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last heartbeat'], owners)}
-<h3>Groups</h3>${table(['group', 'state', 'term', 'committed', 'lag', 'open', 'auctions', 'outbox'], state)}
-<h3>Reassignments by this monitor</h3>${table(['ago', 'server', 'group', 'reason', 'auctions', 'outbox', 'took'], moved)}</html>`
 }
 
 function drawCluster(view: ClusterView): string {
@@ -98,6 +113,7 @@ export function monitorLines({
   watched,
 }: MonitorStatus): string[] {
   const lines = [`monitor ${monitorId}: ${isActing ? 'acts' : 'stands by'}`]
+
   for (const { groupId, owners } of groups) {
     const { lease } = owners ?? {}
     lines.push(
@@ -110,10 +126,12 @@ export function monitorLines({
       )
     }
   }
+
   for (const { atMs, serverId, reason, auctions, tookMs } of recent)
     lines.push(
       `${new Date(atMs).toISOString()}  ${serverId}  ${reason}  ${auctions} auctions in ${tookMs} ms`,
     )
+
   return view === undefined ? lines : [...lines, '', ...listClusterLines(view)]
 }
 
