@@ -111,6 +111,7 @@ class PolledSocket implements Socket {
   async #greet(): Promise<void> {
     const server = await this.#readServer()
     if (this.#isClosed) return
+
     this.#handlers.onOpen(jsonSubprotocol)
     this.#emit({ type: 'hello', version: 1, sessionId: 'http', heartbeatMs, ...server })
     if (this.#options.token?.() === undefined) return
@@ -166,6 +167,7 @@ class PolledSocket implements Socket {
     const isPlain = type === 'place_bid'
     const path = isPlain ? '/bids' : `/auctions/${encodeURIComponent(auctionId)}/${type.replace('_', '-')}`
     const headers = ageMs === undefined ? {} : { 'idempotency-age': String(ageMs) }
+
     try {
       const body = isPlain ? { ...fields, auctionId } : fields
       const accepted = await this.#http.send<ServerFrameOf<'bid_accepted'>>('POST', path, body, requestId, {
@@ -176,6 +178,7 @@ class PolledSocket implements Socket {
       // These are faults of the request or the server, and no decision on the bid.
       if (!(error instanceof ProblemError) || isRetried(error.code)) throw error
       if (error.code === 'field_invalid' || error.code === 'token_invalid') throw error
+
       const { askingBid, closesAt } = error.problem
       const code =
         error.code === 'token_missing' || error.code === 'role_missing' ? 'not_a_bidder' : error.code
@@ -189,6 +192,8 @@ class PolledSocket implements Socket {
         closesAt,
       } as ServerFrame)
     }
+
+    // Poll the lot immediately, because the bid may have changed it or met a newer price.
     this.#polls.hurry(`lot ${auctionId}`)
   }
 
@@ -231,6 +236,7 @@ class PolledSocket implements Socket {
     const path = `/streams/${stream.split('/').map(encodeURIComponent).join('/')}`
     let after = since
     let isAnswered = false
+
     this.#polls.start(`stream ${stream}`, async (isWanted) => {
       try {
         after ??= (
@@ -238,6 +244,8 @@ class PolledSocket implements Socket {
         ).next
         const { events, isEnd, next, removedUntil } = await this.#http.get<StreamBody>(path, { after })
         if (!isWanted()) return undefined
+
+        // As on a socket, the response to the subscription comes before its first event.
         if (!isAnswered)
           this.#emit({
             type: 'stream_subscribed',
@@ -247,6 +255,7 @@ class PolledSocket implements Socket {
             ...(removedUntil && { removedUntil }),
           })
         isAnswered = true
+
         for (const { cursor, event } of events) this.#emit({ type: 'stream_event', stream, cursor, event })
         after = next
         return isEnd ? streamMs : 0
@@ -263,6 +272,7 @@ class PolledSocket implements Socket {
       const value = await readTopic(this.#http, topic, this.#options.clock.monotonicMs() - startMs)
       const text = JSON.stringify(value)
       if (value === undefined || text === last || !isWanted()) return topicMs
+
       last = text
       this.#emit({ type: 'pushed', topic, value })
       return topicMs

@@ -1,9 +1,9 @@
 /**
- * A session with the server that survives lost connections. It resumes watches without gaps or duplicates, and resends each
- * bid until it gets a response.
+ * A session with the server that survives lost connections. It resumes watches without gaps or duplicates, and
+ * resends each bid until it gets a response.
  *
- * This file has the public methods, and passes each frame to the part that it concerns. `connection.ts` keeps a socket open,
- * `subscriptions.ts` has the watches, and `pending-requests.ts` has the bids and orders.
+ * This file has the public methods, and passes each frame to the part that it concerns. `connection.ts` keeps a
+ * socket open, `subscriptions.ts` has the watches, and `pending-requests.ts` has the bids and orders.
  *
  * Source: docs/reference/websocket.md; spec CLIENT1 to CLIENT20, CLIENT46 to CLIENT54.
  */
@@ -54,7 +54,7 @@ type FeedFrame = Extract<
   }
 >
 
-/** The connection has dealt with these. */
+/** The frames that `Connection` has already handled. */
 type ConnectionFrameType = 'hello' | 'time' | 'server_status' | 'drain'
 
 export class Session {
@@ -71,6 +71,7 @@ export class Session {
   constructor(options: SessionOptions) {
     this.#options = options
     this.#notify = createNotify(options.onListenerError)
+
     this.#bids = new PendingRequests({
       clock: options.clock,
       random: options.random,
@@ -78,6 +79,7 @@ export class Session {
       send: (frame) => this.#connection.send(frame),
       onAccepted: (frame) => this.#subscriptions.onAccepted(frame),
     })
+
     this.#connection = new Connection(options, {
       bids: this.#bids,
       hasLotNearClose: () => this.#subscriptions.hasLotNearClose(this.serverNowMs()),
@@ -108,8 +110,12 @@ export class Session {
     this.#streams = new Streams(channel)
     this.#books = new BookWatches(channel)
     this.#topics = new Topics(channel)
+
+    // Connect last, when every part that receives frames exists.
     this.#connection.connect()
   }
+
+  // ── State and events ─────────────────────────────────────────────────────────────────────────────────
 
   get state(): SessionState {
     return this.#connection.state
@@ -188,6 +194,8 @@ export class Session {
     })
   }
 
+  // ── Watching ─────────────────────────────────────────────────────────────────────────────────────────
+
   /**
    * Returns the lot as a store: its view, the reader's standing, and whether both are live. It is the same object for each
    * call with one id, and does nothing until it has a subscriber, so a component may call this while it renders.
@@ -232,6 +240,8 @@ export class Session {
   watchBook(bookId: string, depth: BookDepth, listener: (event: BookWatchEvent) => void): () => void {
     return this.#books.watch(bookId, depth, listener)
   }
+
+  // ── Bids and orders ──────────────────────────────────────────────────────────────────────────────────
 
   /**
    * Places a bid. It is resent after reconnects until the server responds, and counts at most once. Rejects
@@ -283,6 +293,7 @@ export class Session {
     return this.#bids.place(id, { ...request, id } as OrderFrame)
   }
 
+  /** Sends a bid of any kind. Every retry carries the same request id, so the bid counts once. */
   #place(
     given: RequestId | undefined,
     frameOf: (base: { readonly id: number; readonly requestId: RequestId }) => BidFrame,
@@ -290,12 +301,16 @@ export class Session {
     const id = this.#connection.nextFrameId()
     const requestId = given ?? (this.#options.newId() as RequestId)
     if (this.state.name === 'closed') return Promise.reject(this.#closedError(this.state.reason))
+
     this.#connection.hurry()
     const frame = frameOf({ id, requestId })
     const outcome = this.#bids.place(id, frame)
+
     this.#emit('bid', { frame, outcome, auction: this.#subscriptions.viewOf(frame.auctionId) })
     return outcome
   }
+
+  // ── The connection ───────────────────────────────────────────────────────────────────────────────────
 
   /** Ends the session permanently; unanswered bids are rejected. */
   close(): void {
@@ -318,6 +333,7 @@ export class Session {
 
   #onOpen(hello: ServerFrameOf<'hello'>): void {
     this.#emit('hello', hello)
+
     // Bids go first, because they are more urgent than watches.
     this.#bids.resend()
     this.#subscriptions.resume(hello.canResume)
@@ -333,11 +349,14 @@ export class Session {
     this.#bids.close(this.#closedError(reason).message, reason === 'token' ? 'closed' : 'unreachable')
   }
 
+  // ── Frames from the server ───────────────────────────────────────────────────────────────────────────
+
   #onFrame(frame: ServerFrame): void {
     if (isPrivate(frame)) {
       if (this.#subscriptions.onPrivate(frame)) this.#emit('private', frame)
       return
     }
+
     switch (frame.type) {
       case 'subscribed':
         this.#subscriptions.onSubscribed(frame)

@@ -31,9 +31,11 @@ export function LotPage({ auctionId }: { readonly auctionId: AuctionId }): JSX.E
   const { visit, said } = useLotSale(auctionId)
   const { auction, refused } = feed.state.value
   useTitle(auction === undefined ? t`Auction` : undefined)
+
   // The sale decides what the page offers. Waiting for it keeps the page from shifting.
   if (auction !== undefined && (visit === undefined || visit.sale !== undefined))
     return <Lot feed={feed} auction={auction} visit={visit} said={said} />
+
   return (
     <section class="page">
       {refused === undefined ? (
@@ -60,6 +62,8 @@ function Lot({
   const conditionsVersion = sale?.conditionsVersion ?? 1
   const join = useJoin(auction, visit)
   const standing = useSignal<StandingLine | undefined>(undefined)
+
+  // Most visitors need none of these parts, so each is loaded only when it applies.
   const isStaff = identity?.roles.includes('operator') === true || identity?.id === auction.sellerId
   const isCorrected = Boolean(auction.corrections?.length) || conditionsVersion > 1
   const hasResult = auction.status === 'sold' || auction.status === 'passed'
