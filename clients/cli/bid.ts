@@ -274,7 +274,12 @@ async function asBidder(
 
 async function openAsBidder(target: Target, name: string | undefined): Promise<Bidder> {
   const given = name === undefined ? target.givenToken : undefined
-  return await openSession(target, given ?? (await target.bidder(name)).token)
+  if (given !== undefined) return await openSession(target, given)
+
+  const { token } = await target.bidder(name)
+  const bidder = await openSession(target, token)
+  target.shareBidder(name, token, bidder.session)
+  return bidder
 }
 
 async function openSession(target: Target, token: string): Promise<Bidder> {

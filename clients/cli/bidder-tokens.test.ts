@@ -32,6 +32,14 @@ test('CLI5 a user is one bidder for each server, from any folder', async () => {
   expect(await openFrom('work', { url: 'http://127.0.0.1:9090' }).find(isValid)).toBeUndefined()
 })
 
+test("CLI5 a user stays one bidder on a cluster's other servers, unless they have a bidder there", async () => {
+  const [second, third] = ['https://two.example.org', 'https://three.example.org'] as const
+  openFrom('work', { url: third }).save('older')
+  openFrom('work').share('mine', [second, third])
+  expect(await openFrom('work', { url: second }).find(isValid)).toBe('mine')
+  expect(await openFrom('work', { url: third }).find(isValid)).toBe('older')
+})
+
 test('CLI5 a token that an earlier release stored stays in use, and serves the other folders too', async () => {
   store('work', 'bidder.token', 'earlier')
   store('old', 'bidder.token', 'earliest')

@@ -21,6 +21,7 @@ export interface BidderPlace {
 const loopbackNames = new Set(['localhost', '[::1]'])
 
 export class BidderTokens {
+  readonly #locateUserFile: (url: string) => string
   readonly #userFile: string
   readonly #dataFile: string
   readonly #isServersFolder: boolean
@@ -29,7 +30,8 @@ export class BidderTokens {
 
   constructor({ dataDir, isDataDirGiven, url }: BidderPlace, name: string | undefined, io: Io) {
     const file = nameFile(name)
-    this.#userFile = join(keepFolder(undefined, io), 'bidders', nameServer(url), file)
+    this.#locateUserFile = (server) => join(keepFolder(undefined, io), 'bidders', nameServer(server), file)
+    this.#userFile = this.#locateUserFile(url)
     this.#dataFile = join(dataDir, file)
     this.#isServersFolder = existsSync(join(dataDir, 'operator.token'))
     this.#isSeparate = isDataDirGiven && !this.#isServersFolder
@@ -59,6 +61,13 @@ export class BidderTokens {
     throw usageFailure(
       `cannot save a token in ${files[0]}: ${failures[0]} (use --token, or --data with a writable folder)`,
     )
+  }
+
+  /** Keeps the user one bidder on a cluster's other servers. Pass only addresses that the token's own server has named. */
+  share(token: string, otherUrls: readonly string[]): void {
+    if (this.#isSeparate) return
+    for (const file of otherUrls.map(this.#locateUserFile))
+      if (readToken(file) === undefined) writeToken(file, token)
   }
 
   /** Copies a token to the user's configuration folder, unless a valid one is there already. */

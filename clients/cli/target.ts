@@ -188,6 +188,11 @@ export class Target {
     return { token }
   }
 
+  /** Stores a bidder's token for the other servers that the session knows. */
+  shareBidder(name: string | undefined, token: string, session: Session): void {
+    new BidderTokens(this.#bidderPlace, name, this.#io).share(token, [session.url, ...session.otherUrls])
+  }
+
   /** Returns a bidder's stored token, if the server accepts one. Unlike `bidder`, it never registers a buyer. */
   keptToken(name: string | undefined): Promise<string | undefined> {
     return new BidderTokens(this.#bidderPlace, name, this.#io).find((token) => this.#accepts(token))
