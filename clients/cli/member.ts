@@ -11,13 +11,20 @@ const afterRemoval = `It is refused from now on, and the members change their ke
 data, the keys for tokens and webhooks, and the passwords for mail, cards and the backup. Erase it,
 or change them: see "Secrets that a removed member knows" in docs/operating/members.md.`
 
+function describeState({ downSince, state }: MemberBody): string {
+  if (downSince !== undefined) return `down since ${momentText(downSince)}`
+  return state === 'starting' ? 'not serving' : state
+}
+
 function describeRole({ isLeader, votes }: MemberBody, hasLeader: boolean): string {
   if (!hasLeader) return ''
   if (isLeader) return 'leader'
   return votes ? 'voter' : 'learner'
 }
 
-function describeSafety({ canLose, members }: MembersBody): string {
+function describeSafety({ canLose, isReplaced, members }: MembersBody): string {
+  if (isReplaced)
+    return 'No bid is taken, because a restored copy has replaced this cluster. See "A replaced server" in docs/operating/backup.md.'
   if (!members.some(({ isLeader }) => isLeader))
     return 'No bid is taken, because a majority of the members is missing. Start them again.\nIf they are lost for good, stop this one and run martillo member recover.'
   if (canLose > 0)
@@ -40,7 +47,7 @@ function printMembers(io: Io, body: MembersBody): void {
   const columns = ['name', 'state', 'role', 'address', 'release', 'url'].map((title) => ({ title }))
   const rows = body.members.map((member) => [
     member.name,
-    member.downSince === undefined ? member.state : `down since ${momentText(member.downSince)}`,
+    describeState(member),
     describeRole(member, hasLeader),
     plain(member.address),
     plain(member.version ?? ''),

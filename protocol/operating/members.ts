@@ -8,7 +8,9 @@ const member = z.strictObject({
   url: z.string().exactOptional().describe('Where clients reach this member alone'),
   state: z
     .enum(['up', 'starting', 'down'])
-    .describe('`starting`: the machine responds, but its server takes no requests yet'),
+    .describe(
+      '`starting`: the machine responds, but its server takes no requests, because it is starting or hangs',
+    ),
   votes: z.boolean().describe('False while it catches up, or waits for a further member'),
   isLeader: z.boolean().describe('It leads the first Raft group'),
   version: z.string().exactOptional().describe('The release that it ran when it last responded'),
@@ -20,6 +22,10 @@ export const membersBody = z.strictObject({
   isMember: z.boolean().describe('False for a single server, and for a cluster of separate roles'),
   self: z.string().exactOptional().describe('The name of the member that responds'),
   canLose: count.describe('How many more members can fail while bidding goes on'),
+  isReplaced: z
+    .literal(true)
+    .exactOptional()
+    .describe('A restored copy has gone live, so this cluster takes no bids'),
   members: z.array(member),
   keyAwaits: z
     .array(z.string())

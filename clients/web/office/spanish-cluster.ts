@@ -11,7 +11,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Create invitation': 'Crear invitación',
   Command: 'Comando',
   'Serving bidders': 'Atiende a los postores',
-  'Starting up': 'Iniciándose',
+  'Not serving bidders': 'No atiende a los postores',
+  'No bid is taken here, because a restored copy has replaced this cluster.':
+    'Aquí no se aceptan pujas, porque una copia restaurada ha sustituido a este clúster.',
   'Not responding': 'No responde',
   'Not responding since {0}': 'No responde desde el {0}',
   'You are using this one': 'Estás usando esta',

@@ -1,4 +1,5 @@
 /** Lists, invites and removes the members of a cluster. The process that runs the server does the work. */
+import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { InvitationBody, MembersBody } from '../../../protocol/operating/members.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
@@ -26,7 +27,12 @@ export interface MemberAdmin {
 
 const noMembers: MembersBody = { isMember: false, canLose: 0, members: [] }
 
-export function memberHandlers({ members }: { readonly members?: MemberAdmin | undefined }) {
+interface MemberContext {
+  readonly members?: MemberAdmin | undefined
+  readonly drill?: Pick<Drill, 'reason'> | undefined
+}
+
+export function memberHandlers({ drill, members }: MemberContext) {
   async function change(status: number, work: (admin: MemberAdmin) => Promise<object>): Promise<HttpAnswer> {
     if (members === undefined)
       return problemAnswer('state_changed', {
@@ -42,7 +48,14 @@ export function memberHandlers({ members }: { readonly members?: MemberAdmin | u
   }
 
   return {
-    listMembers: async () => jsonAnswer(200, (await members?.list()) ?? noMembers),
+    async listMembers() {
+      const listed = (await members?.list()) ?? noMembers
+      // Healthy members take no bid either, once a restored copy has gone live.
+      return jsonAnswer(
+        200,
+        drill?.reason === 'replaced' ? { ...listed, canLose: 0, isReplaced: true } : listed,
+      )
+    },
     inviteMember: (call, { ttlSeconds }) =>
       change(201, (admin) => admin.invite(identityOf(call).subject, ttlSeconds)),
     removeMember: (call) =>

@@ -5031,6 +5031,7 @@ ListMembersResponse = TypedDict("ListMembersResponse", {
     "isMember": "bool",
     "self": "NotRequired[str]",
     "canLose": "int",
+    "isReplaced": "NotRequired[Literal[True]]",
     "members": "list[_ListMembersResponse_members]",
     "keyAwaits": "NotRequired[list[str]]",
 })

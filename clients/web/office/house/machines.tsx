@@ -41,7 +41,8 @@ export function MachinesPanel({ isOneProcess }: { readonly isOneProcess: boolean
   )
 }
 
-function describeMargin({ canLose, members }: MembersBody): string {
+function describeMargin({ canLose, isReplaced, members }: MembersBody): string {
+  if (isReplaced) return t`No bid is taken here, because a restored copy has replaced this cluster.`
   if (canLose > 0) return t`Machines that can fail while bidding continues: ${canLose}.`
   if (members.length >= 3 && members.some(({ state }) => state !== 'up'))
     return t`No machine is spare now. Start or replace the one that is not serving bidders.`
@@ -109,7 +110,7 @@ function MachineStatus({
     downSince === undefined ? t`Not responding` : t`Not responding since ${momentInWords(downSince)}`
   return (
     <span class="cluster-machine" data-state={state}>
-      <span>{{ up: t`Serving bidders`, starting: t`Starting up`, down }[state]}</span>
+      <span>{{ up: t`Serving bidders`, starting: t`Not serving bidders`, down }[state]}</span>
       {!votes && state !== 'down' && <small>{t`Does not vote yet`}</small>}
     </span>
   )
