@@ -7,12 +7,15 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import WebSocket from 'ws'
+import { type AnyInput, type Arguments, fillPath, type Output } from '../../clients/core/api/call.ts'
+import { queryText } from '../../clients/core/http-requester.ts'
 import type { Mailer } from '../../lib/mail/mailer.ts'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import type { ReadFreeBytes } from '../../lib/runtime/free-space.ts'
 import { createLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
+import { type OperationId, type OperationOf, operations } from '../../protocol/operations/index.ts'
 import { type ClientFrameType, frameAnswers } from '../../protocol/socket/client-frames.ts'
 import { readMsgpack, writeMsgpack } from '../../protocol/socket/msgpack.ts'
 import { serverFrameFault } from '../../protocol/socket/server-frames.ts'
@@ -64,6 +67,15 @@ export interface AskOptions {
   readonly body?: unknown
   readonly headers?: Readonly<Record<string, string>>
 }
+
+/** The operations that take no file, and return JSON or nothing. */
+type JsonOperationId = {
+  [Id in OperationId]: OperationOf<Id> extends { upload: unknown }
+    ? never
+    : OperationOf<Id> extends { answer: unknown } | { status: 204 }
+      ? Id
+      : never
+}[OperationId]
 
 export class TestHouse<Backend extends Cluster = MemoryCluster> {
   readonly server: RunningServer
@@ -157,6 +169,32 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     const fault = answerFault({ method, path, status: response.status, body: parsed })
     if (fault !== undefined) throw new Error(fault)
     return { status: response.status, headers: response.headers, body: parsed, text }
+  }
+
+  /**
+   * Calls an operation by its id, as in `call(token, 'showSale', { id })`, and resolves to its typed response.
+   * Rejects if the server refuses, so use `ask` to test a refusal. It never retries.
+   */
+  call<Id extends JsonOperationId>(
+    token: string | undefined,
+    id: Id,
+    ...input: Arguments<Id>
+  ): Promise<Output<Id>>
+  async call(token: string | undefined, id: OperationId, given: unknown = {}): Promise<unknown> {
+    const input = given as AnyInput
+    const { body = {}, headers = {}, idempotencyKey: key, query = {} } = input
+    const { method, path } = operations[id]
+
+    const answer = await this.ask(fillPath(path, input) + queryText(query), {
+      method,
+      token,
+      headers,
+      ...(method !== 'GET' && { body }),
+      ...(key !== undefined && { key }),
+    })
+    if (answer.status >= 300) throw new Error(`${id} was refused with ${answer.status}: ${answer.text}`)
+
+    return answer.status === 204 ? undefined : answer.body
   }
 
   /** Issues a token through the server's API. */

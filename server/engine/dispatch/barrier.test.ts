@@ -69,11 +69,10 @@ test('READ3 without a leader, reads and snapshots are marked, and a staff act is
 })
 
 test('READ3 content that is addressed by version is not marked, and any cached copy works for another site', async () => {
-  const sale = await house.ask('/sales', { token: house.operatorToken, body: { title: 'A gala' } })
-  const index = `/sales/${sale.body['id']}/index`
-  const { version } = Object((await house.ask(index)).body['summary'])
+  const { id } = await house.call(house.operatorToken, 'createSale', { body: { title: 'A gala' } })
+  const { summary } = await house.call(undefined, 'searchLots', { id })
   confirm = async () => false
-  const { headers } = await house.ask(`${index}/texts?lots=1&version=${version}`)
+  const { headers } = await house.ask(`/sales/${id}/index/texts?lots=1&version=${summary.version}`)
   expect(headers.get('cache-control')).toContain('immutable')
   expect([headers.has(staleHeader), headers.get('access-control-allow-origin')]).toEqual([false, '*'])
 })

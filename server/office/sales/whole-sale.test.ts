@@ -6,31 +6,34 @@ openOneHouse()
 const post = (path: string, body: object = {}) => house.ask(path, { token: seller, body })
 
 async function openSale(): Promise<string> {
-  const path = `/sales/${(await post('/sales', { title: 'Gala' })).body['id']}`
+  const { id } = await house.call(seller, 'createSale', { body: { title: 'Gala' } })
   for (const lot of ['1', '2'])
-    await post(`${path}/lots`, { lot, title: 'Hamper', openingBid: 100, durationMs: 600_000 })
-  return path
+    await house.call(seller, 'createLot', {
+      id,
+      body: { lot, title: 'Hamper', openingBid: 100, durationMs: 600_000 },
+    })
+  return id
 }
 
 test('WHOLE1: each change to a whole sale is one request', async () => {
-  const path = await openSale()
+  const id = await openSale()
   const steps = [
-    ['extend', { byMs: 60_000 }, 'open'],
-    ['pause', {}, 'paused'],
-    ['resume', {}, 'open'],
-    ['close', {}, 'passed'],
-    ['reopen', { forMs: 60_000, reason: 'Too early' }, 'open'],
+    [() => house.call(seller, 'extendSale', { id, body: { byMs: 60_000 } }), 'open'],
+    [() => house.call(seller, 'pauseSale', { id }), 'paused'],
+    [() => house.call(seller, 'resumeSale', { id }), 'open'],
+    [() => house.call(seller, 'closeSale', { id }), 'passed'],
+    [() => house.call(seller, 'reopenSale', { id, body: { forMs: 60_000, reason: 'Too early' } }), 'open'],
   ] as const
-  for (const [action, request, status] of steps) {
-    const { body } = await post(`${path}/${action}`, request)
-    expect(body).toMatchObject({ changed: 2, skippedCount: 0 })
-    expect('pausedAt' in Object(body['sale'])).toBe(action === 'pause')
-    expect((await house.ask(`${path}/lots`)).body['lots']).toMatchObject([{ status }, { status }])
+  for (const [change, status] of steps) {
+    const result = await change()
+    expect(result).toMatchObject({ changed: 2, skippedCount: 0 })
+    expect('pausedAt' in result.sale).toBe(status === 'paused')
+    expect((await house.call(undefined, 'listLots', { id })).lots).toMatchObject([{ status }, { status }])
   }
 })
 
 test('WHOLE1: when two staff extend the same version, the second is told', async () => {
-  const path = await openSale()
+  const path = `/sales/${await openSale()}`
   const extend = () => post(`${path}/extend`, { byMs: 60_000, version: 1 })
   expect((await extend()).status).toBe(200)
   expect((await extend()).body).toMatchObject({
