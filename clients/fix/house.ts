@@ -53,7 +53,7 @@ function anyOf(urls: readonly string[]): Fetch {
 const lookEveryMs = 1_000
 
 /** A cache of a market's order books. */
-export class Books {
+export class MarketBookCache {
   readonly #http: HouseHttp
   readonly #clock: Clock
   readonly #marketId: string

@@ -13,7 +13,7 @@ import { isId } from '../../protocol/ids.ts'
 import { sessionsPerAccountMax } from '../../protocol/limits.ts'
 import { ClientError, ProblemError, type Transport } from '../core/index.ts'
 import { Account, NumbersLost, resetAdvice } from './account.ts'
-import { Books, openHouse } from './house.ts'
+import { MarketBookCache, openHouse } from './house.ts'
 import { type FixMessage, fixVersion, readTimestamp } from './message.ts'
 import type { Addresses, ByteSocket } from './sender.ts'
 import { Sender } from './sender.ts'
@@ -107,7 +107,7 @@ export async function openSession(
   let store: SessionStore | undefined
   try {
     const owner = await house.http.account(marketId, { limit: 1 })
-    const books = new Books(house.http, clock, marketId)
+    const books = new MarketBookCache(house.http, clock, marketId)
     await books.load()
     const name = [marketId, owner.subject, number, client].join('\n')
     claim(name)

@@ -13,7 +13,7 @@ import type { Levels, Side } from '../../protocol/exchange/exchange.ts'
 import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
 import { changesOf } from '../../protocol/exchange/order-book.ts'
 import type { BookDepth, BookWatchEvent } from '../core/index.ts'
-import type { Books, House } from './house.ts'
+import type { House, MarketBookCache } from './house.ts'
 import type { Field, FixMessage } from './message.ts'
 import { priceText } from './prices.ts'
 import { symbolOf } from './reports.ts'
@@ -21,7 +21,7 @@ import { tag, type } from './tags.ts'
 
 export interface MarketDataParts {
   readonly house: House
-  readonly books: Books
+  readonly books: MarketBookCache
   readonly clock: Clock
   readonly hasRoom: () => boolean
   readonly send: (...fields: readonly Field[]) => void

@@ -13,7 +13,7 @@ import type { BatchAnswers, BookBody } from '../../protocol/exchange/exchange-an
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { ClientError, type OrderOutcome } from '../core/index.ts'
 import type { Account } from './account.ts'
-import type { Books, House } from './house.ts'
+import type { House, MarketBookCache } from './house.ts'
 import { type Field, type FixMessage, readWholeNumber } from './message.ts'
 import { cancelReject, orderReject, titleOf } from './reports.ts'
 import { type Rejection, readOrder, readReplacement, readSide } from './requests.ts'
@@ -22,7 +22,7 @@ import { ordRejReason, tag, type } from './tags.ts'
 
 export interface OrderQueueParts {
   readonly house: House
-  readonly books: Books
+  readonly books: MarketBookCache
   readonly store: SessionStore
   readonly account: Account
   readonly marketId: string

@@ -19,7 +19,7 @@ import {
   recordProviderRefund,
   voidAsSeller,
 } from '../../server/index.ts'
-import type { Books, Changes, NamedOrder, Sale, Standing } from '../../services/after-sale/index.ts'
+import type { Changes, NamedOrder, OrderAccounting, Sale, Standing } from '../../services/after-sale/index.ts'
 import {
   bookIdOfAuction,
   bookIdOfRecord,
@@ -131,7 +131,7 @@ async function readStanding(cluster: Cluster, purchase: PurchaseView | undefined
   }
 }
 
-export function connectBooks(cluster: Cluster, nameOrder: NameOrder): Books {
+export function connectBooks(cluster: Cluster, nameOrder: NameOrder): OrderAccounting {
   /** Refreshed with every `readChanges`, because a restore can switch a feature off again. */
   let isReady = false
   const checkReadiness = async (): Promise<'off' | 'later' | 'ready'> => {

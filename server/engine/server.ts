@@ -50,7 +50,7 @@ import type { EngineOptions, RunningEngine, ServerLoad } from './server-options.
 import { listOrigins, listOtherUrls, parseServerUrl, type ServerUrl } from './server-urls.ts'
 import type { TopicSet } from './topics/topic-set.ts'
 import { Topics } from './topics/topics.ts'
-import { Books } from './ws/books.ts'
+import { BookFanOut } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
 import { FanOut, type FanOutContext } from './ws/fan-out.ts'
 import { frameHandlers } from './ws/frame-handlers.ts'
@@ -105,7 +105,7 @@ class Server<O extends Office> {
   readonly #streams: StreamReaders
   readonly #catalogues: Catalogues
   readonly #topics: Topics
-  readonly #books: Books
+  readonly #books: BookFanOut
   readonly #readQueue: ReadQueue
   /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
   readonly #clusterOfClients: Cluster
@@ -292,9 +292,9 @@ class Server<O extends Office> {
     })
   }
 
-  #newBooks(sweeps: TaskScheduler): Books {
+  #newBooks(sweeps: TaskScheduler): BookFanOut {
     const { clock } = this.#options
-    return new Books({
+    return new BookFanOut({
       cluster: this.#clusterOfClients,
       sweeps,
       afterTurn: this.#faults.deliverLater,

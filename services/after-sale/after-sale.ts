@@ -27,7 +27,7 @@ import { everyOrderListed } from './orders/listings.ts'
 import { orders } from './orders/machine.ts'
 import type { Resale } from './orders/resale.ts'
 import { bookOfferColumn, recordUnpaid, type UnpaidPolicy, unpaidTable } from './orders/unpaid.ts'
-import type { Books } from './payments/books.ts'
+import type { OrderAccounting } from './payments/books.ts'
 import { Collector } from './payments/collector.ts'
 import { payments } from './payments/machine.ts'
 import { type PaymentProvider, wrapParty } from './payments/provider.ts'
@@ -60,7 +60,7 @@ export interface AfterSaleOptions {
   /** The stream of sales. Required in the process that runs the orders service. */
   readonly source?: SalesSource | undefined
   /** Without the books, payments charges every order and reports nothing. */
-  readonly books?: Books | undefined
+  readonly books?: OrderAccounting | undefined
   /** Takes the place of the party for payments. It needs `books`. */
   readonly stripe?: PaymentProvider | undefined
   /** What happens to a lot whose payment is refused. Default: nothing. */
@@ -98,7 +98,7 @@ export type Running = { [Name in ServiceName]?: Service } & {
   reporting?: Reporting
   /** Present where orders runs, which is the service that can read the buyers' records. */
   lookUpDeliveries?: LookUpDeliveries
-  books?: Books
+  books?: OrderAccounting
   resale?: Resale
 }
 

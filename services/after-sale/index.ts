@@ -29,7 +29,13 @@ export { balanceCalls, type Peer } from './kit/peers.ts'
 export { orderIdOf, type Sale, type SalesSource } from './orders/bridge.ts'
 export type { BookOffer, Resale } from './orders/resale.ts'
 export type { UnpaidPolicy } from './orders/unpaid.ts'
-export { type Books, type Changes, type NamedOrder, remoteBooks, type Standing } from './payments/books.ts'
+export {
+  type Changes,
+  type NamedOrder,
+  type OrderAccounting,
+  remoteBooks,
+  type Standing,
+} from './payments/books.ts'
 export { stripeProvider } from './payments/stripe.ts'
 export type { Order } from './schema/events.ts'
 export { openServicePort } from './service-port.ts'

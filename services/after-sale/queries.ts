@@ -12,7 +12,7 @@ import { type OrderRow, readOrders, readStuck } from './kit/tables.ts'
 import { answerTask, taskAnswer } from './marks.ts'
 import { answerOffer, offersOf } from './orders/unpaid.ts'
 import { explainWaits } from './orders/waits.ts'
-import type { Books } from './payments/books.ts'
+import type { OrderAccounting } from './payments/books.ts'
 import { readProviders } from './providers.ts'
 import { sagaOf } from './sagas/observer.ts'
 
@@ -115,7 +115,7 @@ async function latestOrders(
 
 async function showOrders(
   rows: readonly Shown[],
-  books: Books | undefined,
+  books: OrderAccounting | undefined,
 ): Promise<readonly SaleOrderBody[]> {
   const reasons = await explainWaits(rows, books)
   return rows.flatMap((row) => {

@@ -9,7 +9,7 @@ import { type Command, reads } from '../../../state-cluster/index.ts'
 import { FakeCarrier, type FakeSocket } from '../../testing/fake-carrier.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { sessionOn } from '../../testing/sessions.ts'
-import { Books, type BooksContext } from './books.ts'
+import { BookFanOut, type BookFanOutContext } from './books.ts'
 import type { SocketSession } from './socket-session.ts'
 import { TaskScheduler } from './task-scheduler.ts'
 
@@ -47,8 +47,8 @@ class Bench {
     },
     closed: () => undefined,
   })
-  readonly books: Books
-  readonly #context: Omit<BooksContext, 'sweeps'> = {
+  readonly books: BookFanOut
+  readonly #context: Omit<BookFanOutContext, 'sweeps'> = {
     cluster: {
       groupOf: () => group,
       read: (read, args) => {
@@ -65,7 +65,7 @@ class Bench {
   #number = 0
 
   constructor(turnCost?: number) {
-    this.books = new Books({ ...this.#context, sweeps: new TaskScheduler(setImmediate, turnCost) })
+    this.books = new BookFanOut({ ...this.#context, sweeps: new TaskScheduler(setImmediate, turnCost) })
     this.cluster.subscribe(
       group,
       (batch) => this.books.deliver(batch),

@@ -48,7 +48,7 @@ const changesPerChecksum = 100
 /** Once this many bytes are queued, the session is flushed to check for backpressure. */
 const flushedBytes = 4 * 1024
 
-export interface BooksContext {
+export interface BookFanOutContext {
   readonly cluster: Pick<Cluster, 'confirmReads' | 'groupOf' | 'read'>
   /** Calls `work` when this turn of the event loop is over. */
   readonly afterTurn: (work: () => void) => void
@@ -102,14 +102,14 @@ interface Watched {
   isSwept: boolean
 }
 
-export class Books {
-  readonly #context: BooksContext
+export class BookFanOut {
+  readonly #context: BookFanOutContext
   readonly #books = new Map<string, Watched>()
   /** Position of the last event of each group that the feed has brought. */
   readonly #fed = new Map<GroupId, number>()
   readonly #catchUps = new Map<GroupId, SharedRead<boolean>>()
 
-  constructor(context: BooksContext) {
+  constructor(context: BookFanOutContext) {
     this.#context = context
   }
 

@@ -28,7 +28,7 @@ import type { OrderRequest } from '../frames/exchange-frames.ts'
 import { rejectedFrame } from '../frames/frames.ts'
 import { cursorUnknown, placesOf, streamOf } from '../streams/stream-pages.ts'
 import { type BidFrame, bidAnswer } from './bids.ts'
-import type { Books } from './books.ts'
+import type { BookFanOut } from './books.ts'
 import type { Answer, CommandContext, Commands } from './commands.ts'
 import type { FanOut } from './fan-out.ts'
 import type { Orders } from './orders.ts'
@@ -45,7 +45,7 @@ export interface FrameContext extends CommandContext {
     listen(session: SocketSession, frame: ClientFrameOf<'listen'>): void
     unlisten(session: SocketSession, topic: string): void
   }
-  readonly books: Books
+  readonly books: BookFanOut
   readonly commands: Commands
   readonly orders: Orders
   readonly arrivals: Arrivals

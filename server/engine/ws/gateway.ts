@@ -35,7 +35,7 @@ import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import { Tally } from '../limits/tally.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
-import type { Books } from './books.ts'
+import type { BookFanOut } from './books.ts'
 import type { FanOut } from './fan-out.ts'
 import { spreadOf } from './frame-handlers.ts'
 import { LoadShedder } from './load-shedder.ts'
@@ -58,7 +58,7 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly streams: StreamReaders
   readonly topics?: { leave(session: SocketSession): void }
   readonly backlog: Backlog
-  readonly books: Books
+  readonly books: BookFanOut
   readonly orders: Orders
   /** Called when a client has connected. */
   readonly opened?: () => void

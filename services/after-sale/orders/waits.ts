@@ -1,7 +1,7 @@
 /** Tells why orders are still unpaid. The books know, so the reasons are the same as on the invoice. */
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import type { OrderRow } from '../kit/tables.ts'
-import type { Books, Standing } from '../payments/books.ts'
+import type { OrderAccounting, Standing } from '../payments/books.ts'
 
 type Reason = NonNullable<SaleOrderBody['unpaidReason']>
 
@@ -20,7 +20,7 @@ function explain(standing: Standing): Reason | undefined {
 /** By order id. Orders can be read while the cluster is down, and then have no reasons. */
 export async function explainWaits(
   rows: readonly Pick<OrderRow, 'orderId' | 'state' | 'facts'>[],
-  books: Books | undefined,
+  books: OrderAccounting | undefined,
 ): Promise<ReadonlyMap<string, Reason | undefined>> {
   const reasons = new Map<string, Reason | undefined>()
   const unpaid = rows.filter(({ state }) => state === 'created').slice(0, explainedMax)

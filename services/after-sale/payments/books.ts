@@ -106,7 +106,7 @@ export interface RefundOutcome {
   readonly reason?: string | undefined
 }
 
-export interface Books {
+export interface OrderAccounting {
   /** Without a cursor, it starts at the present. */
   readChanges(wanted: { readonly cursor: string | undefined }): Promise<Changes>
   readStanding(named: NamedOrder): Promise<Standing>
@@ -163,10 +163,10 @@ export const bookCalls = [
   'beginRefund',
   'recordRefund',
   'voidPurchase',
-] as const satisfies readonly (keyof Books)[]
+] as const satisfies readonly (keyof OrderAccounting)[]
 
 /** `client` calls the port of the orders service. */
-export function remoteBooks(client: Peer): Books {
+export function remoteBooks(client: Peer): OrderAccounting {
   const call = (name: string) => async (args: object) => {
     const { status, text } = await client.call({
       method: 'POST',
@@ -176,5 +176,5 @@ export function remoteBooks(client: Peer): Books {
     if (status !== 200) throw new CallError(`orders answered ${status}: ${text.slice(0, 200)}`)
     return (JSON.parse(text) as { readonly answer?: unknown }).answer
   }
-  return Object.fromEntries(bookCalls.map((name) => [name, call(name)])) as unknown as Books
+  return Object.fromEntries(bookCalls.map((name) => [name, call(name)])) as unknown as OrderAccounting
 }

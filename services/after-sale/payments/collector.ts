@@ -12,7 +12,7 @@ import { inPartitions } from '../kit/partitions.ts'
 import { type Host, type Party, partyOf, type Reply, type Request } from '../kit/party.ts'
 import { readOrders } from '../kit/tables.ts'
 import type { Order } from '../schema/events.ts'
-import type { Books, Changes } from './books.ts'
+import type { Changes, OrderAccounting } from './books.ts'
 import { fenceProvider, type PaymentProvider } from './provider.ts'
 import { refundPayment } from './refund.ts'
 import { noteTimeline, reportSome } from './reports.ts'
@@ -34,7 +34,7 @@ export class Collector implements Party {
   /** An order has ended, so another order of its lot may go on. */
   #hasEnded = false
 
-  constructor(books: Books, provider: PaymentProvider | undefined, clock: Clock) {
+  constructor(books: OrderAccounting, provider: PaymentProvider | undefined, clock: Clock) {
     this.#parts = { books, provider, clock }
     this.requestsMax = provider?.name === 'stripe' ? stripeTasksAtOnce : 2 * callsAtOnce
   }

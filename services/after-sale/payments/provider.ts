@@ -2,7 +2,7 @@
 import type { OrderProvider } from '../../../protocol/office/after-sale.ts'
 import type { Party, Reply, Request } from '../kit/party.ts'
 import type { Order } from '../schema/events.ts'
-import type { Attempt, Books, Card, Keyed, RefundOutcome } from './books.ts'
+import type { Attempt, Card, Keyed, OrderAccounting, RefundOutcome } from './books.ts'
 
 export interface ChargeOutcome {
   /**
@@ -31,7 +31,7 @@ export interface PaymentProvider {
     findCharge(request: Request, attempt?: Attempt): Promise<ChargeOutcome | undefined>
     readAmount(reference: string): Promise<number | undefined>
     /** Reports what a restore has forgotten. Resolves to false while a bank has not decided a payment that may be for this order. */
-    searchAfterRestore(order: Order, timeline: string, books: Books): Promise<boolean>
+    searchAfterRestore(order: Order, timeline: string, books: OrderAccounting): Promise<boolean>
   }
   charge(request: Request, charge: Transfer & { readonly card?: Card | undefined }): Promise<ChargeOutcome>
   /** Resolves with undefined if the outcome is unknown. */

@@ -15,7 +15,7 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { CallError } from '../kit/http-client.ts'
 import type { Order } from '../schema/events.ts'
-import type { Books, RefundOutcome } from './books.ts'
+import type { OrderAccounting, RefundOutcome } from './books.ts'
 import type { ChargeOutcome, PaymentProvider } from './provider.ts'
 
 const statuses = {
@@ -38,7 +38,7 @@ function describeRefund({
   return { status, amount, reference: id, reason: reason?.message }
 }
 
-function reportTo(books: Books, stripe: StripeAdapter): PaymentRecorder {
+function reportTo(books: OrderAccounting, stripe: StripeAdapter): PaymentRecorder {
   const describe = ({ amount, currency, id: reference, livemode, metadata }: CardPayment) => ({
     reference,
     amount,

@@ -3,11 +3,11 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Reply, Request } from '../kit/party.ts'
 import type { OrderRow } from '../kit/tables.ts'
 import type { Facts, Order, Wait } from '../schema/events.ts'
-import type { Books } from './books.ts'
+import type { OrderAccounting } from './books.ts'
 import type { PaymentProvider } from './provider.ts'
 
 export interface Task {
-  readonly books: Books
+  readonly books: OrderAccounting
   /** Undefined if staff mark payments by hand. */
   readonly provider: PaymentProvider | undefined
   readonly clock: Clock

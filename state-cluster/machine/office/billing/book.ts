@@ -102,7 +102,7 @@ export class Book {
   readonly events: BookEvent[] = []
   /** Live and void, in order of recording. */
   readonly purchases: Purchase[] = []
-  /** The header that the book has recorded, or else the one that `Books` has found for it. */
+  /** The header that the book has recorded, or else the one that `BillingBooks` has found for it. */
   described: BookHeader | undefined = undefined
   /** Whether its events have a header. A provider can report a payment for a sale that a restore has forgotten. */
   hasHeader = false
@@ -212,7 +212,7 @@ export class Book {
     return event
   }
 
-  /** For `write` and `Books`. Returns the people whom the book had not named before. */
+  /** For `write` and `BillingBooks`. Returns the people whom the book had not named before. */
   fold(event: BookEvent): readonly SubjectId[] {
     this.events.push(event)
     let joined: readonly SubjectId[] = none

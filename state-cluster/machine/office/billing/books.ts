@@ -55,7 +55,7 @@ export function headerOfAuction({ terms: { currency, sellerId, title } }: Auctio
   return { kind: 'auction', sellerId, auctioneers: [], currency, title }
 }
 
-export class Books implements BookWriter {
+export class BillingBooks implements BookWriter {
   readonly row = new BooksRow()
   private readonly state: DomainState
   /** Least recently used first. */
@@ -187,6 +187,6 @@ export class Books implements BookWriter {
 
 declare module '../../core/domain.ts' {
   interface StateParts {
-    readonly books: Books
+    readonly books: BillingBooks
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Domain } from '../../core/domain.ts'
-import { Books, booksKind } from './books.ts'
+import { BillingBooks, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
 import { trimWriteOffs } from './consignors/statements.ts'
 import { indexOpenAccounts } from './customers/follow.ts'
@@ -32,7 +32,7 @@ export const billing: Domain = {
     booksOf: [events.bookJoined],
     billingFeed: [events.booksChanged],
   },
-  parts: (state) => ({ books: new Books(state) }),
+  parts: (state) => ({ books: new BillingBooks(state) }),
   rowKinds: [booksKind],
   rows: ({ books: { row } }) => (row.flags === 0 ? [] : [row]),
   loader: ({ books: { row }, changes }) => ({
