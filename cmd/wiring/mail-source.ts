@@ -1,4 +1,5 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
+import { iteratePages } from '../../lib/runtime/read-pages.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
@@ -45,12 +46,10 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       return auction && { auction, you }
     },
     async *listOwnBids(bidderId) {
-      let after: string | undefined
-      do {
-        const page = await cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after && { after }) })
-        yield* page.auctions
-        after = page.next
-      } while (after !== undefined)
+      const pages = iteratePages((after?: string) =>
+        cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after && { after }) }),
+      )
+      for await (const page of pages) yield* page.auctions
     },
     async listWatchedLots(buyerId) {
       const lots = []

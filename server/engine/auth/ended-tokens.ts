@@ -1,5 +1,6 @@
 /** Follows the buyers whose earlier tokens were ended by the first verification of their address, aliases, and the ended sessions of clerks' links. */
 
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, featureNameOf, type HouseView, reads } from '../../../state-cluster/engine.ts'
 import type { Alias } from './aliases.ts'
@@ -33,20 +34,17 @@ export class EndedTokens {
     if (!features.some((feature) => featureNameOf(feature) === 'people')) return false
     const fromMs = this.#fromMs
     let asOfMs = Number.POSITIVE_INFINITY
-    let after: string | undefined
     let hasChanged = false
     let aliasCount = 0
-    do {
-      const page = await this.#cluster.read(reads.endedTokens, {
-        fromMs,
-        ...(after !== undefined && { after }),
-      })
+    const pages = iteratePages((after?: string) =>
+      this.#cluster.read(reads.endedTokens, { fromMs, ...(after !== undefined && { after }) }),
+    )
+    for await (const page of pages) {
       for (const [buyerId, untilMs] of page.ended)
         hasChanged = this.#tokens.endBuyerTokens(buyerId, untilMs) || hasChanged
       asOfMs = Math.min(asOfMs, page.asOfMs)
-      after = page.next
       aliasCount = page.aliasCount ?? 0
-    } while (after !== undefined)
+    }
     // This goes back if the cluster's clock was set back, and the next read then finds the times that were lowered.
     this.#fromMs = asOfMs
     hasChanged = (await this.#followAliases(aliasCount, asOfMs < fromMs)) || hasChanged

@@ -3,7 +3,9 @@
  *
  * Events only mark a lot as outdated, and the next reader has it read again, so no rule of the state machine is repeated here.
  */
+
 import { createHash } from 'node:crypto'
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { SharedRead } from '../../../lib/runtime/shared-read.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
@@ -213,22 +215,22 @@ export class SaleIndex {
     const { id: saleId, stage } = this.#sale
     const entries = new Map<string, Entry>()
     const draft = stage === 'draft' && ({ draft: true } as const)
-    let after: string | undefined
-    do {
-      const page = await this.#cluster.read(draft ? reads.previews : reads.lots, {
+    const pages = iteratePages((after?: string) =>
+      this.#cluster.read(draft ? reads.previews : reads.lots, {
         saleId,
         limit: lotsPerRead,
         ...(after && { after }),
-      })
+      }),
+    )
+    for await (const page of pages) {
       for (const view of page?.lots ?? [])
         entries.set(
           view.id,
           buildEntry({ ...wireView(view), ...draft }, view.hammerTotal, this.#entries.get(view.id)),
         )
-      after = page?.next
       // Lets bids through, which an in-process read would not do by itself.
       await new Promise(setImmediate)
-    } while (after !== undefined)
+    }
     this.#entries = entries
     this.#texts = undefined
   }

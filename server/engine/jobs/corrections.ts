@@ -7,6 +7,7 @@
  *
  * Source: docs/reference/spec.md PROOF5.
  */
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
 import { type Cluster, ClusterError, type FeedBatch, reads } from '../../../state-cluster/engine.ts'
@@ -20,15 +21,10 @@ interface Corrected {
 
 /** Yields each bidder whose bid is older than the latest correction, once. Rejects with `ClusterError`. */
 export async function* listEarlierBidders(cluster: Pick<Cluster, 'read'>, { id, isSale }: Corrected) {
-  for (let after: number | undefined = 0; after !== undefined; ) {
-    const query = { id, isSale, after, limit: biddersPerRead } as const
-    const page: Awaited<ReturnType<typeof reads.earlierBidders.run>> = await cluster.read(
-      reads.earlierBidders,
-      query,
-    )
-    yield* page.bidders
-    after = page.next
-  }
+  const pages = iteratePages((after: number = 0) =>
+    cluster.read(reads.earlierBidders, { id, isSale, after, limit: biddersPerRead }),
+  )
+  for await (const page of pages) yield* page.bidders
 }
 
 interface Sockets {

@@ -4,6 +4,7 @@
  * The id is looked up in every kind of stream, so the caller need not say what it identifies. A client that
  * follows `next` gets each event exactly once. Source: docs/reference/spec.md AUDIT1.
  */
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody } from '../../../protocol/ledger/answers.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -96,18 +97,14 @@ function relatedBy(id: string, event: StreamEvent): Related {
  */
 export async function ledBy(reader: Reader, bidderId: SubjectId): Promise<Related> {
   const related: Related[number][] = []
-  let after: string | undefined
-  do {
-    const page = await reader.read(reads.ownBids, {
-      bidderId,
-      limit: 50,
-      ...(after !== undefined && { after }),
-    })
+  const pages = iteratePages((after?: string) =>
+    reader.read(reads.ownBids, { bidderId, limit: 50, ...(after !== undefined && { after }) }),
+  )
+  for await (const page of pages) {
     // An auction with sealed bids has no high bidder, and must not be listed, because that would reveal the
     // bid (SEALED2).
     for (const { auction } of page.auctions)
       if (auction.highBidder !== undefined) related.push({ id: auction.id, bidder: bidderId })
-    after = page.next
-  } while (after !== undefined)
+  }
   return related
 }

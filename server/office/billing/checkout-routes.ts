@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { matchPerson } from '../../../protocol/auctions/search.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
@@ -119,12 +120,12 @@ async function findPayers(
   const query = await readQuery(cluster, bookId, text)
   if (query.text === '') {
     const found: SubjectId[] = []
-    for (let after = 0; found.length <= buyersShown; ) {
-      const wanted = { bookId, withOpen: true, after, limit: buyersShown + 1 }
-      const page = await cluster.read(reads.waitingPayers, wanted)
+    const pages = iteratePages((after: number = 0) =>
+      cluster.read(reads.waitingPayers, { bookId, withOpen: true, after, limit: buyersShown + 1 }),
+    )
+    for await (const page of pages) {
       found.push(...page.payerIds)
-      if (page.next === undefined) break
-      after = page.next
+      if (found.length > buyersShown) break
     }
     return found
   }
@@ -150,12 +151,8 @@ async function findPayers(
 /** The book's payers, and then the other holders of paddles. */
 async function readEverybody({ cluster }: Call, bookId: string): Promise<PayerView[]> {
   const everybody = new Map<SubjectId, PayerView>()
-  for (let after = 0; ; ) {
-    const page = await cluster.read(reads.bookPayers, { bookId, after })
-    for (const payer of page.payers) everybody.set(payer.bidderId, payer)
-    if (page.next === undefined) break
-    after = page.next
-  }
+  const pages = iteratePages((after: number = 0) => cluster.read(reads.bookPayers, { bookId, after }))
+  for await (const page of pages) for (const payer of page.payers) everybody.set(payer.bidderId, payer)
   for (let after = 0; ; ) {
     const page =
       (await cluster.read(reads.paddles, { saleId: bookId as SaleId, after, limit: entriesPerRead })) ?? []
@@ -240,12 +237,11 @@ async function getTill(
     cluster.read(reads.cashPayouts, { bookId: book.id, fromMs, toMs }),
   )
   const all = payouts.map((payout): Taking => ({ ...payout, kind: 'payout', method: 'cash' }))
-  for (let after = 0; ; ) {
-    const page = await cluster.read(reads.takings, { bookId: book.id, fromMs, toMs, after })
+  const pages = iteratePages((after: number = 0) =>
+    cluster.read(reads.takings, { bookId: book.id, fromMs, toMs, after }),
+  )
+  for await (const page of pages)
     all.push(...page.takings.filter(({ method }) => paymentMethods.some((one) => one === method)))
-    if (page.next === undefined) break
-    after = page.next
-  }
   const totals = sumByMethod(all)
   const cashiers = [...new Set(all.map(({ by }) => by))].map((by) => {
     const byName = by && names.get(by)

@@ -6,6 +6,7 @@
  * Source: docs/reference/spec.md PERMIT8.
  */
 
+import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import {
   type BillingBookView,
@@ -19,7 +20,6 @@ import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { readFamily } from '../directory/aliases.ts'
 import { readConsignors } from './consignor-register.ts'
-import { readPages } from './read-pages.ts'
 
 const limit = 500
 

@@ -5,6 +5,7 @@
  * id, and the id of a purchase, invoice or offer, lead to the book that has it.
  */
 
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import {
@@ -73,12 +74,11 @@ export async function readPurchases(
   wanted: { readonly bookId: string; readonly auctionId?: AuctionId; readonly personId?: SubjectId },
 ): Promise<PurchaseView[]> {
   const purchases: PurchaseView[] = []
-  for (let after = 0; ; ) {
-    const page = await cluster.read(reads.bookPurchases, { ...wanted, after, limit: pageLimitMax })
-    purchases.push(...page.purchases)
-    if (page.next === undefined) return purchases
-    after = page.next
-  }
+  const pages = iteratePages((after: number = 0) =>
+    cluster.read(reads.bookPurchases, { ...wanted, after, limit: pageLimitMax }),
+  )
+  for await (const page of pages) purchases.push(...page.purchases)
+  return purchases
 }
 
 type BookCommand = Extract<Command, Pick<ReturnType<typeof onBook>, 'bookId' | 'requestId'>>

@@ -3,6 +3,7 @@
  *
  * People live in the first Raft group, so the server looks up each recipient and puts the details into the command.
  */
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import {
   type BillingBookView,
@@ -39,8 +40,8 @@ export async function issueInvoices(
   const keepMs = keepRecipientsMs(config)
   const wanted = { bookId, withOpen: false, limit: payersPerIssue, ...(payerId && { payerId }) }
   const invoices: Issued['invoices'][number][] = []
-  for (let after = 0; ; ) {
-    const { next, payerIds } = await cluster.read(reads.waitingPayers, { ...wanted, after })
+  const pages = iteratePages((after: number = 0) => cluster.read(reads.waitingPayers, { ...wanted, after }))
+  for await (const { payerIds } of pages) {
     const recipients = await readRecipients(cluster, payerIds, true)
     let payers = payerIds.map((id) => {
       const recipient = recipients.get(id)
@@ -63,9 +64,8 @@ export async function issueInvoices(
       invoices.push(...reply.invoices)
       payers = payers.slice(reply.payersDone)
     }
-    if (next === undefined) return { ok: true, invoices }
-    after = next
   }
+  return { ok: true, invoices }
 }
 
 /** An organisation that has entered no details yet is left out, so its invoices show those that it enters later. */

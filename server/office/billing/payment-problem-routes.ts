@@ -1,5 +1,6 @@
 /** HTTP handlers that list payment problems and settle them by hand. Source: docs/reference/billing.md. */
 
+import { iteratePages, readPages } from '../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { paymentProblemsMax } from '../../../protocol/office/billing/card-terms.ts'
@@ -27,7 +28,6 @@ import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { disclose, readRecipients } from './invoice-reader.ts'
 import { areCardsOn } from './provider-payments.ts'
-import { readPages } from './read-pages.ts'
 
 export const paymentProblemHandlers = (context: {
   readonly cards: Cards | undefined
@@ -45,18 +45,21 @@ async function listProblems(call: Call, bookId?: string): Promise<HttpAnswer> {
   const books = new Map<string, BillingBookView | undefined>()
   const found: PaymentProblemView[] = []
   const groups = bookId === undefined ? cluster.groups : [cluster.groupOf(bookId as AuctionId)]
-  for (const groupId of (await areCardsOn(cluster)) ? groups : [])
-    for (let after = ''; found.length <= paymentProblemsMax; ) {
-      const page = await cluster.read(reads.paymentProblems, { groupId, after, ...compact({ bookId }) })
+  for (const groupId of (await areCardsOn(cluster)) ? groups : []) {
+    if (found.length > paymentProblemsMax) break
+    const pages = iteratePages((after: string = '') =>
+      cluster.read(reads.paymentProblems, { groupId, after, ...compact({ bookId }) }),
+    )
+    for await (const page of pages) {
       for (const problem of page.problems) {
         if (!books.has(problem.bookId))
           books.set(problem.bookId, (await cluster.read(reads.billingBook, { bookId: problem.bookId })).book)
         const book = books.get(problem.bookId)
         if (may(identity, 'money.read', book)) found.push(problem)
       }
-      if (page.next === undefined) break
-      after = page.next
+      if (found.length > paymentProblemsMax) break
     }
+  }
   const shown = found.sort((one, other) => one.atMs - other.atMs).slice(0, paymentProblemsMax)
   const people = await readRecipients(cluster, [...new Set(shown.map(({ payerId }) => payerId))])
   const problems = shown.map(({ atMs: at, disclosure, payByMs: payBy, payerId: bidderId, ...problem }) => {

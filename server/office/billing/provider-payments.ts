@@ -14,6 +14,7 @@
  * Source: docs/reference/spec.md CARD1 to CARD9.
  */
 
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { type PaymentProvider, providerReasonLengthMax } from '../../../protocol/office/billing/card-terms.ts'
@@ -36,7 +37,7 @@ import {
   type SavedCardView,
 } from '../../../state-cluster/index.ts'
 
-export type Books = Pick<Cluster, 'groupOf' | 'groups' | 'propose' | 'read'>
+export type BillingCluster = Pick<Cluster, 'groupOf' | 'groups' | 'propose' | 'read'>
 type Metadata = Readonly<Record<string, string>>
 
 export class CardsOffError extends Error {
@@ -105,7 +106,7 @@ export function readPurpose(metadata: Metadata): Purpose | undefined {
 }
 
 async function send<Type extends Extract<Reply, { ok: true }>['type']>(
-  cluster: Books,
+  cluster: BillingCluster,
   command: Command & { readonly bookId: string },
   type: Type,
 ): Promise<Extract<Reply, { readonly type: Type }>> {
@@ -117,7 +118,7 @@ async function send<Type extends Extract<Reply, { ok: true }>['type']>(
 }
 
 /** Whether every group has the feature. */
-export async function areCardsOn(cluster: Books): Promise<boolean> {
+export async function areCardsOn(cluster: BillingCluster): Promise<boolean> {
   try {
     const all = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.cardsOn, { groupId })))
     return all.every(Boolean)
@@ -128,13 +129,13 @@ export async function areCardsOn(cluster: Books): Promise<boolean> {
 }
 
 /** Whether a group records the mode of payments and cards. Until it does, they are recorded without one. */
-export async function areModesOn(cluster: Books, groupId: GroupId): Promise<boolean> {
+export async function areModesOn(cluster: BillingCluster, groupId: GroupId): Promise<boolean> {
   const { features } = await cluster.read(reads.house, { groupId })
   return features.map(featureNameOf).includes('payment_modes')
 }
 
 async function fitMode<Fields extends { readonly livemode?: boolean | undefined }>(
-  cluster: Books,
+  cluster: BillingCluster,
   bookId: string,
   fields: Fields,
 ): Promise<Fields> {
@@ -187,7 +188,7 @@ export type ChargeDecision =
       readonly attempt?: undefined
     }
 
-export async function beginCharge(cluster: Books, charge: NewCharge): Promise<ChargeDecision> {
+export async function beginCharge(cluster: BillingCluster, charge: NewCharge): Promise<ChargeDecision> {
   const { by, hasLooked = false, invoiceId, isWholeBill, kind = 'charge', provider, purchaseId } = charge
   const bookId = bookIdOfRecord(purchaseId ?? invoiceId ?? '')
   if (bookId === undefined) return { outcome: 'not_found' }
@@ -212,7 +213,7 @@ export interface AttemptReport {
 }
 
 /** A report that is late, or about an attempt that a restore has forgotten, changes nothing. */
-export async function recordAttempt(cluster: Books, report: AttemptReport): Promise<void> {
+export async function recordAttempt(cluster: BillingCluster, report: AttemptReport): Promise<void> {
   const bookId = bookIdOfRecord(report.attemptId)
   if (bookId === undefined) return
   const fields = compact({ ...report, bookId, reason: shorten(report.reason) })
@@ -234,7 +235,7 @@ export interface PaymentReport extends Purpose {
 
 /** Always records the money, even if the book has no such invoice, purchase or sale. It needs no attempt. */
 export async function recordProviderPayment(
-  cluster: Books,
+  cluster: BillingCluster,
   report: PaymentReport,
 ): Promise<{ readonly isNew: boolean; readonly payment: ProviderPaymentView }> {
   const { bookId, lots = '', provider, method = provider === 'staff' ? 'transfer' : 'card' } = report
@@ -276,7 +277,7 @@ export type RefundDecision =
     }
 
 /** The refund counts from now on, until it is reported as failed. */
-export async function beginRefund(cluster: Books, refund: NewRefund): Promise<RefundDecision> {
+export async function beginRefund(cluster: BillingCluster, refund: NewRefund): Promise<RefundDecision> {
   const fields = compact({ ...refund, reason: shorten(refund.reason) })
   const { outcome, record } = await send(cluster, { type: 'begin_refund', ...fields }, 'return_decided')
   return { outcome, ...(record && { refund: keyRefund(record) }) } as RefundDecision
@@ -298,21 +299,23 @@ export interface DisputeReport extends OnPayment {
   readonly dueAtMs?: number | undefined
 }
 
-async function recordReturn(cluster: Books, report: RefundReport | DisputeReport): Promise<boolean> {
+async function recordReturn(cluster: BillingCluster, report: RefundReport | DisputeReport): Promise<boolean> {
   const fields = compact({ ...report, reason: shorten(report.reason) })
   const command = { ...fields, type: 'record_return' } as Command & { readonly bookId: string }
   return (await send(cluster, command, 'return_decided')).outcome !== 'not_found'
 }
 
 /** Resolves to false if the book does not have the payment: report the payment first. */
-export const recordProviderRefund: (cluster: Books, report: RefundReport) => Promise<boolean> = recordReturn
+export const recordProviderRefund: (cluster: BillingCluster, report: RefundReport) => Promise<boolean> =
+  recordReturn
 
 /** A lost dispute counts like a refund. Resolves to false if the book does not have the payment. */
-export const recordDispute: (cluster: Books, report: DisputeReport) => Promise<boolean> = recordReturn
+export const recordDispute: (cluster: BillingCluster, report: DisputeReport) => Promise<boolean> =
+  recordReturn
 
 /** Whether a purchase is paid by any means, with its latest attempt and its provider payments. */
 export async function readPurchaseStanding(
-  cluster: Pick<Books, 'read'>,
+  cluster: Pick<BillingCluster, 'read'>,
   purchaseId: string,
 ): Promise<PurchaseStanding | undefined> {
   const bookId = bookIdOfRecord(purchaseId)
@@ -326,17 +329,17 @@ export interface Undecided {
 }
 
 /** The attempts and refunds that wait for a provider's answer: of all groups, or of one book. */
-export async function readUndecided(cluster: Books, bookId?: string): Promise<Undecided> {
+export async function readUndecided(cluster: BillingCluster, bookId?: string): Promise<Undecided> {
   const undecided: Undecided = { attempts: [], refunds: [] }
-  for (const groupId of bookId === undefined ? cluster.groups : [cluster.groupOf(bookId as AuctionId)])
-    for (let after = ''; ; ) {
-      const wanted = { groupId, after, ...(bookId !== undefined && { bookId }) }
-      const page = await cluster.read(reads.undecidedPayments, wanted)
+  for (const groupId of bookId === undefined ? cluster.groups : [cluster.groupOf(bookId as AuctionId)]) {
+    const pages = iteratePages((after: string = '') =>
+      cluster.read(reads.undecidedPayments, { groupId, after, ...(bookId !== undefined && { bookId }) }),
+    )
+    for await (const page of pages) {
       undecided.attempts.push(...page.attempts.map(keyAttempt))
       undecided.refunds.push(...page.refunds.map(keyRefund))
-      if (page.next === undefined) break
-      after = page.next
     }
+  }
   return undecided
 }
 
@@ -345,7 +348,7 @@ export async function readUndecided(cluster: Books, bookId?: string): Promise<Un
  * to false if the sale or the paddle is gone.
  */
 export async function saveCard(
-  cluster: Books,
+  cluster: BillingCluster,
   bookId: string,
   payerId: SubjectId,
   card: SavedCardView | undefined,
@@ -361,7 +364,7 @@ export async function saveCard(
 }
 
 /** Forgets a card that cannot be charged. A paddle that was approved for its card waits for another. */
-export async function revokeCard(cluster: Books, bookId: string, payerId: SubjectId): Promise<void> {
+export async function revokeCard(cluster: BillingCluster, bookId: string, payerId: SubjectId): Promise<void> {
   const asksAgain = (await areModesOn(cluster, cluster.groupOf(bookId as AuctionId))) || undefined
   await send(cluster, { type: 'save_card', bookId, payerId, ...compact({ asksAgain }) }, 'done')
 }
@@ -372,7 +375,7 @@ export const describeCard = ({ brand, last4, livemode }: SavedCardView) =>
 
 /** A person's saved cards, each with the id of its sale. */
 export async function readCardsOf(
-  cluster: Books,
+  cluster: BillingCluster,
   personId: SubjectId,
 ): Promise<(readonly [string, SavedCardView])[]> {
   if (!(await areCardsOn(cluster))) return []
@@ -382,7 +385,7 @@ export async function readCardsOf(
 
 /** Takes up to 1,000 payers. */
 export async function readSavedCards(
-  cluster: Pick<Books, 'read'>,
+  cluster: Pick<BillingCluster, 'read'>,
   bookId: string,
   payerIds: readonly SubjectId[],
 ): Promise<Map<SubjectId, SavedCardView>> {

@@ -1,6 +1,6 @@
 /** Takes positions from the state's views. State nodes of earlier releases send none, so a balance then stands in. */
 
-import type { SubjectId } from '../../../protocol/ids.ts'
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import {
   type InvoicePosition,
   noPosition,
@@ -35,15 +35,12 @@ const payersPerRead = 100
 /** Adds up the positions of everybody whom the checkout lists. Rejects with `ClusterError`. */
 export async function readUnsettled(cluster: Cluster, bookId: string): Promise<Omit<Position, 'writtenOff'>> {
   let sum = noPosition
-  for (let after: number | undefined = 0; after !== undefined; ) {
-    const wanted = { bookId, withOpen: true, after, limit: payersPerRead }
-    const page: { payerIds: readonly SubjectId[]; next?: number } = await cluster.read(
-      reads.waitingPayers,
-      wanted,
-    )
+  const pages = iteratePages((after: number = 0) =>
+    cluster.read(reads.waitingPayers, { bookId, withOpen: true, after, limit: payersPerRead }),
+  )
+  for await (const page of pages) {
     const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: page.payerIds })
     sum = sumPositions([sum, ...accounts.map(readPayerPosition)])
-    after = page.next
   }
   return { toAsk: sum.toAsk, toRefund: sum.toRefund, waiting: sum.waiting }
 }

@@ -6,6 +6,7 @@
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import type {
@@ -35,7 +36,6 @@ import type { DebtSources } from '../directory/debts.ts'
 import { findBook, onBook, proposeToBook, readBookIdsOf, sendToBook } from './find-book.ts'
 import { type InvoiceSender, issueReplacements } from './mail-invoices.ts'
 import { joinWithBids, previewJoin } from './paddle-links.ts'
-import { readPages } from './read-pages.ts'
 import { proposeInSteps, readOffer, relistAuction } from './resale.ts'
 import { resaleRefusal } from './resale-causes.ts'
 

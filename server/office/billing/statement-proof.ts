@@ -1,10 +1,11 @@
 /** Builds the file with which `martillo verify` checks a consignor's statement offline. */
+
+import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { Entry } from '../../../protocol/ledger/entry.ts'
 import { formatStatementProof } from '../../../protocol/ledger/statement.ts'
 import { type BillingBookView, type Cluster, type PlacedEvent, reads } from '../../../state-cluster/index.ts'
 import type { Prover } from '../../engine/ledger/prover.ts'
-import { readPages } from './read-pages.ts'
 import { findCommitted, readAccount } from './statements.ts'
 
 type Proof = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string }

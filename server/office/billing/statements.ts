@@ -4,6 +4,7 @@
  * Source: docs/reference/billing.md, "Consignors".
  */
 
+import { readPages } from '../../../lib/runtime/read-pages.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import {
   type CommittedStatement,
@@ -32,7 +33,6 @@ import { pickDetails, readPeople } from '../directory/contacts.ts'
 import { compareNames, copyRegister, readConsignors } from './consignor-register.ts'
 import { findHiddenConsignors, findScope } from './consignor-scope.ts'
 import { readBookIdsOf } from './find-book.ts'
-import { readPages } from './read-pages.ts'
 
 type Viewer = Identity | typeof theServer
 

@@ -4,6 +4,7 @@
  * Nothing in a practice sale counts for a real person. Source: docs/reference/spec.md RECORD1, RECORD2.
  */
 
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -48,12 +49,12 @@ export async function readJoinedSales(cluster: Cluster, bidderId: SubjectId): Pr
 /** The ids of the books that name a person as a bidder, payer or consignor, in all groups. */
 export async function readBookIdsOf(cluster: Cluster, personId: SubjectId): Promise<string[]> {
   const bookIds: string[] = []
-  for (const groupId of cluster.groups)
-    for (let after: number | undefined = 0; after !== undefined; ) {
-      const page = await cluster.read(reads.booksOfPerson, { groupId, personId, after, limit: pageLimitMax })
-      bookIds.push(...page.bookIds)
-      after = page.next as number | undefined
-    }
+  for (const groupId of cluster.groups) {
+    const pages = iteratePages((after: number = 0) =>
+      cluster.read(reads.booksOfPerson, { groupId, personId, after, limit: pageLimitMax }),
+    )
+    for await (const page of pages) bookIds.push(...page.bookIds)
+  }
   return bookIds
 }
 
@@ -162,16 +163,10 @@ export const isRegisteredId = (id: SubjectId): boolean =>
 
 /** The auctions that are not over and on which the person has bid. */
 export async function* readRunningBids(cluster: Cluster, bidderId: SubjectId): AsyncGenerator<AuctionId> {
-  let after: string | undefined
-  do {
-    const page = await cluster.read(reads.ownBids, {
-      bidderId,
-      limit: 100,
-      ...(after !== undefined && { after }),
-    })
-    for (const { auction } of page.auctions) yield auction.id
-    after = page.next
-  } while (after !== undefined)
+  const pages = iteratePages((after?: string) =>
+    cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after !== undefined && { after }) }),
+  )
+  for await (const page of pages) for (const { auction } of page.auctions) yield auction.id
 }
 
 export async function* readAccountEvents(

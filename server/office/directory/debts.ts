@@ -5,6 +5,7 @@
  * are ready, a lot of a sale counts unless such an order settles it, and an auction outside a sale counts only through its order.
  */
 
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
@@ -91,15 +92,16 @@ async function findInBooks(
 ): Promise<Omit<Debts['unpaid'], 'orders'>> {
   const settled = new Set<string>(orders.filter(isSettled).map(({ auctionId }) => auctionId))
   const debts: Debt[] = []
-  for (const groupId of cluster.groups)
-    for (let after = 0; ; ) {
-      const page = await cluster.read(reads.debtsOfPerson, { groupId, personId, after })
+  for (const groupId of cluster.groups) {
+    const pages = iteratePages((after: number = 0) =>
+      cluster.read(reads.debtsOfPerson, { groupId, personId, after }),
+    )
+    for await (const page of pages) {
       debts.push(
         ...page.debts.filter(({ lots }) => lots.length === 0 || !lots.every((id) => settled.has(id))),
       )
-      if (page.next === undefined) break
-      after = page.next
     }
+  }
   const idsOf = (kind: Debt['kind']): string[] =>
     debts.flatMap((one) => (one.kind === kind ? one.bookId : []))
   const auctions = idsOf('auction') as AuctionId[]

@@ -4,8 +4,10 @@
  *
  * A reminder may be queued again after a restart; the notifier drops it, because the buyer's mail history has the lot.
  */
+
 import { chunk, uniqBy } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { closingNoticeMs, hasCloseMoved } from '../../../protocol/office/mail.ts'
 import { findPracticeSale } from '../../../protocol/sales/practice.ts'
@@ -127,12 +129,13 @@ async function listMisinformed(
 async function listClosingLots({ cluster, nowMs, serverId }: ReminderContext): Promise<ClosingLot[]> {
   const untilMs = nowMs() + 2 * closingNoticeMs
   const lots: ClosingLot[] = []
-  let after: string | undefined
-  do {
-    const page = await cluster.read(reads.closing, { limit: lotsPerRead, ...(after && { after }) })
+  const pages = iteratePages((after?: string) =>
+    cluster.read(reads.closing, { limit: lotsPerRead, ...(after && { after }) }),
+  )
+  for await (const page of pages) {
     const soon = page.auctions.filter(({ closesAt }) => closesAt <= untilMs)
     lots.push(...soon.filter(({ owner }) => owner === serverId).map(({ closesAt, id }) => ({ id, closesAt })))
-    after = soon.length === page.auctions.length ? page.next : undefined
-  } while (after !== undefined)
+    if (soon.length < page.auctions.length) break
+  }
   return lots
 }

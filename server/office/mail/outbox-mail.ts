@@ -1,5 +1,6 @@
 /** Turns an outbox entry into e-mail notices for the queue. A notice has no address: the notifier looks that up at delivery. */
 
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { buildMailMessage, type MailMessage } from '../../../protocol/office/mail.ts'
 import { isLinkMail, isMailKind, type MailKind, mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
@@ -124,17 +125,13 @@ async function* listConcerned(
   kind: OutboxEntry['kind'],
 ): AsyncGenerator<SubjectId> {
   if (!(await isFeatureOn(cluster, 'own_records'))) return
-  for (let after: number | undefined = 0; after !== undefined; ) {
-    const page = await cluster.read(reads.concernedBidders, {
-      id,
-      isSale: false,
-      after,
-      limit: biddersPerRead,
-    })
+  const pages = iteratePages((after: number = 0) =>
+    cluster.read(reads.concernedBidders, { id, isSale: false, after, limit: biddersPerRead }),
+  )
+  for await (const page of pages) {
     // Only a correction leads to a message that an ordinary close can contradict.
     if (kind === 'END_OF_AUCTION' && !page.wasCorrected) return
     for (const person of page.people) if (person.hasStake || kind === 'STANDING_CHANGED') yield person.id
-    after = page.next as number | undefined
   }
 }
 

@@ -3,12 +3,13 @@
  *
  * Source: docs/reference/spec.md DATE1, DATE5.
  */
+
+import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { addLocalTime, shiftLocalTime } from '../../../protocol/values/local-time.ts'
 import { type Cluster, type Command, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { readIssuer } from '../billing/invoice-reader.ts'
-import { readPages } from '../billing/read-pages.ts'
 import { lotsPerPage } from './routes.ts'
 
 export type DateMove = NonNullable<Extract<Command, { type: 'edit_sale' }>['move']>

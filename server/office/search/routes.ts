@@ -2,7 +2,9 @@
  * The office's one search. It has no rule of access of its own: people come from the directory, lots from the
  * catalogues and invoices from their reader. It also lists the single items. Source: docs/reference/spec.md SEARCH1, SEARCH3.
  */
+
 import { omit, pick, uniq, uniqBy } from 'es-toolkit'
+import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
@@ -107,12 +109,10 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
 async function readSales(cluster: Cluster, identity: Identity, chosenId?: string): Promise<SaleView[]> {
   const sales: SaleView[] = []
   for (const groupId of cluster.groups) {
-    let after: string | undefined
-    do {
-      const page = await cluster.read(reads.sales, { groupId, limit: pageLimitMax, ...(after && { after }) })
-      sales.push(...page.sales.filter((sale) => isStaff(identity, sale)))
-      after = page.next
-    } while (after !== undefined)
+    const pages = iteratePages((after?: string) =>
+      cluster.read(reads.sales, { groupId, limit: pageLimitMax, ...(after && { after }) }),
+    )
+    for await (const page of pages) sales.push(...page.sales.filter((sale) => isStaff(identity, sale)))
   }
   const rank = ({ id }: SaleView): number => Number(id !== chosenId)
   return sales

@@ -1,4 +1,5 @@
 /** Adds up the clearing account over the books of all groups. */
+import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import type { ClearingBody } from '../../../../protocol/office/billing/clearing.ts'
 import { type Cluster, reads, sumClearing } from '../../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../../engine/access/features.ts'
@@ -8,13 +9,12 @@ export async function readClearing(cluster: Cluster, reader: AccountsReader): Pr
   if (!(await isFeatureOn(cluster, 'customer_accounts'))) return { balances: [], isSettled: true }
   async function readBalances(): Promise<ClearingBody['balances']> {
     const amounts: (readonly [string, number])[] = []
-    for (const groupId of cluster.groups)
-      for (let next: string | undefined = ''; next !== undefined; ) {
-        const from: string = next
-        const page = await reader.step(() => cluster.read(reads.clearing, { groupId, from }))
-        amounts.push(...page.amounts)
-        next = page.next
-      }
+    for (const groupId of cluster.groups) {
+      const pages = iteratePages((from: string = '') =>
+        reader.step(() => cluster.read(reads.clearing, { groupId, from })),
+      )
+      for await (const page of pages) amounts.push(...page.amounts)
+    }
     return sumClearing(amounts) as ClearingBody['balances']
   }
   const balances = await readBalances()

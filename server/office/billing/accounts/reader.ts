@@ -5,6 +5,7 @@
  */
 
 import { setImmediate } from 'node:timers/promises'
+import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../../protocol/ids.ts'
 import { postingsMax } from '../../../../protocol/office/billing/accounts.ts'
 import { exportTables, type TableRecord } from '../../../../protocol/operating/export-tables.ts'
@@ -126,28 +127,23 @@ export class AccountsReader {
   /** Empty for a removed sale. */
   async readLots(saleId: SaleId): Promise<StaffTerms[]> {
     const lots: StaffTerms[] = []
-    let after: string | undefined
-    do {
-      const page = await this.step(() =>
+    const pages = iteratePages((after?: string) =>
+      this.step(() =>
         this.#cluster.read(reads.catalogue, { saleId, limit: 100, ...(after !== undefined && { after }) }),
-      )
-      lots.push(...(page?.lots ?? []))
-      after = page?.next
-    } while (after !== undefined)
+      ),
+    )
+    for await (const page of pages) lots.push(...(page?.lots ?? []))
     return lots
   }
 
   /** The purchases that are on an invoice, by id. */
   async readInvoiced(bookId: string): Promise<Map<string, PurchaseView>> {
     const invoiced = new Map<string, PurchaseView>()
-    for (let next: number | undefined = 0; next !== undefined; ) {
-      const after: number = next
-      const page = await this.step((limit) =>
-        this.#cluster.read(reads.bookPurchases, { bookId, after, limit }),
-      )
+    const pages = iteratePages((after: number = 0) =>
+      this.step((limit) => this.#cluster.read(reads.bookPurchases, { bookId, after, limit })),
+    )
+    for await (const page of pages)
       for (const one of page.purchases) if (one.invoiceId !== undefined) invoiced.set(one.id, one)
-      next = page.next
-    }
     return invoiced
   }
 
@@ -200,16 +196,13 @@ export class AccountsReader {
     const columns = Object.keys(exportTables.deposits)
     const counts = new Map<string, number>()
     const entries: Entry[] = []
-    let after: ExportCursor | undefined
-    do {
-      const wanted = {
-        groupId,
-        table: 'deposits',
-        fromMs: 0,
-        toMs: Number.MAX_SAFE_INTEGER,
-        ...(after && { after }),
-      } as const
-      const page = await this.step((limit) => this.#cluster.read(reads.exportPage, { ...wanted, limit }))
+    const wanted = { groupId, table: 'deposits', fromMs: 0, toMs: Number.MAX_SAFE_INTEGER } as const
+    const pages = iteratePages((after?: ExportCursor) =>
+      this.step((limit) =>
+        this.#cluster.read(reads.exportPage, { ...wanted, ...(after && { after }), limit }),
+      ),
+    )
+    for await (const page of pages) {
       if (page === undefined) throw new ClusterError('unavailable', 'the history changed during the export')
       for (const row of JSON.parse(page.rows) as unknown[][]) {
         const deposit = Object.fromEntries(
@@ -222,8 +215,7 @@ export class AccountsReader {
         const entry = enterDeposit(deposit.sale, place, deposit)
         if (keep(entry)) entries.push(this.#count(entry))
       }
-      after = page.next
-    } while (after !== undefined)
+    }
     return entries
   }
 

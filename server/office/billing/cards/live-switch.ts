@@ -2,6 +2,7 @@
  * Asks for cards again after a switch from a test key to a live one. A test key never removes a card, so using one by mistake
  * loses nothing. Source: docs/reference/spec.md CARD10.
  */
+import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { areModesOn, revokeCard, saveCard } from '../provider-payments.ts'
 import { type Holder, readCard, withCardLock } from './saved-cards.ts'
@@ -13,12 +14,9 @@ export async function revokeTestCards(link: StripeLink): Promise<boolean> {
   if (!(await link.connect()).isLive) return true
   for (const groupId of cluster.groups) {
     if (!(await areModesOn(cluster, groupId))) return false
-    for (let after = ''; ; ) {
-      const { holders, next } = await cluster.read(reads.cardsNotLive, { groupId, after })
-      for (const [bookId, payerId] of holders) await checkMode(link, { bookId, payerId })
-      if (next === undefined) break
-      after = next
-    }
+    const pages = iteratePages((after: string = '') => cluster.read(reads.cardsNotLive, { groupId, after }))
+    for await (const page of pages)
+      for (const [bookId, payerId] of page.holders) await checkMode(link, { bookId, payerId })
   }
   return true
 }

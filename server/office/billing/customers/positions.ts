@@ -6,6 +6,7 @@
  */
 
 import { groupBy } from 'es-toolkit'
+import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import type { CustomerBalance, OpenItem } from '../../../../protocol/office/billing/customers.ts'
@@ -20,7 +21,6 @@ import {
 } from '../../../../state-cluster/index.ts'
 import { may, type Principal } from '../../../engine/access/policy.ts'
 import { capSum, markCapped } from '../capped-sums.ts'
-import { readPages } from '../read-pages.ts'
 
 export type Side = 'invoices' | 'statement'
 

@@ -5,6 +5,7 @@
  * Source: docs/reference/spec.md FIGURES2.
  */
 import { setImmediate } from 'node:timers/promises'
+import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import { SharedRead } from '../../../../lib/runtime/shared-read.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import {
@@ -14,7 +15,6 @@ import {
   type LotShare,
   reads,
 } from '../../../../state-cluster/index.ts'
-import { readPages } from '../read-pages.ts'
 import { drawTrend, listRises, type Trend } from './trend.ts'
 
 const lotsPerRead = 50

@@ -1,6 +1,7 @@
 /** Reads what a printed paper needs: the sale's public address, its lots or its paddles. The caller has checked for staff. */
 
 import { isLoopback } from '../../../../lib/runtime/networks.ts'
+import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import type { PapersBody } from '../../../../protocol/office/billing/giving.ts'
@@ -147,16 +148,12 @@ async function readLots(
 /** The bids that clerks entered, by lot. */
 async function readWrittenBids({ cluster }: Call, saleId: SaleId): Promise<Map<AuctionId, WrittenBidView[]>> {
   const byLot = new Map<AuctionId, WrittenBidView[]>()
-  let after: string | undefined
-  do {
-    const page = await cluster.read(reads.writtenBids, {
-      saleId,
-      limit: 100,
-      ...(after !== undefined && { after }),
-    })
+  const pages = iteratePages((after?: string) =>
+    cluster.read(reads.writtenBids, { saleId, limit: 100, ...(after !== undefined && { after }) }),
+  )
+  for await (const page of pages) {
     for (const bid of page?.bids ?? []) byLot.set(bid.auctionId, [...(byLot.get(bid.auctionId) ?? []), bid])
-    after = page?.next
-  } while (after !== undefined)
+  }
   return byLot
 }
 

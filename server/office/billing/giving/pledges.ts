@@ -1,5 +1,6 @@
 /** Reads donations and orders, and describes them as one caller may see them. */
 
+import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
 import {
@@ -24,12 +25,9 @@ export async function readPledges(
   },
 ): Promise<PledgeView[]> {
   const all: PledgeView[] = []
-  for (let after = 0; ; ) {
-    const { next, pledges } = await cluster.read(reads.pledges, { ...wanted, after })
-    all.push(...pledges)
-    if (next === undefined) return all
-    after = next
-  }
+  const pages = iteratePages((after: number = 0) => cluster.read(reads.pledges, { ...wanted, after }))
+  for await (const page of pages) all.push(...page.pledges)
+  return all
 }
 
 /** A pledge as its giver sees it. */

@@ -1,10 +1,10 @@
 /** Adds up a sale's progress, for the projector and the office alike. Source: docs/reference/spec.md GIVE6. */
 import { sumBy } from 'es-toolkit'
+import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
 import { lotsWithoutBidsMax } from '../../../../protocol/office/billing/giving-terms.ts'
 import { type Cluster, type LotCounts, reads } from '../../../../state-cluster/index.ts'
-import { readPages } from '../read-pages.ts'
 
 function describeLots(pages: readonly LotCounts[]): Pick<ProgressBody, 'lotCounts' | 'closing'> {
   const lotCounts = {

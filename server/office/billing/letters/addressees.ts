@@ -2,6 +2,7 @@
 
 import { deburr, groupBy } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
+import { iteratePages, readPages } from '../../../../lib/runtime/read-pages.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import type { InvoiceBody, RecipientBody } from '../../../../protocol/office/billing/invoices.ts'
@@ -22,7 +23,6 @@ import { findCovered } from '../customers/debtors.ts'
 import type { Language } from '../documents/words.ts'
 import { readPurchases } from '../find-book.ts'
 import { disclose, type Reader, readInvoices } from '../invoice-reader.ts'
-import { readPages } from '../read-pages.ts'
 import { cutContactDetails } from './donor-credit.ts'
 
 export interface Addressee extends RecipientBody {
@@ -77,8 +77,10 @@ async function readGuests(
   )
   const byPayer = groupBy(open, ({ bidderId }) => `of ${bidderId}`)
   const found: Addressee[] = []
-  for (let after: number | undefined = 0; after !== undefined; ) {
-    const page = await cluster.read(reads.supporters, { bookId: book.id, after, ...(payerId && { payerId }) })
+  const pages = iteratePages((after: number = 0) =>
+    cluster.read(reads.supporters, { bookId: book.id, after, ...(payerId && { payerId }) }),
+  )
+  for await (const page of pages) {
     const people = await readPeople(
       cluster,
       page.supporters.map(({ bidderId }) => bidderId),
@@ -103,7 +105,6 @@ async function readGuests(
         ...(isReminder && { unpaid, uninvoiced }),
       })
     }
-    after = page.next as number | undefined
   }
   const covered = await findCovered(cluster, book, isReminder ? found.map(({ id }) => id) : [])
   return found.map((one) => (covered.has(one.id) ? { ...one, obstacle: 'in_credit' } : one))

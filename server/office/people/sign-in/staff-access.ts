@@ -4,6 +4,7 @@
  * Source: docs/reference/spec.md SIGNIN6, SIGNIN8.
  */
 import { uniq } from 'es-toolkit'
+import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
 import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
@@ -18,7 +19,6 @@ import type { Call, Handlers } from '../../../engine/http/route.ts'
 import { placesFrom } from '../../../engine/streams/stream-pages.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readSales } from '../../billing/consignor-scope.ts'
-import { readPages } from '../../billing/read-pages.ts'
 
 export interface StaffAccessContext {
   /** Applies the latest revocations to this server. */
