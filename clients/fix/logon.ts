@@ -94,6 +94,14 @@ function readLogon(logon: FixMessage, nowMs: number) {
   return { client, marketId, session, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
 }
 
+function buildAddresses(marketId: string, client: string, sub: string | undefined): Addresses {
+  return [
+    [tag.senderCompId, marketId],
+    [tag.targetCompId, client],
+    ...(sub === undefined ? [] : ([[tag.targetSubId, sub]] as const)),
+  ]
+}
+
 /** Rejects with LogonRefused. `onEnd` is called when the session ends. */
 export async function openSession(
   logon: FixMessage,
@@ -114,11 +122,7 @@ export async function openSession(
     const file = new SessionStore(join(folder, `${createHash('sha256').update(name).digest('hex')}.log`))
     store = file
     const tooLow = checkNumber(logon, file, usedTo(owner, number) > 0)
-    const addresses: Addresses = [
-      [tag.senderCompId, marketId],
-      [tag.targetCompId, client],
-      ...(sub === undefined ? [] : ([[tag.targetSubId, sub]] as const)),
-    ]
+    const addresses = buildAddresses(marketId, client, sub)
     const sender = new Sender(socket, file, addresses, clock, fault)
     const quoteOf = (bookId: string): string => {
       const book = books.get(bookId)
