@@ -1,5 +1,5 @@
 import { expect, expectTypeOf, test } from 'vitest'
-import { ann, house, openOneHouse, seller } from './one-house.ts'
+import { house, openOneHouse, seller } from './one-house.ts'
 
 openOneHouse()
 
@@ -17,7 +17,7 @@ test('a call by operation id sends its path, query, body and key, and has a type
 })
 
 test('a call resolves to nothing if the response has no body, and rejects if it is refused', async () => {
-  const id = await house.createAuction()
-  expect(await house.call(ann, 'watchAuction', { id: 'ann', auctionId: id })).toBeUndefined()
-  await expect(house.call(ann, 'closeAuction', { id })).rejects.toThrow('closeAuction was refused with 403')
+  const { id } = await house.call(seller, 'createSale', { body: { title: 'Gala', draft: true } })
+  expect(await house.call(seller, 'removeSale', { id })).toBeUndefined()
+  await expect(house.call(seller, 'showSale', { id })).rejects.toThrow('showSale was refused with 404')
 })
