@@ -13,7 +13,7 @@ import { isId } from '../../protocol/ids.ts'
 import { sessionsPerAccountMax } from '../../protocol/limits.ts'
 import { ClientError, ProblemError, type Transport } from '../core/index.ts'
 import { Account, NumbersLost, resetAdvice } from './account.ts'
-import { Books, openHouse } from './house.ts'
+import { MarketBookCache, openHouse } from './house.ts'
 import { type FixMessage, fixVersion, readTimestamp } from './message.ts'
 import type { Addresses, ByteSocket } from './sender.ts'
 import { Sender } from './sender.ts'
@@ -94,6 +94,14 @@ function readLogon(logon: FixMessage, nowMs: number) {
   return { client, marketId, session, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
 }
 
+function buildAddresses(marketId: string, client: string, sub: string | undefined): Addresses {
+  return [
+    [tag.senderCompId, marketId],
+    [tag.targetCompId, client],
+    ...(sub === undefined ? [] : ([[tag.targetSubId, sub]] as const)),
+  ]
+}
+
 /** Rejects with LogonRefused. `onEnd` is called when the session ends. */
 export async function openSession(
   logon: FixMessage,
@@ -107,18 +115,14 @@ export async function openSession(
   let store: SessionStore | undefined
   try {
     const owner = await house.http.account(marketId, { limit: 1 })
-    const books = new Books(house.http, clock, marketId)
+    const books = new MarketBookCache(house.http, clock, marketId)
     await books.load()
     const name = [marketId, owner.subject, number, client].join('\n')
     claim(name)
     const file = new SessionStore(join(folder, `${createHash('sha256').update(name).digest('hex')}.log`))
     store = file
     const tooLow = checkNumber(logon, file, usedTo(owner, number) > 0)
-    const addresses: Addresses = [
-      [tag.senderCompId, marketId],
-      [tag.targetCompId, client],
-      ...(sub === undefined ? [] : ([[tag.targetSubId, sub]] as const)),
-    ]
+    const addresses = buildAddresses(marketId, client, sub)
     const sender = new Sender(socket, file, addresses, clock, fault)
     const quoteOf = (bookId: string): string => {
       const book = books.get(bookId)
