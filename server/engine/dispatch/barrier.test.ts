@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { systemClock } from '../../../lib/runtime/clock.ts'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { staleHeader } from '../../../protocol/http/consistency.ts'
 import { openMarket } from '../../testing/market.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
@@ -12,8 +12,9 @@ let token: string
 let confirm = async (): Promise<boolean> => true
 
 beforeAll(async () => {
+  // On a running clock, the server's own check for being cut off would pass the barrier too.
   house = await TestHouse.openOn(
-    Object.assign(new MemoryCluster(systemClock), { confirmReads: () => confirm() }),
+    Object.assign(new MemoryCluster(new ManualClock(Date.now())), { confirmReads: () => confirm() }),
   )
   auctionId = await house.createAuction()
   bookId = await openMarket(house)
