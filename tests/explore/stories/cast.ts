@@ -40,6 +40,8 @@ export class Cast {
   readonly auctions: string[] = []
   /** By sale and person: the person to whose paddle staff have joined theirs. No list shows it afterwards. */
   readonly joinedPaddles = new Map<string, string>()
+  /** By the id of a merged record: the id that was kept. No read shows it once the person is erased. */
+  readonly keptIds = new Map<string, string>()
   keys: Key[] = []
 
   constructor(serial: number) {

@@ -73,9 +73,13 @@ export class View {
   /** The lists that span sales, by path. They are read only around a move in a practice sale. */
   lists: Readonly<Record<string, Json>> = {}
   readonly #joinedPaddles: ReadonlyMap<string, string>
+  readonly #keptIds: ReadonlyMap<string, string>
 
   private constructor(sales: readonly SaleView[], people: Readonly<Record<string, Json>>, cast: Cast) {
     this.#joinedPaddles = new Map(cast.joinedPaddles)
+    for (const [id, person] of Object.entries(people))
+      if (person !== undefined && person.id !== id) cast.keptIds.set(id, person.id)
+    this.#keptIds = new Map(cast.keptIds)
     this.sales = sales
     this.people = people
   }
@@ -177,7 +181,11 @@ export class View {
     const joined = [...this.#joinedPaddles]
       .filter(([key]) => key.startsWith(`${saleId} `))
       .map(([key, into]) => [key.slice(saleId.length + 1), into])
-    const pairs = [...joined, ...Object.keys(this.people).map((one) => [one, this.resolve(one)])]
+    const pairs = [
+      ...joined,
+      ...this.#keptIds,
+      ...Object.keys(this.people).map((one) => [one, this.resolve(one)]),
+    ]
     const family = new Set([id])
     for (const member of family)
       for (const other of pairs.filter((pair) => pair.includes(member)).flat()) family.add(other)
