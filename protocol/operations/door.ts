@@ -43,7 +43,11 @@ export const doorOperations = {
     summary: 'Marks a guest or their substitute as arrived, with their paddle number and corrected details',
     body: 'checkIn',
     refusals: [...changes, 'bidder_blocked', 'paddle_taken'],
-    audit: byDispatcher('Checked a guest in', { ...plain, concerns: ['body.bidderId', 'response.id'] }),
+    audit: byDispatcher('Checked a guest in', {
+      ...plain,
+      concerns: ['body.bidderId', 'response.id'],
+      changesPaddle: true,
+    }),
   },
   undoCheckIn: {
     ...atDoor,
@@ -52,7 +56,7 @@ export const doorOperations = {
     summary:
       "Takes back a guest's arrival, with its sign-in code, that code's session and the details that the door changed. Bids stay, and a substitute gives the seat back",
     refusals: changes,
-    audit: byDispatcher('Undid a check-in', { ...plain, concerns: ['path.subject'] }),
+    audit: byDispatcher('Undid a check-in', { ...plain, concerns: ['path.subject'], changesPaddle: true }),
   },
   previewAct: {
     ...atDoor,

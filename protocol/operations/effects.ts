@@ -60,6 +60,8 @@ export interface Effects {
   readonly home?: FieldName
   /** It can add a sale or an auction to a list, take one away, or change its entry, so the topic `listings` changes. */
   readonly changesListing?: true
+  /** It can renumber the paddle of the person concerned without an event of that paddle, so their topic `paddles` changes. */
+  readonly changesPaddle?: true
 }
 
 /** An act that concerns no particular person, changes no amount and voids no purchase. */

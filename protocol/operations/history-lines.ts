@@ -18,10 +18,14 @@ export const historyLines: ReadonlyMap<string, string> = new Map([
   [amountsAct, 'Changed amounts'],
 ])
 
-/** The names of the audit events of operations that declare `changesListing`. */
-export const listingActs: ReadonlySet<string> = new Set(
-  Object.entries<Operation>(operations)
-    .filter(([, { audit }]) => audit !== 'none' && audit.changesListing)
-    .flatMap(listLines)
-    .map(([act]) => act),
-)
+/** The names of the audit events of the operations that declare an effect. */
+const findActsWith = (effect: 'changesListing' | 'changesPaddle'): ReadonlySet<string> =>
+  new Set(
+    Object.entries<Operation>(operations)
+      .filter(([, { audit }]) => audit !== 'none' && audit[effect])
+      .flatMap(listLines)
+      .map(([act]) => act),
+  )
+
+export const listingActs = findActsWith('changesListing')
+export const paddleActs = findActsWith('changesPaddle')

@@ -97,6 +97,15 @@ test('ROOM8 a payer learns that their partner has left the paddle', async () => 
   await expect.poll(paddles, slowly).toBeGreaterThan(0)
 })
 
+test('ROOM8 a guest learns that a substitute has taken their number', async () => {
+  const saleId = String((await post('/sales', { title: 'Gala' }))['id'])
+  const guestId = String((await post('/people', { name: 'Eve Absent', saleId }))['id'])
+  const paddles = await listen('paddles', guestId)
+
+  await post(`/sales/${saleId}/arrivals`, { bidderId: guestId, substitute: true, name: 'Sam Instead' })
+  await expect.poll(paddles, slowly).toBeGreaterThan(0)
+})
+
 test('ROOM8 with state nodes that cannot say whom an event concerns, a collected lot still reaches its buyer', async () => {
   const read = house.cluster.read.bind(house.cluster)
   const spy = vi

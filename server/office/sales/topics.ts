@@ -1,7 +1,7 @@
 /** The topics of sales, their catalogues and their paddles, and the events that change them. */
 
 import type { SaleId } from '../../../protocol/ids.ts'
-import { listingActs } from '../../../protocol/operations/history-lines.ts'
+import { listingActs, paddleActs } from '../../../protocol/operations/history-lines.ts'
 import type { CatalogueIndex } from '../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type ActFacts, reads } from '../../../state-cluster/office.ts'
@@ -28,6 +28,7 @@ function reportAct({ act, home, object, person }: ActFacts, watch: Watch): void 
   if (listingActs.has(act)) changed(listingsKey)
   if (home !== undefined) changed(actKey(home))
   if (person !== undefined) changed(personKey(person))
+  if (person !== undefined && paddleActs.has(act)) changed(paddlesKey(person))
   if (object === undefined) return
 
   const [, saleId, number] = paddleName.exec(object) ?? []
