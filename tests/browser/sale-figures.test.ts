@@ -151,6 +151,12 @@ test.runIf(here)("the home page shows live prices on a phone's first screen, bel
   await expectOnFirstScreen(prices.nth(0))
   await expectOnFirstScreen(prices.nth(1))
   expect(await prices.nth(0).textContent()).toBe('$100')
+
+  await visitor.locator('.sale-card-when', { hasText: 'closes' }).first().waitFor()
+  const isTimeCut = await visitor.evaluate<boolean>(
+    "[...document.querySelectorAll('.sale-card-when')].some((line) => line.scrollWidth > line.clientWidth)",
+  )
+  expect(isTimeCut).toBe(false)
   await inspect('home', visitor)
 })
 
