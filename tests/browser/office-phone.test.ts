@@ -167,6 +167,22 @@ test.runIf(here)('a menu holds the rare actions, and gives the focus back', asyn
   expect(await page.getByRole('dialog').count()).toBe(0)
 })
 
+test.runIf(here)('a toast does not cover an open menu', async () => {
+  const { page } = await openSale('catalogue')
+  await openMore(page, 'Lot 2')
+  await findButton(page, 'Withdraw 2').waitFor()
+
+  // A real toast may be gone before a busy machine measures it.
+  await page.evaluate(
+    `document.getElementById('toasts').insertAdjacentHTML('beforeend', '<p class="toast">Saved.</p>')`,
+  )
+  const gap = await page.evaluate<number>(
+    `document.querySelector('.menu.is-open .menu-sheet').getBoundingClientRect().top -
+      document.getElementById('toasts').getBoundingClientRect().bottom`,
+  )
+  expect(gap).toBeGreaterThanOrEqual(0)
+})
+
 test.runIf(here)(
   'the lots without a bid and the history stay current, and have no empty column',
   async () => {
