@@ -27,6 +27,7 @@ import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { problemsVersion } from './state.ts'
 import { describeAction, problemAdvice, problemWords } from './words.ts'
+import './problems.css'
 
 function useProblems() {
   const { http } = useApp()
@@ -66,7 +67,7 @@ export function ProblemsPage(): JSX.Element {
   return (
     <>
       <PageHead title={t`Payment problems`} />
-      <div class="panel stack">
+      <div class="panel stack payment-problems">
         <Loaded from={load}>
           {({ hasMore, problems }) => (
             <>
