@@ -55,7 +55,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'La página y la tarjeta de cada lote indican quién lo donó.',
   'Only staff see who donated each lot.': 'Solo el personal ve quién donó cada lote.',
   'Contact details are never shown. To keep one name private, give the lot a staff-only field “Anonymous” with the value “yes”.':
-    'Los datos de contacto nunca se muestran. Para ocultar un nombre, añada al lote un campo interno «Anónimo» con el valor «sí».',
+    'Los datos de contacto nunca se muestran. Para ocultar un nombre, añade al lote un campo interno «Anónimo» con el valor «sí».',
   'Hide “Donated by”': 'Ocultar «Donado por»',
   'Show “Donated by”': 'Mostrar «Donado por»',
   'Donated by {0}': 'Donado por {0}',
