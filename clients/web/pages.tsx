@@ -14,7 +14,6 @@ import type { App } from './base/app.ts'
 import { maySell } from './base/identity.ts'
 import type { Route } from './base/route.ts'
 
-// biome-ignore lint/complexity/noExcessiveLinesPerFunction: one case for each route, which the compiler checks for completeness
 export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
   switch (route.page) {
     case 'auction': {

@@ -39,6 +39,7 @@ import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { addOtherDebts } from '../billing/customers/debtors.ts'
 import { withTaxExemption } from '../billing/resale-routes.ts'
+import { readFamily } from '../directory/aliases.ts'
 import {
   findErasedHolders,
   pickContact,
@@ -46,7 +47,6 @@ import {
   readPartnerNames,
   readPeople,
 } from '../directory/contacts.ts'
-import { readFamily } from '../directory/aliases.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import {
