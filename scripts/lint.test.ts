@@ -58,9 +58,9 @@ const typed = [
 ]
 
 const plants: Readonly<Record<string, string>> = {
-  'lib/runtime/long.ts': functionOf(80),
-  'lib/runtime/short.ts': functionOf(70),
-  'lib/runtime/long.test.ts': functionOf(80),
+  'lib/runtime/long.ts': functionOf(90),
+  'lib/runtime/short.ts': functionOf(80),
+  'lib/runtime/long.test.ts': functionOf(90),
   ...Object.fromEntries(exceptions.map((path) => [copyOf(path), readText(path)])),
   ...Object.fromEntries(
     impure.flatMap((expression, at) => [
@@ -105,13 +105,13 @@ beforeAll(() => {
   }
 })
 
-it('a function of more than 70 lines is refused, one of 70 is not, and tests are free', () => {
+it('a function of more than 80 lines is refused, one of 80 is not, and tests are free', () => {
   expect(refused('lib/runtime/long.ts', 'noExcessiveLinesPerFunction')).toBe(true)
   expect(refused('lib/runtime/short.ts', 'noExcessiveLinesPerFunction')).toBe(false)
   expect(refused('lib/runtime/long.test.ts', 'noExcessiveLinesPerFunction')).toBe(false)
 })
 
-it('an exception to the 70 lines leaves the list once its file needs none', () => {
+it('an exception to the 80 lines leaves the list once its file needs none', () => {
   const stale = exceptions.filter((path) => !refused(copyOf(path), 'noExcessiveLinesPerFunction'))
   expect(stale).toEqual([])
 })
