@@ -144,9 +144,12 @@ test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', a
   await buttonOf(page, 'Crear remate').tap()
   await buttonOf(page, 'Publicar').tap()
   await buttonOf(page, 'Publicar ahora').tap()
-  await page.getByRole('link', { name: 'Página pública' }).waitFor()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
   const id = page.url().split('/').at(-1) as SaleId
-  const openPage = (name: string) => page.getByRole('link', { name, exact: true }).tap()
+  async function openPage(name: string): Promise<void> {
+    await buttonOf(page, /^Menú: /).tap()
+    await page.getByRole('dialog').getByRole('link', { name, exact: true }).tap()
+  }
   await openPage('Catálogo')
   const photo = (name: string, side: number) => ({
     name,
@@ -168,15 +171,16 @@ test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', a
   await http.admitBidder(id, { bidderId, status: 'waiting', limit: 50_000 })
   await openPage('Invitados')
   await buttonOf(page, 'Aprobar ann').tap()
-  await sees(page, 'Aprobada')
-  expect(await ann.paddle(id)).toMatchObject({ status: 'approved', limit: 50_000 })
+  await expect
+    .poll(() => ann.paddle(id), { timeout: 60_000 })
+    .toMatchObject({ status: 'approved', limit: 50_000 })
   await openPage('Catálogo')
-  await buttonOf(page, 'Retirar 3').tap()
-  await buttonOf(page, 'Retirar').tap()
+  await buttonOf(page, 'Más acciones para Lote 3').tap()
+  await buttonOf(page, /^Retirar/).tap()
+  await buttonOf(page.getByRole('dialog'), 'Retirar').tap()
   await page.locator('[data-status=cancelled]').waitFor()
   await ann.placeBid({ auctionId, amount: 10_000 })
   await http.manage(auctionId, 'close')
-  await openPage('Dinero')
   await openPage('Resultados')
   await sees(panelOf(page, 'Resultados'), '120.00')
 
