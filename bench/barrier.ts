@@ -77,7 +77,8 @@ interface Run {
 
 async function measure({ pids, url }: Target, connections: number, seconds: number): Promise<Run> {
   const agent = new Agent({ keepAlive: true })
-  const [startMs, startCpuMs = 0] = [performance.now(), cpuMsOf(pids)]
+  const startMs = performance.now()
+  const startCpuMs = cpuMsOf(pids) ?? 0
   let count = 0
   const keepReading = async (): Promise<void> => {
     for (; performance.now() - startMs < seconds * 1_000; count++) await read(url, agent)

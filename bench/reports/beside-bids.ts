@@ -45,7 +45,9 @@ export async function besideBids({ rounds, runs, seconds, token, url }: Options)
     failedBids += Object.values(refused).reduce((sum, count) => sum + count, unanswered)
     return waits.p99Ms
   }
-  const [aloneMs, besideMs, rows]: [number[], number[], number[]] = [[], [], []]
+  const aloneMs: number[] = []
+  const besideMs: number[] = []
+  const rows: number[] = []
   try {
     await load.connect({ urls: [url], operatorToken: token, bidders: 256 })
     await p99For(warmUpMs)

@@ -33,7 +33,8 @@ test('CLI5 a user is one bidder for each server, from any folder', async () => {
 })
 
 test("CLI5 a user stays one bidder on a cluster's other servers, unless they have a bidder there", async () => {
-  const [second, third] = ['https://two.example.org', 'https://three.example.org'] as const
+  const second = 'https://two.example.org'
+  const third = 'https://three.example.org'
   openFrom('work', { url: third }).save('older')
   openFrom('work').share('mine', [second, third])
   expect(await openFrom('work', { url: second }).find(isValid)).toBe('mine')

@@ -22,7 +22,8 @@ export function Gallery({ images, first, onClose }: GalleryProps): JSX.Element {
   const zoom = useSignal<readonly [x: number, y: number] | undefined>(undefined)
   useLayoutEffect(() => dialog.current?.showModal(), [])
   useLayoutEffect(() => {
-    const [box, [x, y] = [0, 0]] = [stage.current, zoom.value]
+    const box = stage.current
+    const [x, y] = zoom.value ?? [0, 0]
     box?.scrollTo(x * (box.scrollWidth - box.clientWidth), y * (box.scrollHeight - box.clientHeight))
   }, [zoom.value])
 

@@ -64,7 +64,7 @@ function openRow({ currentTarget, target }: TargetedMouseEvent<HTMLElement>): vo
   const control = (target as Element).closest(
     'a, button, input, select, textarea, label, summary, dialog, .menu',
   )
-  // A control that the click has removed from the page has no row around it any more.
+  // A target outside the row is a control that removed itself when it was clicked, such as a menu's item.
   const isOnControl = !currentTarget.contains(target as Node) || currentTarget.contains(control)
   if (isOnControl || getSelection()?.isCollapsed === false) return
 

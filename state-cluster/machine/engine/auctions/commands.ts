@@ -61,7 +61,8 @@ export const ownTerms: Codec<OwnTerms> = {
     if (!Array.isArray(value) || value.length % 2 !== 0) return corrupt('not own terms')
     const terms: Record<string, number | string> = {}
     for (let at = 0; at < value.length; at += 2) {
-      const [name, one]: unknown[] = [value[at], value[at + 1]]
+      const name: unknown = value[at]
+      const one: unknown = value[at + 1]
       if (typeof name !== 'string' || (typeof one !== 'string' && typeof one !== 'number'))
         return corrupt('own terms: neither a number nor text')
       terms[name] = typeof one === 'number' ? one + 0 : one
