@@ -206,6 +206,7 @@ Options:
   --lots N       for room: 3,000 by default
   --rounds N     how often each is measured: failover 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
+  --crowds TEXT  for strangers: only the crowds that match this regular expression
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it
   --help         this text
@@ -229,6 +230,7 @@ async function main(): Promise<number> {
         lots: { type: 'string' },
         rounds: { type: 'string' },
         peers: { type: 'string' },
+        crowds: { type: 'string' },
         bus: { type: 'string' },
         keep: { type: 'string' },
         help: { type: 'boolean', default: false },
@@ -254,6 +256,7 @@ async function main(): Promise<number> {
       ...smallOf('rounds', values.rounds),
       ...peersOf(values.peers, chosen),
       ...busOf(values.bus),
+      ...(values.crowds !== undefined && { crowds: values.crowds }),
       ...(values.keep !== undefined && { keep: values.keep }),
     }
   } catch (error) {

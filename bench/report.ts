@@ -21,6 +21,8 @@ export interface BenchOptions {
   readonly rounds?: number
   /** The names of the other systems to compare with. */
   readonly peers?: readonly string[]
+  /** Only the crowds whose names match this regular expression. */
+  readonly crowds?: string
   /** Only this after-sale bus. */
   readonly bus?: 'direct' | 'amqp'
   /** A folder that keeps seeded data for the next run. */

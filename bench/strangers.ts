@@ -2,7 +2,8 @@
  * Benchmark: bid latency while anonymous clients request as much as one address is allowed to. Needs a build.
  *
  * Different crowds of such clients connect, one after another, to the server that takes the bids. It passes
- * only if every bid commits within a second and no rare event occurred (docs/reference/spec.md RARE1).
+ * only if no bid fails or takes over a second, the p99 beside each crowd is at most three times that beside nobody,
+ * and no rare event occurred (docs/reference/spec.md RARE1).
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -19,8 +20,10 @@ const bidsPerSecond = 500
 const ordersPerSecond = 200
 const auctionCount = 2_000
 const waitMsMax = 1_000
+/** The p99 beside a crowd, as a multiple of that beside nobody. */
+const slowdownMax = 3
 /** Bids go on for so long after a crowd has dropped its connections. */
-const leavingMs = 2_000
+const leavingMs = 1_000
 
 type Crowd = Omit<StrangersOrder, 'order' | 'url'>
 
@@ -83,18 +86,18 @@ export interface StrangersFigures {
   readonly missed: readonly string[]
 }
 
-/** `seconds` is the time spent with each crowd (default 10). */
-export async function strangers({ seconds = 10 }: BenchOptions): Promise<StrangersFigures> {
+/** `seconds` is the time spent with each crowd (default 4). */
+export async function strangers({ crowds = '', seconds = 4 }: BenchOptions): Promise<StrangersFigures> {
   const folder = temporaryFolder()
   try {
     await seedArchive(folder)
-    return await beside(folder, seconds)
+    return await beside(folder, seconds, new RegExp(crowds))
   } finally {
     removeFolder(folder)
   }
 }
 
-async function beside(folder: string, seconds: number): Promise<StrangersFigures> {
+async function beside(folder: string, seconds: number, chosen: RegExp): Promise<StrangersFigures> {
   const dataDirOf = (name: string) => (name.startsWith('node-') ? join(folder, name) : undefined)
   const house = await LoadedHouse.open('cluster', 0, { dataDirOf })
   const bidding = await LoadProcess.start()
@@ -104,8 +107,12 @@ async function beside(folder: string, seconds: number): Promise<StrangersFigures
     await bidding.connect({ urls, operatorToken, bidders })
     await bidding.bid({ auctionIds: ids.slice(0, 2), ms: 9_000, pace: { perSecond: 2_000 } })
     await house.openMarket(2)
+    // Cold code would make bids slow beside nobody, and the target easy.
+    await house.load.trade({ ms: 3_000, perSecond: 1_000 })
+
     const crowds: BesideCrowd[] = []
     for (const [name, crowd] of Object.entries(crowdsOf(ids))) {
+      if (crowd.count > 0 && !chosen.test(name)) continue
       await house.load.clear()
       const before = await house.rare()
       const load = await LoadProcess.start()
@@ -120,10 +127,10 @@ async function beside(folder: string, seconds: number): Promise<StrangersFigures
       const failed = Object.values(refused).reduce((sum, count) => sum + count, unanswered)
       crowds.push({ strangers: name, bids: waits, failed, rare: roseFrom(before, await house.rare()) })
       process.stderr.write(
-        `strangers: ${name}: ${committed} bids, p50 ${waits.p50Ms} ms, p99 ${waits.p99Ms} ms\n`,
+        `strangers: ${name}: ${committed} bids, ${failed} failed, p50 ${waits.p50Ms} ms, p99 ${waits.p99Ms} ms\n`,
       )
     }
-    const missed = crowds.flatMap(missedBeside)
+    const missed = crowds.flatMap((crowd) => missedBeside(crowd, crowds[0] as BesideCrowd))
     return { passed: missed.length === 0, bidsPerSecond, crowds, missed }
   } finally {
     bidding.stop()
@@ -131,7 +138,14 @@ async function beside(folder: string, seconds: number): Promise<StrangersFigures
   }
 }
 
-function missedBeside({ bids, failed, rare, strangers: name }: BesideCrowd): readonly string[] {
+function missedBeside(
+  { bids, failed, rare, strangers: name }: BesideCrowd,
+  nobody: BesideCrowd,
+): readonly string[] {
   const late = bids.maxMs > waitMsMax ? [`a bid waited ${bids.maxMs} ms, at most ${waitMsMax}`] : []
+  const slowdown = bids.p99Ms / nobody.bids.p99Ms
+  if (slowdown > slowdownMax)
+    late.push(`the p99 is ${slowdown.toFixed(1)} times that beside nobody, at most ${slowdownMax}`)
+
   return [...missedZeros({ ...rare, 'bids that failed': failed }), ...late].map((line) => `${name}: ${line}`)
 }

@@ -6,6 +6,8 @@ export interface FairQueueLimits {
   readonly perKey: number
 }
 
+const unlimited: FairQueueLimits = { total: Number.POSITIVE_INFINITY, perKey: Number.POSITIVE_INFINITY }
+
 /** The items before `head` have been taken. `Array.shift` would copy a long queue on every call. */
 interface Lane<Item> {
   readonly items: (Item | undefined)[]
@@ -18,8 +20,16 @@ export class FairQueue<Key, Item> {
   readonly #lanes = new Map<Key, Lane<Item>>()
   #size = 0
 
-  constructor(limits: FairQueueLimits) {
+  constructor(limits: FairQueueLimits = unlimited) {
     this.#limits = limits
+  }
+
+  get size(): number {
+    return this.#size
+  }
+
+  countOf(key: Key): number {
+    return lengthOf(this.#lanes.get(key))
   }
 
   /** The keys that have items, in the order of service. An iteration visits a key again if it still has items after `take`. */
@@ -54,10 +64,12 @@ export class FairQueue<Key, Item> {
     return item
   }
 
-  /** Discards all of the key's items. */
-  delete(key: Key): void {
-    this.#size -= lengthOf(this.#lanes.get(key))
+  /** Removes all of the key's items, and returns them. */
+  delete(key: Key): Item[] {
+    const lane = this.#lanes.get(key)
+    this.#size -= lengthOf(lane)
     this.#lanes.delete(key)
+    return (lane?.items.slice(lane.head) ?? []) as Item[]
   }
 }
 

@@ -217,7 +217,7 @@ export const serverSection = configSection(
     },
     requestsPerAddressMax: {
       is: integer(1, 1_000_000).default(2000),
-      doc: 'Maximum number of in-flight HTTP requests per client (token subject, or IP address without a token). Further ones get 503',
+      doc: 'Maximum number of in-flight HTTP requests per client (token subject, or IP address without a token). Further ones get 503. GET requests beyond 512 wait, and do not count meanwhile',
     },
     heldBytesPerAddressMax: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(16 * 1024 * 1024),

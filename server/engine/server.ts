@@ -12,6 +12,7 @@
 
 import { join } from 'node:path'
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
+import { findScheduler, type Scheduler } from '../../lib/runtime/scheduler.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import type { FrameId } from '../../protocol/socket/client-frames.ts'
@@ -39,7 +40,7 @@ import { HouseTime } from './jobs/house-time.ts'
 import { WatcherCounts } from './jobs/watcher-counts.ts'
 import { Prover } from './ledger/prover.ts'
 import { Backlog } from './limits/backlog.ts'
-import type { Holder } from './limits/budget.ts'
+import { clientOf, type Holder } from './limits/budget.ts'
 import { ExportPace } from './limits/export-pace.ts'
 import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
@@ -106,6 +107,7 @@ class Server<O extends Office> {
   readonly #catalogues: Catalogues
   readonly #topics: Topics
   readonly #books: BookFanOut
+  readonly #scheduler: Scheduler
   readonly #readQueue: ReadQueue
   /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
   readonly #clusterOfClients: Cluster
@@ -151,7 +153,8 @@ class Server<O extends Office> {
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
     this.#bids = new Tally(clock)
-    this.#backlog = new Backlog(clock)
+    this.#scheduler = findScheduler({ clock })
+    this.#backlog = new Backlog(clock, this.#scheduler.bids)
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
     this.#exportPace = new ExportPace(clock)
     this.#houseTime = new HouseTime(clock)
@@ -173,10 +176,10 @@ class Server<O extends Office> {
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
-    this.#readQueue = new ReadQueue(cluster, clock)
+    this.#readQueue = new ReadQueue(cluster, clock, this.#scheduler.openQueue())
     this.#clusterOfClients = this.#readQueue.clusterOf()
-    const sweeps = new TaskScheduler(this.#faults.deliverLater)
-    const clusterFor = ({ key, network }: Holder) => ({ read: this.#readQueue.readOf(network ?? key) })
+    const sweeps = this.#newSweeps()
+    const clusterFor = (holder: Holder) => ({ read: this.#readQueue.readOf(clientOf(holder)) })
     this.#fanOut = this.#newFanOut(clusterFor)
     this.#corrections = new Corrections(cluster, this.#fanOut, this.#faults.report)
     const { topics } = this.#fanOut
@@ -292,6 +295,11 @@ class Server<O extends Office> {
     })
   }
 
+  #newSweeps(): TaskScheduler {
+    const queue = this.#scheduler.openQueue()
+    return new TaskScheduler((task) => queue.add('sweeps', () => this.#faults.deliver(task)))
+  }
+
   #newBooks(sweeps: TaskScheduler): BookFanOut {
     const { clock } = this.#options
     return new BookFanOut({
@@ -351,6 +359,7 @@ class Server<O extends Office> {
       ...shared,
       config,
       tokens: this.#tokens,
+      scheduler: this.#scheduler,
       readStatus: () => ({
         ...(this.#cutOff.isCutOff && { cutOff: true }),
         otherUrls: listOtherUrls(this.#readServerUrls(), config.serverId),
@@ -456,7 +465,8 @@ class Server<O extends Office> {
       admission: this.#admission,
       metrics: this.#metrics,
       following: this.#following,
-      clusterFor: ({ key, network }) => this.#readQueue.clusterOf(network ?? key),
+      scheduler: this.#scheduler,
+      clusterFor: (holder) => this.#readQueue.clusterOf(clientOf(holder)),
       get buildPayUrl() {
         return office.buildPayUrl
       },

@@ -11,6 +11,7 @@
 
 import { assert } from '../../lib/runtime/assert.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { findScheduler } from '../../lib/runtime/scheduler.ts'
 import { signerOf } from '../../lib/runtime/signatures.ts'
 import { timelineIn } from '../../lib/wire/cluster-id.ts'
 import { systemTiming, type Timing } from '../../lib/wire/timing.ts'
@@ -328,7 +329,9 @@ export class ReplicaHost implements Cluster {
     this.#owner = owner
     this.groups = groupsOf(meta.groupCount)
     this.timing = timing
-    this.#readTurns = new ReadTurns(timing)
+    const scheduler = findScheduler(timing)
+    for (const replica of replicas) replica.subscribe(() => scheduler.bids.noteApplied())
+    this.#readTurns = new ReadTurns(scheduler, timing.clock)
     this.replicas = replicas
     this.clocks = clocks
     this.#store = store
@@ -440,7 +443,7 @@ export class ReplicaHost implements Cluster {
       if (recovery) return recovery.then(() => this.read(read, args))
     }
     // Exports are paced by their server.
-    return this.#readTurns.run((isArchiveOpen) =>
+    return this.#readTurns.run(String(read.code), (isArchiveOpen) =>
       this.#readNow(read, args, isArchiveOpen || read.isBulk === true),
     )
   }

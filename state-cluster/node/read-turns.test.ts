@@ -1,41 +1,39 @@
 import { describe, expect, it } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import { Scheduler } from '../../lib/runtime/scheduler.ts'
 import { archiveNeeded } from '../replica/applied-state.ts'
 import { ReadTurns } from './read-turns.ts'
 
-it('LOAD5 reads take about two milliseconds of a turn, in order, and one that fails holds up no other', async () => {
+it('LOAD5 reads beyond the budget wait, kinds take turns, and a read that fails holds up no other', async () => {
   const clock = new ManualClock()
-  const deferred: (() => void)[] = []
-  const turns = new ReadTurns({ clock, afterTurn: (work) => deferred.push(work) })
+  const turns = new ReadTurns(new Scheduler({ clock }), clock)
   const ran: number[] = []
-  const answers = [1, 1, 50, 0, 0, 1, 1, 1].map((ms, at) =>
+  const answers = ['list', 'list', 'list', 'list', 'lot'].map((kind, at) =>
     turns
-      .run(() => {
-        clock.advance(ms)
+      .run(kind, () => {
+        clock.advance(10)
         ran.push(at)
-        if (at === 3) throw new Error('made on purpose')
+        if (at === 2) throw new Error('made on purpose')
         return at
       })
       .catch(() => 'failed'),
   )
-  const byTurn = [ran.splice(0)]
-  while (deferred.length > 0) {
-    deferred.shift()?.()
-    byTurn.push(ran.splice(0))
-  }
-  expect(byTurn).toEqual([[0, 1], [2], [3, 4, 5, 6], [7], []])
-  expect(await Promise.all(answers)).toEqual([0, 1, 2, 'failed', 4, 5, 6, 7])
+
+  expect(ran).toEqual([0])
+  expect(await Promise.all(answers)).toEqual([0, 1, 'failed', 3, 4])
+  expect(ran).toEqual([0, 1, 4, 2, 3])
 })
 
 describe('LOAD8 reads of the archive', () => {
   function start() {
     const clock = new ManualClock()
-    const turns = new ReadTurns({ clock, afterTurn: (work) => void setImmediate(work) })
+    const scheduler = new Scheduler({ clock })
+    const turns = new ReadTurns(scheduler, clock)
     const beganMs = clock.monotonicMs()
     /** Resolves with when it began, or with the code of its error. */
     const read = (ms: number, isOfArchive = true) =>
       turns
-        .run((isArchiveOpen) => {
+        .run('lot', (isArchiveOpen) => {
           if (isOfArchive && !isArchiveOpen) throw archiveNeeded
           const atMs = clock.monotonicMs() - beganMs
           clock.advance(ms)
@@ -54,12 +52,18 @@ describe('LOAD8 reads of the archive', () => {
       }
       return await done
     }
-    return { all, read }
+    return { all, read, scheduler }
   }
 
   it('get half of the time, and others pass them', async () => {
     const { all, read } = start()
     expect(await all([read(50), read(30), read(10), read(0, false)])).toEqual([0, 100, 160, 0])
+  })
+
+  it('get a fifth of the time during bidding', async () => {
+    const { all, read, scheduler } = start()
+    scheduler.bids.noteApplied()
+    expect(await all([read(50), read(30), read(10)])).toEqual([0, 250, 400])
   })
 
   it('are refused when they have waited for two seconds', async () => {

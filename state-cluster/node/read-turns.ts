@@ -1,20 +1,22 @@
 /**
- * Limits the time that reads may take in each event-loop iteration.
+ * Runs a node's reads within the budget of the process's scheduler, so that they do not delay Raft.
  *
- * A page of history takes a millisecond or more, so a few hundred in one iteration would delay Raft until the
- * followers elect another leader. A read of archived auctions can take 50 ms, so those have their own queue
- * and get at most half of the time. Each queue is first in, first out, and at least one waiting read runs per
- * iteration. Callers must limit the length of the main queue.
+ * Each kind of read counts as one client. A read of archived auctions can take 50 ms and cannot be cut into slices,
+ * so those reads run one at a time, with a pause after each. Callers must limit how many other reads wait.
  *
  * Source: docs/reference/spec.md LOAD5, LOAD8.
  */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
-import type { Timing } from '../../lib/wire/timing.ts'
+import type { Scheduler, WorkQueue } from '../../lib/runtime/scheduler.ts'
 import { ClusterError } from '../cluster.ts'
 import { archiveNeeded } from '../replica/applied-state.ts'
 
-/** The time budget for reads in one iteration. */
-const turnMs = 2
+/** The pause after an archive read, as a multiple of its duration. */
+const pauseFactors = { quiet: 1, bidding: 4 }
+/** Bidding counts as going on for this long after the last bid. */
+const biddingMs = 1_000
 /**
  * The longest archive queue. Anyone can fill it, so it is well below a link's in-flight limit and never
  * blocks commands.
@@ -32,25 +34,26 @@ const tooBusy = (): ClusterError =>
   new ClusterError('overloaded', 'too many archived auctions are being read')
 
 export class ReadTurns {
-  readonly #timing: Pick<Timing, 'afterTurn' | 'clock'>
-  readonly #waiting: (() => void)[] = []
-  /** The monotonic time at which this iteration's budget ends. `undefined` until its first read. */
-  #untilMs: number | undefined
+  readonly #scheduler: Scheduler
+  readonly #clock: Clock
+  readonly #queue: WorkQueue
   #archiveReads = 0
   readonly #archive: DutyCycle
   #averageMs = 0
 
-  constructor(timing: Pick<Timing, 'afterTurn' | 'clock'>) {
-    this.#timing = timing
-    this.#archive = new DutyCycle(timing.clock)
+  constructor(scheduler: Scheduler, clock: Clock) {
+    this.#scheduler = scheduler
+    this.#clock = clock
+    this.#queue = scheduler.openQueue()
+    this.#archive = new DutyCycle(clock)
   }
 
   /**
    * Runs `read` synchronously if this iteration has time left. If it throws `archiveNeeded`, it is run again
    * later with the archive open. Rejects with any other error it throws, or with ClusterError `overloaded`.
    */
-  run<Answer>(read: (isArchiveOpen: boolean) => Answer): Promise<Answer> {
-    return this.#inTurn(() => {
+  run<Answer>(kind: string, read: (isArchiveOpen: boolean) => Answer): Promise<Answer> {
+    return this.#inTurn(kind, () => {
       try {
         return read(false)
       } catch (error) {
@@ -61,9 +64,9 @@ export class ReadTurns {
   }
 
   #ofArchive<Answer>(read: () => Answer): Promise<Answer> {
-    const { clock } = this.#timing
-    // Each read is followed by a pause of the same length.
-    const waitMs = this.#archiveReads * 2 * this.#averageMs
+    const clock = this.#clock
+    const pauseFactor = this.#scheduler.bids.quietMs < biddingMs ? pauseFactors.bidding : pauseFactors.quiet
+    const waitMs = this.#archiveReads * (1 + pauseFactor) * this.#averageMs
     if (this.#archiveReads >= archiveReadsMax || waitMs > archiveWaitMsMax / 2) throw tooBusy()
     this.#archiveReads += 1
     const untilMs = clock.monotonicMs() + archiveWaitMsMax
@@ -75,38 +78,15 @@ export class ReadTurns {
         return read()
       } finally {
         const ms = clock.monotonicMs() - beganMs
-        this.#archive.pause(ms)
+        this.#archive.pause(Math.min(pauseFactor * ms, Math.max(ms, archiveWaitMsMax / 2)))
         this.#averageMs += latestWeight * (ms - this.#averageMs)
       }
     }
-    return this.#archive.run(() => this.#inTurn(timed))
+    return this.#archive.run(() => this.#inTurn('archive', timed))
   }
 
-  #inTurn<Answer>(read: () => Answer | Promise<Answer>): Promise<Answer> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.push(() => {
-        try {
-          resolve(read())
-        } catch (error) {
-          reject(error)
-        }
-      })
-      this.#runWaiting()
-    })
-  }
-
-  #runWaiting(): void {
-    while (this.#waiting.length > 0 && this.#hasTime()) this.#waiting.shift()?.()
-  }
-
-  #hasTime(): boolean {
-    const nowMs = this.#timing.clock.monotonicMs()
-    if (this.#untilMs !== undefined) return nowMs < this.#untilMs
-    this.#untilMs = nowMs + turnMs
-    this.#timing.afterTurn(() => {
-      this.#untilMs = undefined
-      this.#runWaiting()
-    })
-    return true
+  async #inTurn<Answer>(kind: string, read: () => Answer | Promise<Answer>): Promise<Answer> {
+    if (!this.#scheduler.mayRunNow()) await this.#queue.waitForTurn(kind)
+    return read()
   }
 }

@@ -42,7 +42,15 @@ import {
   searchCost,
 } from '../frames/exchange-frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
-import { identityOf, invalid, propose, proposeCounted, refusalNow, senderOf } from '../http/call-parts.ts'
+import {
+  bidderOf,
+  identityOf,
+  invalid,
+  propose,
+  proposeCounted,
+  refusalNow,
+  senderOf,
+} from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
@@ -231,14 +239,15 @@ async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): P
   const sinceMs = clock.monotonicMs()
   const groupId = cluster.groupOf(marketOf(bookId) as AuctionId)
   const commands = batchCommands(identity.subject, asked)
-  for (const _ of commands) backlog.add()
+  const bidders = commands.map(bidderOf)
+  for (const bidder of bidders) backlog.add(bidder)
   let replies: readonly Reply[]
   try {
     replies = await Promise.all(
       commands.map((command, at) => replyOf(cluster.add(groupId, command, commands.length - 1 - at))),
     )
   } finally {
-    backlog.remove(commands.length)
+    backlog.remove(bidders)
   }
   const seconds = (clock.monotonicMs() - sinceMs) / 1000
   for (const [at, reply] of replies.entries()) {

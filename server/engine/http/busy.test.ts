@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import type { Reply } from '../../../state-cluster/index.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
@@ -28,7 +29,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     const cluster = new MemoryCluster(clock)
     const outcomes: ((reply: Reply) => void)[] = []
     cluster.propose = () => new Promise((settle) => outcomes.push(settle))
-    const backlog = new Backlog(clock)
+    const backlog = new Backlog(clock, new Scheduler({ clock }).bids)
     const context = {
       arrivals: { of: () => undefined },
       config: {},
@@ -44,13 +45,13 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
       ({ operation }) => operation.method === 'POST' && operation.path === wanted,
     )
     const answers: unknown[] = []
-    while (!backlog.isFull && answers.length < 100_000) answers.push(route?.handle(call, body))
+    while (!backlog.isFullFor('ann') && answers.length < 100_000) answers.push(route?.handle(call, body))
     const most = outcomes.length
     expect(most).toBeGreaterThan(255)
     expect(await route?.handle(call, body)).toMatchObject({ status: 503 })
     expect(outcomes).toHaveLength(most)
     for (const settle of outcomes) settle({ ok: false, code: 'auction_not_found' })
     await Promise.all(answers)
-    expect(backlog.isFull).toBe(false)
+    expect(backlog.isFullFor('ann')).toBe(false)
   })
 })

@@ -58,12 +58,15 @@ export function refusalNow(
   identity: Identity,
   count = 1,
 ): HttpAnswer | undefined {
-  if (backlog.isFull) return problemAnswer('overloaded')
+  if (backlog.isFullFor(identity.subject)) return problemAnswer('overloaded')
   const waitMs = admission.bid(identity, clock.monotonicMs(), count)
   if (waitMs === 0) return undefined
   metrics.rateLimited.add(1, { what: 'bid' })
   return rateAnswer(waitMs)
 }
+
+/** The name under which a bid or an order counts in the backlog. */
+export const bidderOf = (command: Command): string => ('subject' in command ? (command.subject ?? '') : '')
 
 /** Proposes a bid or an order, which counts as waiting until it has an outcome. Rejects with `ClusterError`. */
 export async function proposeCounted(
@@ -72,11 +75,12 @@ export async function proposeCounted(
   command: Command,
   span?: Span,
 ): Promise<Reply> {
-  backlog.add()
+  const bidder = bidderOf(command)
+  backlog.add(bidder)
   try {
     return await propose(cluster, groupId, command, span)
   } finally {
-    backlog.remove(1)
+    backlog.remove([bidder])
   }
 }
 

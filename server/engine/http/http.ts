@@ -8,6 +8,7 @@
 
 import { groupBy } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { ProblemCode } from '../../../protocol/http/problems.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../../protocol/limits.ts'
@@ -17,7 +18,7 @@ import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import type { Following, RequestKind } from '../following.ts'
-import type { Holder } from '../limits/budget.ts'
+import { clientOf, type Holder } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../transport/socket.ts'
@@ -25,12 +26,14 @@ import { clusterFault, faultFacts, problemAnswer, rateAnswer } from './answers.t
 import { compressed } from './compression.ts'
 import { newRequestId, requestIdOf } from './derived-ids.ts'
 import type { Call, Content, Outcome, Route } from './route.ts'
+import { WaitingRequests } from './waiting-requests.ts'
 
 export interface HttpContext {
   readonly config: ServerConfig
   readonly clock: Clock
   readonly tokens: Tokens
   readonly admission: Admission
+  readonly scheduler: Scheduler
   readonly metrics: ServerMetrics
   readonly routes: readonly Route[]
   readonly following: Following
@@ -74,12 +77,14 @@ export class Http {
     readonly { readonly route: Route; readonly parts: readonly string[] }[]
   >
   readonly #pending: Tally
+  readonly #waiting: WaitingRequests
   /** While the server drains, each connection is closed after its response. */
   isDraining = false
 
   constructor(context: HttpContext) {
     this.#context = context
     this.#pending = new Tally(context.clock)
+    this.#waiting = new WaitingRequests(context.scheduler)
     const split = context.routes.map((route) => ({ route, parts: route.operation.path.split('/').slice(1) }))
     this.#routes = new Map(Object.entries(groupBy(split, ({ parts: [first = ''] }) => first)))
   }
@@ -92,7 +97,7 @@ export class Http {
   answer(exchange: HttpExchange): HttpAnswer | Promise<HttpAnswer> {
     const { clock } = this.#context
     const sinceMs = clock.monotonicMs()
-    const outcome = this.#answer(exchange)
+    const outcome = this.#schedule(exchange, sinceMs)
     if (!(outcome instanceof Promise)) return this.#finish(exchange.request, outcome, sinceMs)
     this.#pending.add()
     return outcome
@@ -107,12 +112,40 @@ export class Http {
     return this.#pending.untilZero(ms)
   }
 
-  #answer(exchange: HttpExchange): HttpAnswer | Promise<HttpAnswer> {
+  /**
+   * A read waits for its turn before anything else is done. A write cannot, because the transport would discard its
+   * body, so it waits in `#serveInTurn`.
+   */
+  #schedule(exchange: HttpExchange, sinceMs: number): Outcome {
     const { request } = exchange
-    if (request.method === 'OPTIONS') return this.#preflight(request)
-    const method = request.method === 'HEAD' ? 'GET' : request.method
+    const method = methodOf(request)
     const matches = this.#match(request.path)
     const match = matches.find(({ route }) => route.operation.method === method)
+    const serve = (): Outcome =>
+      exchange.isGone === true ? problemAnswer('request_timeout') : this.#answer(exchange, matches, match)
+
+    const isRead = (method === 'GET' || method === 'OPTIONS') && match?.route.operation.isProbe !== true
+    const outcome = isRead ? this.#waiting.read(this.#clientOf(request), serve) : serve()
+    if (match === undefined || !isBid(match)) this.#context.scheduler.chargeSince(sinceMs)
+    return outcome
+  }
+
+  /** Names the client without verifying a new token, because verifying is part of the work that waits. */
+  #clientOf(request: HttpRequest): string {
+    const { admission, tokens } = this.#context
+    const token = bearerToken(request.header('authorization'))
+    const check = token !== undefined && tokens.isKnown(token) ? tokens.verify(token) : undefined
+    const identity = identityIn(check)
+    const client = clientOf(admission.holder(identity, admission.addressOf(request)))
+
+    // A guest's first request does not wait behind the anonymous ones from the same venue.
+    return token !== undefined && identity === undefined ? `${client} with a token` : client
+  }
+
+  #answer(exchange: HttpExchange, matches: readonly Match[], match: Match | undefined): Outcome {
+    const { request } = exchange
+    const method = methodOf(request)
+    if (method === 'OPTIONS') return this.#preflight(request)
     if (match === undefined) {
       if (matches.length > 0) {
         const allowed = allowedMethods(matches)
@@ -160,8 +193,7 @@ export class Http {
   #holdingSlot(exchange: HttpExchange, match: Match, token: Token, body?: Promise<BodyRead>): Outcome {
     const { request } = exchange
     const { admission } = this.#context
-    const identity = token instanceof Promise || token?.ok !== true ? undefined : token.identity
-    const holder = admission.holder(identity, admission.addressOf(request))
+    const holder = admission.holder(identityIn(token), admission.addressOf(request))
     if (!admission.slots.hold(holder)) return overloaded(request)
     const release = (): void => admission.slots.release(holder)
     let outcome: Outcome
@@ -169,7 +201,7 @@ export class Http {
       outcome =
         bytesMaxOf(match) > 0
           ? this.#withBody(exchange, match, { token, holder, body })
-          : this.#identify(request, match, '', token)
+          : this.#serveInTurn(request, match, '', token)
     } catch (error) {
       release()
       throw error
@@ -210,7 +242,8 @@ export class Http {
       if (read.why === 'too_large') return tooLarge(bytesMaxOf(match))
       return { ...problemAnswer('request_timeout'), isLast: true }
     }
-    if (match.route.operation.upload !== undefined) return this.#identify(request, match, read.bytes, token)
+    if (match.route.operation.upload !== undefined)
+      return this.#serveInTurn(request, match, read.bytes, token)
     const contentType = request.header('content-type')
     if (read.bytes.length > 0 && !mayBeJson.test(contentType)) return problemAnswer('unsupported_media_type')
     let text: string
@@ -219,7 +252,14 @@ export class Http {
     } catch {
       return problemAnswer('malformed_json', { detail: 'the body is not UTF-8' })
     }
-    return this.#identify(request, match, text, token)
+    return this.#serveInTurn(request, match, text, token)
+  }
+
+  /** A bid needs no turn, and a read has had its turn. */
+  #serveInTurn(request: HttpRequest, match: Match, body: Content, token: Token): Outcome {
+    const serve = (): Outcome => this.#identify(request, match, body, token)
+    if (methodOf(request) === 'GET' || (isBid(match) && identityIn(token) !== undefined)) return serve()
+    return this.#waiting.write(this.#clientOf(request), serve)
   }
 
   /** Verifies the request's token. Returns `undefined` if it has none. */
@@ -369,6 +409,18 @@ export class Http {
 }
 
 const loggedPathLength = 256
+
+const methodOf = ({ method }: HttpRequest): string => (method === 'HEAD' ? 'GET' : method)
+
+/** Orders count as bids. */
+function isBid({ route: { operation } }: Match): boolean {
+  return operation.permission === 'bids.place' && operation.skipsBarrier === true
+}
+
+/** The identity of a token that has been verified by now. */
+function identityIn(token: Token): Identity | undefined {
+  return token instanceof Promise || token?.ok !== true ? undefined : token.identity
+}
 
 function kindOf({ id, operation: { allow, method } }: Route): RequestKind {
   if (method === 'GET' || allow === undefined || id === 'noteReportRun') return 'other'

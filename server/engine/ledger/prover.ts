@@ -1,5 +1,6 @@
-/** Gets signed checkpoints and inclusion proofs for the routes that return them, at a pace that leaves time for bids. */
+/** Gets signed checkpoints and inclusion proofs for the routes that return them. Source: docs/reference/spec.md LEDGER13. */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
+import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { Entry } from '../../../protocol/ledger/entry.ts'
@@ -13,7 +14,6 @@ import {
 import { hasRole } from '../auth/auth.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call } from '../http/route.ts'
-import { PacedReads } from '../limits/paced-reads.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
 /** How long a request waits for a checkpoint that covers what it asks for. */
@@ -29,34 +29,44 @@ export function notFound(detail: string): never {
   throw new NotFound(detail)
 }
 
+/** Requests for ledger proofs in flight. A further one gets `overloaded`, unless it comes from an operator or auditor. */
+export const proofCallsMax = 256
+/** Requests for ledger proofs in flight per client, operators included (`overloaded`). */
+export const ownProofCallsMax = 8
+
 export class Prover {
-  readonly paced: PacedReads
+  readonly cluster: Pick<Cluster, 'read'>
+  readonly #calls = new KeyedCounts()
   readonly #clock: Clock
 
   constructor(cluster: Cluster, clock: Clock) {
-    this.paced = new PacedReads(cluster, clock)
+    this.cluster = cluster
     this.#clock = clock
   }
 
-  /** Wraps a handler that reads the ledger, so that it waits in the queue of such requests. */
+  /** Wraps a handler that reads the ledger, and limits how many such requests are in flight. */
   readonly admitted =
     <Query>(answer: (call: Call<Query>) => Promise<HttpAnswer>) =>
     async (call: Call<Query>): Promise<HttpAnswer> => {
       const { address, identity } = call
       const isExempt = hasRole(identity, 'operator') || hasRole(identity, 'auditor')
+      const client = identity?.subject ?? address
+      const isFull = this.#calls.total >= proofCallsMax && !isExempt
+      if (isFull || this.#calls.get(client) >= ownProofCallsMax) return problemAnswer('overloaded')
+
+      this.#calls.add(client, 1)
       try {
-        return (
-          (await this.paced.admit(identity?.subject ?? address, isExempt, () => answer(call))) ??
-          problemAnswer('overloaded')
-        )
+        return await answer(call)
       } catch (error) {
         if (error instanceof NotFound) return problemAnswer('not_found', { detail: error.message })
         throw error
+      } finally {
+        this.#calls.add(client, -1)
       }
     }
 
   async ledgerOf(groupId: GroupId) {
-    const ledger = await this.paced.read(reads.ledger, { groupId })
+    const ledger = await this.cluster.read(reads.ledger, { groupId })
     return (
       ledger ??
       notFound('the ledger is not enabled: see MARTILLO_LEDGER, and `martillo house configure --upgrade`')
@@ -87,7 +97,7 @@ export class Prover {
     const shown = (['party', 'amount'] as const).filter((name) => disclose === 'all' || disclose === name)
     for (let at = 0; at < all.length; at += proofsPerReadMax) {
       const events = all.slice(at, at + proofsPerReadMax)
-      const proven = await this.paced.read(reads.inclusionProofs, { groupId, size, events })
+      const proven = await this.cluster.read(reads.inclusionProofs, { groupId, size, events })
       for (const one of proven ?? notFound('this is older than the ledger, or the ledger has no such size'))
         entries.push({
           index: one.index,

@@ -19,7 +19,6 @@ import { may } from '../access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
-import type { PacedReads } from '../limits/paced-reads.ts'
 import type { FindOrderDesk, PastSigners } from '../server-options.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
@@ -54,12 +53,10 @@ export function ledgerHandlers(
 
 class LedgerRoutes {
   readonly #context: LedgerContext
-  readonly #paced: PacedReads
   readonly #prover: Prover
 
   constructor(context: LedgerContext, prover: Prover) {
     this.#context = context
-    this.#paced = prover.paced
     this.#prover = prover
   }
 
@@ -90,12 +87,12 @@ class LedgerRoutes {
       index: Number(digits.replace(/\D/g, '')),
       width: Number(part ?? tileWidth),
     }
-    const tile = await this.#paced.read(reads.tile, { groupId: this.#groupOf(call), ...place })
+    const tile = await this.#prover.cluster.read(reads.tile, { groupId: this.#groupOf(call), ...place })
     return plainAnswer(tile ?? notFound('the ledger has no such tile yet'))
   }
 
   async consistency(call: Call<HttpQueryOf<'consistency'>>): Promise<HttpAnswer> {
-    const proof = await this.#paced.read(reads.consistencyProof, {
+    const proof = await this.#prover.cluster.read(reads.consistencyProof, {
       groupId: this.#groupOf(call),
       ...call.query,
     })
@@ -108,7 +105,7 @@ class LedgerRoutes {
     const auctionId = idOf(call) as AuctionId
     const { disclose, seq, versions } = call.query
     const placed =
-      (await this.#paced.read(reads.eventAt, { auctionId, seq })) ??
+      (await this.#prover.cluster.read(reads.eventAt, { auctionId, seq })) ??
       notFound('there is no such auction, or no such event in it')
     const isOwn = call.identity !== undefined && bidderOf(placed.event) === call.identity.subject
     return plainAnswer(
@@ -118,7 +115,10 @@ class LedgerRoutes {
 
   async outcome(call: Call<HttpQueryOf<'outcome'>>): Promise<HttpAnswer> {
     const auctionId = idOf(call) as AuctionId
-    const found = await this.#paced.read(reads.outcome, { auctionId, bidderId: identityOf(call).subject })
+    const found = await this.#prover.cluster.read(reads.outcome, {
+      auctionId,
+      bidderId: identityOf(call).subject,
+    })
     const {
       decidedBy,
       own,
@@ -138,14 +138,14 @@ class LedgerRoutes {
   async versions(call: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
     const auctionId = idOf(call) as AuctionId
     const { version = 1 } =
-      (await this.#paced.read(reads.auction, { auctionId })) ?? notFound('there is no such auction')
-    return jsonAnswer(200, await readLotVersions(this.#paced, auctionId, call.query.after, version))
+      (await this.#prover.cluster.read(reads.auction, { auctionId })) ?? notFound('there is no such auction')
+    return jsonAnswer(200, await readLotVersions(this.#prover.cluster, auctionId, call.query.after, version))
   }
 
   async conditions({ params: { id }, query }: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
-    const sale = isId(id) ? await this.#paced.read(reads.sale, { saleId: id as SaleId }) : undefined
+    const sale = isId(id) ? await this.#prover.cluster.read(reads.sale, { saleId: id as SaleId }) : undefined
     if (sale === undefined || sale.stage === 'draft') return problemAnswer('sale_not_found')
-    return jsonAnswer(200, await readConditions(this.#paced, sale, query.after))
+    return jsonAnswer(200, await readConditions(this.#prover.cluster, sale, query.after))
   }
 
   async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {
@@ -153,10 +153,10 @@ class LedgerRoutes {
     const id = idOf(call)
     const { after, bidder, limit, size } = call.query
     const { base } = await this.#prover.ledgerOf(groupId)
-    const auction = await this.#paced.read(reads.auction, { auctionId: id as AuctionId })
+    const auction = await this.#prover.cluster.read(reads.auction, { auctionId: id as AuctionId })
     const isAuction = auction !== undefined
     const range = { after: Math.max(after, base), upTo: base + size, limit }
-    const { events, next, related } = await auditPage(this.#paced, {
+    const { events, next, related } = await auditPage(this.#prover.cluster, {
       groupId,
       id,
       isAuction,
@@ -183,7 +183,7 @@ class LedgerRoutes {
     const ids = new Set(events.flatMap(({ event }) => (event.type === 'offer_made' ? [event.auctionId] : [])))
     const open = new Set<AuctionId>()
     for (const auctionId of ids) {
-      const auction = await this.#paced.read(reads.auction, { auctionId })
+      const auction = await this.#prover.cluster.read(reads.auction, { auctionId })
       if (auction !== undefined && !isOver(auction)) open.add(auctionId)
     }
     return events.filter(({ event }) => event.type !== 'offer_made' || !open.has(event.auctionId))
@@ -198,7 +198,7 @@ class LedgerRoutes {
       .catch((error: unknown) => {
         if (Object(error).retryable !== true) throw error
       })
-    return order ? [{ id: order.auctionId }] : await ledBy(this.#paced, id as SubjectId)
+    return order ? [{ id: order.auctionId }] : await ledBy(this.#prover.cluster, id as SubjectId)
   }
 
   #groupOf({ params }: Call): GroupId {
@@ -215,7 +215,7 @@ class LedgerRoutes {
   ): Promise<string> {
     const groupId = this.#context.cluster.groupOf(auctionId)
     const { base } = await this.#prover.ledgerOf(groupId)
-    const found = versions === 'omit' ? [] : await findBoundVersions(this.#paced, auctionId, placed)
+    const found = versions === 'omit' ? [] : await findBoundVersions(this.#prover.cluster, auctionId, placed)
     const bound = found.filter(({ position }) => position > base)
     // A lot's first version follows a bid that came in the same log entry.
     const { note, size } = await this.#prover.signed(

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import { Backlog } from './backlog.ts'
 
 /** Simulates a cluster that completes bids at a given rate, in batches every 5 ms, under a given load. */
 function scene() {
   const clock = new ManualClock()
-  const backlog = new Backlog(clock)
+  const backlog = new Backlog(clock, new Scheduler({ clock }).bids)
   let waiting = 0
   let most = 0
   let refused = 0
@@ -14,9 +15,9 @@ function scene() {
     refused = 0
     for (let passed = 0; passed < ms; passed += 5) {
       for (let count = 0; count < offered * 5; count++) {
-        if (backlog.isFull) refused += 1
+        if (backlog.isFullFor('ann')) refused += 1
         else {
-          backlog.add()
+          backlog.add('ann')
           waiting += 1
         }
       }
@@ -25,10 +26,10 @@ function scene() {
       const count = Math.min(waiting, answered * 5)
       if (count === 0) continue
       waiting -= count
-      backlog.remove(count)
+      backlog.remove(Array(count).fill('ann'))
     }
   }
-  return { run, most: () => most, refused: () => refused, waiting: () => waiting }
+  return { backlog, run, most: () => most, refused: () => refused, waiting: () => waiting }
 }
 
 describe('the bids that may wait', () => {
@@ -43,6 +44,17 @@ describe('the bids that may wait', () => {
     run(2_000, { offered: 0, answered: 5 })
     run(2_000, { offered: 4, answered: 5 })
     expect(refused()).toBe(0)
+  })
+
+  test("LOAD1: one bidder's flood gets no other bidder refused, but many bidders still reach the limit", () => {
+    const { backlog, run, waiting } = scene()
+    run(5_000, { offered: 50, answered: 5 })
+    run(5, { offered: 50, answered: 0 })
+    expect(backlog.isFullFor('ann')).toBe(true)
+
+    let others = 0
+    while (others < 10_000 && !backlog.isFullFor(`guest-${others}`)) backlog.add(`guest-${others++}`)
+    expect(others).toBe(waiting() - 16)
   })
 
   test('LOAD1: a burst waits instead of being refused, however quiet it was before', () => {

@@ -6,10 +6,15 @@
  * throughput. While there are no responses (during an election or without a quorum), more bids may wait for
  * the cluster to return.
  *
+ * A bidder with few bids in flight is judged by a count that leaves out the floods of others.
+ *
  * Invariant: the queue has a limited length, however slow the cluster has been.
  * Source: docs/reference/spec.md LOAD1 to LOAD3; CoDel (RFC 8289) for the difference between a burst and a standing queue.
  */
+
+import type { BidWaits } from '../../../lib/runtime/bid-waits.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 
 /**
  * The longest expected wait of a bid once the queue has been long for two seconds. Beyond it, bids get `overloaded`. A
@@ -28,6 +33,8 @@ const burstMsMax = 500
 const burstBids = 4_000
 /** This many bids may always wait. */
 const waitingMin = 256
+/** A bidder's bids in flight beyond this number never cause a bidder with fewer to be refused. */
+const fewBids = 16
 /** The initial rate estimate, in responses per millisecond. */
 const firstRate = 4
 const windowMs = 100
@@ -41,7 +48,11 @@ const silentWaitMsMax = 2_000
 /** All times are monotonic ms. */
 export class Backlog {
   readonly #clock: Clock
+  readonly #waits: Pick<BidWaits, 'begin' | 'end'>
+  readonly #byBidder = new KeyedCounts()
   #waiting = 0
+  /** The waiting bids beyond the first `fewBids` of each bidder. */
+  #excess = 0
   /** The cluster's estimated capacity, in responses per millisecond. */
   #rate = firstRate
   #windowFromMs = 0
@@ -53,12 +64,13 @@ export class Backlog {
   #longFromMs = 0
   #longMs = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, waits: Pick<BidWaits, 'begin' | 'end'>) {
     this.#clock = clock
+    this.#waits = waits
   }
 
-  /** Another bid would wait for too long. */
-  get isFull(): boolean {
+  /** Whether another bid of this bidder must be refused, because it would wait for too long. */
+  isFullFor(bidder: string): boolean {
     if (!this.#isLong) return false
     const nowMs = this.#clock.monotonicMs()
     this.#noteLong(nowMs)
@@ -71,17 +83,29 @@ export class Backlog {
     // silence.
     const silentMs = nowMs - this.#heardMs
     const extraMs = silentMs >= silenceMs ? silentMs : 0
-    return this.#waiting >= rate * Math.min(waitMs + extraMs, silentWaitMsMax)
+
+    const counted = this.#byBidder.get(bidder) < fewBids ? this.#waiting - this.#excess : this.#waiting
+    return counted >= Math.max(waitingMin, rate * Math.min(waitMs + extraMs, silentWaitMsMax))
   }
 
   /** Counts a bid that starts waiting. */
-  add(): void {
+  add(bidder: string): void {
     if (this.#waiting === 0) this.#heardMs = this.#clock.monotonicMs()
     this.#waiting += 1
+    if (this.#byBidder.get(bidder) >= fewBids) this.#excess += 1
+    this.#byBidder.add(bidder, 1)
+    this.#waits.begin()
   }
 
-  /** Counts a batch of bids that got their responses. */
-  remove(count: number): void {
+  /** Counts a batch of bids that got their responses, given the bidder of each. */
+  remove(bidders: readonly string[]): void {
+    for (const bidder of bidders) {
+      if (this.#byBidder.get(bidder) > fewBids) this.#excess -= 1
+      this.#byBidder.add(bidder, -1)
+    }
+    const count = bidders.length
+    this.#waits.end(count)
+
     const nowMs = this.#clock.monotonicMs()
     if (this.#isLong) this.#noteLong(nowMs)
     if (nowMs - this.#heardMs >= silenceMs) this.#hadSilence = true

@@ -17,6 +17,9 @@ export interface Holder {
   readonly network?: string
 }
 
+/** The name under which a holder shares time with others: its subject, or else its network. */
+export const clientOf = ({ key, network }: Holder): string => network ?? key
+
 export interface BudgetBounds {
   readonly perHolderMax: number
   readonly totalMax: number

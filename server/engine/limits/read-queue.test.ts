@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
-import { queuedReadMsMax, queuedReadsMax, ReadQueue, readSlotsMax } from './read-queue.ts'
+import { queuedReadMsMax, queuedReadsMax, ReadQueue, readSlotsMax, stalledReadMsMax } from './read-queue.ts'
 
 /** The slots that a client gets when no other client is reading. */
 const ownSlots = readSlotsMax / 2
@@ -18,7 +19,11 @@ class Bench {
       this.#ends.push((error) => (error ? reject(error) : resolve(key))),
     )
   }
-  readonly queue = new ReadQueue({ read: this.#read } as unknown as Cluster, this.clock)
+  readonly queue = new ReadQueue(
+    { read: this.#read } as unknown as Cluster,
+    this.clock,
+    new Scheduler({ clock: this.clock }).openQueue(),
+  )
 
   /** Starts `count` reads. Each resolves with the client's name or with an error code. */
   ask(asker: string, count: number, limit = 1): Promise<unknown>[] {
@@ -92,6 +97,22 @@ describe('LOAD6 reads of clients', () => {
     void bench.ask('ann', 1)
     expect(await flood.at(-1)).toBe('overloaded')
     expect(bench.asked).toContain('ann')
+  })
+
+  test.each([
+    ['goes on waiting while the cluster answers others', undefined, 'flood'],
+    [
+      'is refused if the cluster answers none',
+      new ClusterError('unavailable', 'made on purpose'),
+      'overloaded',
+    ],
+  ])('after five seconds, a read %s', async (_, error, outcome) => {
+    const bench = new Bench()
+    const last = bench.ask('flood', ownSlots + 1).at(-1)
+    bench.clock.advance(stalledReadMsMax)
+    await bench.end(ownSlots, error)
+    await bench.end(1)
+    expect(await last).toBe(outcome)
   })
 
   test('those that have waited for too long are refused without a read', async () => {

@@ -6,11 +6,15 @@
  * waits for one read of each other client, however many they have queued. The server's background jobs bypass
  * this queue.
  *
+ * Most of a read's cost comes after its result: filtering, encoding and sending. So a result waits for its client's
+ * turn in the scheduler, and keeps its slots until then.
+ *
  * Source: docs/reference/spec.md LOAD6.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
 import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
+import type { WorkQueue } from '../../../lib/runtime/scheduler.ts'
 import { type Cluster, ClusterError, type Read, reads } from '../../../state-cluster/engine.ts'
 
 /**
@@ -30,11 +34,13 @@ export const queuedReadsMax = 20_000
 /** Reads that one client may have queued while the queue is full (`overloaded`). */
 const ownQueuedReadsMax = 64
 /** How long a read may wait in the queue before it gets `overloaded`. */
-export const queuedReadMsMax = 5_000
+export const queuedReadMsMax = 30_000
+/** How long a read may wait in the queue while the cluster answers no read at all (`overloaded`). */
+export const stalledReadMsMax = 5_000
 
 interface Queued {
-  /** The read's deadline, in monotonic ms. */
-  readonly untilMs: number
+  /** When the read was queued, in monotonic ms. */
+  readonly sinceMs: number
   readonly slots: number
   /** Which end of the client's queue is served first. The same for all of a client's reads. */
   readonly first: 'newest' | 'oldest'
@@ -49,8 +55,12 @@ export class ReadQueue {
   readonly #clock: Clock
   readonly #queued = new FairQueue<string, Queued>({ total: queuedReadsMax, perKey: ownQueuedReadsMax })
   readonly #slotsHeld = new KeyedCounts()
+  readonly #results: WorkQueue
+  /** When the cluster last answered a read, in monotonic ms. */
+  #answeredMs = Number.NEGATIVE_INFINITY
 
-  constructor(cluster: Cluster, clock: Clock) {
+  constructor(cluster: Cluster, clock: Clock, results: WorkQueue) {
+    this.#results = results
     this.#cluster = cluster
     this.#clock = clock
   }
@@ -76,7 +86,7 @@ export class ReadQueue {
       ...(probe && { probe }),
       ...(survey && { survey }),
       ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
-      ...(cluster.confirmReads && { confirmReads: cluster.confirmReads.bind(cluster) }),
+      ...(cluster.confirmReads && { confirmReads: (only) => this.#confirmReads(client, only) }),
       read: this.#reading('oldest', client && `requests ${client}`),
       groupOf: (auctionId) => cluster.groupOf(auctionId),
       add: (groupId, command, followers, lane) => cluster.add(groupId, command, followers, lane),
@@ -88,12 +98,31 @@ export class ReadQueue {
     }
   }
 
-  #reading(first: Queued['first'], asker: string | undefined): Cluster['read'] {
+  /** Many requests share one barrier, and must not all continue in the same iteration. */
+  async #confirmReads(client: string | undefined, groups: Cluster['groups'] | undefined): Promise<boolean> {
+    const isConfirmed = await this.#cluster.confirmReads?.(groups)
+    await this.#results.waitForTurn(`barrier ${client ?? ''}`)
+    return isConfirmed === true
+  }
+
+  #reading(first: Queued['first'], client: string | undefined): Cluster['read'] {
     return (read, args) =>
       new Promise((resolve, reject) => {
-        const untilMs = this.#clock.monotonicMs() + queuedReadMsMax
-        const run = async (): Promise<void> => resolve(await this.#cluster.read(read, args))
-        this.#add(asker ?? `read ${read.code}`, { untilMs, slots: slotsOf(read, args), first, run, reject })
+        const asker = client ?? `read ${read.code}`
+        const run = async (): Promise<void> => {
+          try {
+            const found = await this.#cluster.read(read, args)
+            this.#answeredMs = this.#clock.monotonicMs()
+            await this.#results.waitForTurn(asker)
+            resolve(found)
+          } catch (error) {
+            await this.#results.waitForTurn(asker)
+            reject(error)
+          }
+        }
+
+        const sinceMs = this.#clock.monotonicMs()
+        this.#add(asker, { sinceMs, slots: slotsOf(read, args), first, run, reject })
       })
   }
 
@@ -115,16 +144,17 @@ export class ReadQueue {
 
   #rejectExpired(asker: string): void {
     const nowMs = this.#clock.monotonicMs()
-    let error: ClusterError | undefined
-    while ((this.#queued.peek(asker)?.untilMs ?? Number.POSITIVE_INFINITY) <= nowMs) {
-      error ??= tooMany()
-      this.#queued.take(asker)?.reject(error)
+    const waitMsMax = nowMs - this.#answeredMs >= stalledReadMsMax ? stalledReadMsMax : queuedReadMsMax
+
+    while (nowMs - (this.#queued.peek(asker)?.sinceMs ?? nowMs) >= waitMsMax) {
+      const expired = this.#queued.take(asker)
+      this.#results.add(asker, () => expired?.reject(tooMany()))
     }
   }
 
-  async #run(asker: string, { reject, run, slots }: Queued): Promise<void> {
+  async #run(asker: string, { run, slots }: Queued): Promise<void> {
     this.#slotsHeld.add(asker, slots)
-    await run().catch(reject)
+    await run()
     this.#slotsHeld.add(asker, -slots)
     this.#runQueued()
   }

@@ -103,6 +103,8 @@ export type BodyRead =
 
 export interface HttpExchange {
   readonly request: HttpRequest
+  /** True if the transport knows that the client has left, so that a request that has waited need not be served. */
+  readonly isGone?: boolean
   /**
    * The whole body, at most `bytesMax`. The rest of a bigger one is read and dropped, up to `discardedBytesMax`: a
    * client whose connection ends while it sends seldom reads the answer. Call it once, before the first await.

@@ -112,6 +112,8 @@ class NativeSocket<SocketSession> implements Socket {
   readonly #later: Later
   #native: WebSocket<SocketData<SocketSession>> | undefined
   #isEnding = false
+  /** The close frame that `end` has asked for, until it is sent. */
+  #closeFrame: { readonly code: number; readonly reason: string } | undefined
   #isDrainDue = false
 
   constructor(session: SocketSession, native: WebSocket<SocketData<SocketSession>>, later: Later) {
@@ -152,7 +154,16 @@ class NativeSocket<SocketSession> implements Socket {
   end(code: number, reason: string): void {
     if (this.isClosed) return
     this.#isEnding = true
-    this.#later.run(() => this.#native?.end(code, reason))
+    this.#closeFrame = { code, reason }
+    this.#later.run(() => this.sendCloseFrame())
+  }
+
+  /** Completes `end`, if it was called. */
+  sendCloseFrame(): void {
+    const frame = this.#closeFrame
+    if (frame === undefined) return
+    this.#closeFrame = undefined
+    this.#native?.end(frame.code, frame.reason)
   }
 
   terminate(): void {
@@ -616,8 +627,15 @@ function socketBehavior<SocketSession>(
       data.socket = socket
       call(ws, 'open', (session) => handlers.open(session, socket))
     },
-    message: (ws, message, isBinary) =>
-      call(ws, 'message', (session) => handlers.message(session, new Uint8Array(message), isBinary)),
+    message: (ws, message, isBinary) => {
+      const { socket, session } = ws.getUserData()
+      if (socket === undefined) return
+
+      // Until a socket has ended, the library reports every frame of its read, and a flood has thousands.
+      if (socket.isClosed) socket.sendCloseFrame()
+      else
+        guard(socket, 'message', handlers, () => handlers.message(session, new Uint8Array(message), isBinary))
+    },
     dropped: (ws, message, isBinary) =>
       later.inside(() =>
         call(ws, 'dropped', (session) => handlers.dropped(session, new Uint8Array(message), isBinary)),

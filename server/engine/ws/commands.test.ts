@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { createMetrics } from '../../../lib/runtime/metrics.ts'
+import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import type { Added, Batch, BatchOutcome, Reply } from '../../../state-cluster/index.ts'
 import { Backlog } from '../limits/backlog.ts'
@@ -49,13 +50,14 @@ function scene() {
     clock,
     metrics,
     pending,
-    backlog: new Backlog(clock),
+    backlog: new Backlog(clock, new Scheduler({ clock }).bids),
     fault: (error: unknown) => faults.push(error),
   }
   const commands = new Commands(context)
   const answer = bidAnswer(context)
   const answers: Record<string, unknown>[] = []
   const session = {
+    holder: { key: 'ann' },
     commandCount: 0,
     send: (frame: { json(): string }) => answers.push(JSON.parse(frame.json())),
   } as unknown as SocketSession

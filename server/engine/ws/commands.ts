@@ -81,7 +81,7 @@ export class Commands {
     }
 
     this.#waitingFor(added).push(command)
-    backlog.add()
+    backlog.add(session.holder.key)
   }
 
   /** The batch's waiting commands. The first call for a batch subscribes to its outcome. */
@@ -93,7 +93,7 @@ export class Commands {
     this.#waiting.set(batch, waiting)
     void batch.outcome.then((outcome) => {
       this.#waiting.delete(batch)
-      this.#context.backlog.remove(waiting.length)
+      this.#context.backlog.remove(waiting.map(({ session }) => session.holder.key))
       for (const command of waiting) this.#end(command, outcomeAt(outcome, command.at))
     })
     return waiting

@@ -10,6 +10,7 @@
 import { randomBytes } from 'node:crypto'
 import { isEqual } from 'es-toolkit'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'
 import { type Rate, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { frameBytesMax } from '../../../protocol/limits.ts'
@@ -28,11 +29,11 @@ import { protocolVersion, type ServerFrameOf } from '../../../protocol/socket/se
 import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../../protocol/socket/subprotocols.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../auth/auth.ts'
-import { TokenQueue } from '../auth/token-queue.ts'
 import type { ServerConfig } from '../config.ts'
 import { rejectedFrame } from '../frames/frames.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import type { Backlog } from '../limits/backlog.ts'
+import { clientOf, type Holder } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { BookFanOut } from './books.ts'
@@ -40,12 +41,11 @@ import type { FanOut } from './fan-out.ts'
 import { spreadOf } from './frame-handlers.ts'
 import { LoadShedder } from './load-shedder.ts'
 import type { Orders } from './orders.ts'
-import { PacedFrames } from './paced-frames.ts'
 import { type FaultContext, refuse, refuseByFault } from './refuse.ts'
 import type { Published } from './sections.ts'
 import { type SessionContext, SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
-import { TaskScheduler } from './task-scheduler.ts'
+import { WaitingFrames } from './waiting-frames.ts'
 
 type ServerStatus = Omit<ServerFrameOf<'server_status'>, 'type'>
 
@@ -54,6 +54,7 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly clock: Clock
   readonly tokens: Tokens
   readonly admission: Admission
+  readonly scheduler: Scheduler
   readonly fanOut: FanOut
   readonly streams: StreamReaders
   readonly topics?: { leave(session: SocketSession): void }
@@ -84,7 +85,31 @@ const cutOffGraceMs = 1000
 const earlyBytesMax = 128 * 1024
 /** The memory overhead charged for each frame that is buffered during token verification. */
 const earlyFrameBytes = 256
+/** The memory of a socket whose token waits to be verified, excluding the token. */
+const waitingSocketBytes = 512
 
+/** The time requests of all sockets that need no turn. Clients use them as heartbeats. */
+const heartbeatRate = { perSecond: 5_000, burst: 500 }
+
+/** Bids and orders need no turn, because backlog.ts limits them. Every other type of frame waits for the scheduler. */
+const bidTypes: ReadonlySet<string | undefined> = new Set<ClientFrame['type']>([
+  'place_bid',
+  'buy_now',
+  'withdraw_bid',
+  'commit_bid',
+  'reveal_bid',
+  'place_order',
+  'replace_order',
+  'cancel_order',
+  'cancel_orders',
+  'batch_orders',
+  'open_session',
+])
+
+/** A decoded frame, or JSON that is decoded in its turn. */
+type Incoming = FrameRead | string
+
+const leadingType = /^\{"type": ?"(\w+)"/
 const text = new TextDecoder()
 
 export class Gateway {
@@ -95,8 +120,14 @@ export class Gateway {
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
   readonly #shedder: LoadShedder
-  readonly #newTokens: TokenQueue
-  readonly #paced: PacedFrames
+  readonly #newTokens: WorkQueue
+  readonly #departures: WorkQueue
+  readonly #frames: WaitingFrames<Incoming>
+  /** Time requests beyond `heartbeatRate`. They do not wait behind their socket's other frames. */
+  readonly #timeRequests: WaitingFrames<Incoming>
+  readonly #heartbeats: TokenBucket
+  /** A `resume` is large, so each socket may send only one. */
+  readonly #resumed = new WeakSet<SocketSession>()
   readonly #frameRate: Rate
   #isDraining = false
   /** The status that all sessions have been told. */
@@ -107,16 +138,20 @@ export class Gateway {
   constructor(context: GatewayContext) {
     this.#context = context
     this.#status = context.readStatus()
-    this.#paced = new PacedFrames(
-      new TaskScheduler(setImmediate, undefined, context.clock),
-      (session, frame) => this.#handle(session, frame),
-    )
     this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
     this.#open = new Tally(context.clock)
-    this.#newTokens = new TokenQueue(context.tokens, context.admission.heldBytes)
     this.#frameRate = { perSecond: context.config.framesPerSecond, burst: context.config.framesBurst }
     this.#shedder = new LoadShedder(context.metrics, context.clock.monotonicMs())
     this.#tendedMs = context.clock.monotonicMs()
+
+    const { clock, scheduler } = context
+    const act = (session: SocketSession, incoming: Incoming): void =>
+      this.#guard(session, 'message', () => this.#act(session, incoming))
+    this.#newTokens = scheduler.openQueue()
+    this.#departures = scheduler.openQueue()
+    this.#frames = new WaitingFrames(scheduler, clock, act)
+    this.#timeRequests = new WaitingFrames(scheduler, clock, act)
+    this.#heartbeats = new TokenBucket(heartbeatRate, clock.monotonicMs())
   }
 
   get sessionCount(): number {
@@ -130,6 +165,14 @@ export class Gateway {
    * refused upgrade.
    */
   upgrade(request: HttpRequest): UpgradeDecision<SocketSession> {
+    const { clock, scheduler } = this.#context
+    const sinceMs = clock.monotonicMs()
+    const decision = this.#decideUpgrade(request)
+    scheduler.chargeSince(sinceMs)
+    return decision
+  }
+
+  #decideUpgrade(request: HttpRequest): UpgradeDecision<SocketSession> {
     const { clock, tokens, admission, metrics } = this.#context
 
     const header = request.header('sec-websocket-protocol')
@@ -158,7 +201,7 @@ export class Gateway {
     const isNew = token !== undefined && cached === undefined
     const asksAuthority = isNew && tokens.asksAuthority(token)
     let check = cached
-    if (isNew) check = asksAuthority ? tokens.verify(token) : this.#newTokens.verify(token, holder)
+    if (isNew) check = asksAuthority ? tokens.verify(token) : this.#verifyInTurn(token, holder)
 
     const session = new SocketSession(
       {
@@ -175,6 +218,18 @@ export class Gateway {
       this.#sessionContext,
     )
     return { accept: true, subprotocol: subprotocol ?? '', session }
+  }
+
+  /** When a server dies, all its bidders arrive with tokens that this server has not cached. */
+  async #verifyInTurn(token: string, holder: Holder): Promise<TokenCheck> {
+    const { admission, tokens } = this.#context
+    const bytes = token.length + waitingSocketBytes
+    if (!admission.heldBytes.hold(holder, bytes))
+      return { ok: false, message: 'too many tokens are waiting to be verified', retryAfterMs: 1_000 }
+
+    await this.#newTokens.waitForTurn(clientOf(holder))
+    admission.heldBytes.release(holder, bytes)
+    return await tokens.verify(token)
   }
 
   /** The socket is open; the session begins as soon as its token is verified. */
@@ -328,9 +383,10 @@ export class Gateway {
       return
     }
 
-    const { refusalCount } = session
+    const { commandCount, refusalCount } = session
     this.#answer(session, bytes, isBinary, waitMs)
     if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
+    if (session.commandCount === commandCount) this.#context.scheduler.chargeSince(nowMs)
   }
 
   /** Handles or rejects a frame. `waitMs` is above 0 if the frame exceeds the rate limit. */
@@ -338,17 +394,64 @@ export class Gateway {
     const { backlog, config, isEnding } = this.#context
 
     // An overloaded server sheds a bid before decoding it, so that a refusal costs less than a bid.
-    const isFull = backlog.isFull || session.commandCount >= config.commandsPerSocketMax
+    const isFull =
+      backlog.isFullFor(session.holder.key) || session.commandCount >= config.commandsPerSocketMax
     if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
 
     // A frame over the rate limit is decoded too, because its error response names the frame's id.
-    const read = this.#decode(session, bytes, isBinary)
-    if (waitMs > 0) this.#holdBack(session, read, waitMs)
-    else if (!read.ok) this.#refuseFrame(session, read)
-    else {
-      if (read.ignoredFields !== undefined) session.noteIgnoredFields(read.frame.id, read.ignoredFields)
-      this.#paced.take(session, read.frame)
+    if (waitMs > 0) {
+      this.#holdBack(session, this.#decode(session, bytes, isBinary), waitMs)
+      return
     }
+
+    const { incoming, type } = this.#classify(session, bytes, isBinary)
+    if (bidTypes.has(type) && session.identity !== undefined) this.#act(session, incoming)
+    else if (type !== 'sync_time') this.#frames.take(session, incoming, bytes.length)
+    else if (this.#isHeartbeat(session)) this.#act(session, incoming)
+    else this.#timeRequests.take(session, incoming, bytes.length)
+  }
+
+  /** Finds a frame's type. A frame that may have to wait is not decoded, if it begins with its type. */
+  #classify(
+    session: SocketSession,
+    bytes: Uint8Array,
+    isBinary: boolean,
+  ): { incoming: Incoming; type: string | undefined } {
+    const json = isBinary || session.subprotocol === msgpackSubprotocol ? undefined : text.decode(bytes)
+    if (json !== undefined) {
+      const type = leadingType.exec(json)?.[1]
+      // JSON may repeat a key, so only decoding can give a frame priority.
+      const mayGoFirst = type === 'sync_time' ? !this.#timeRequests.has(session) : bidTypes.has(type)
+      if (type !== undefined && !mayGoFirst) return { incoming: json, type }
+    }
+
+    const read = json === undefined ? this.#decode(session, bytes, isBinary) : decodeClientText(json)
+    return { incoming: read, type: read.ok ? read.frame.type : undefined }
+  }
+
+  #isHeartbeat(session: SocketSession): boolean {
+    return !this.#timeRequests.has(session) && this.#heartbeats.take(session.heardMs) === 0
+  }
+
+  /** Handles a frame whose turn has come, or refuses it. */
+  #act(session: SocketSession, incoming: Incoming): void {
+    const read = typeof incoming === 'string' ? decodeClientText(incoming) : incoming
+    if (!read.ok) {
+      this.#refuseFrame(session, read)
+      return
+    }
+
+    const { frame, ignoredFields } = read
+    if (frame.type === 'resume') {
+      if (this.#resumed.has(session)) {
+        refuse(session, frame.id, { code: 'limit_exceeded', message: 'a socket resumes once: use subscribe' })
+        return
+      }
+      this.#resumed.add(session)
+    }
+
+    if (ignoredFields !== undefined) session.noteIgnoredFields(frame.id, ignoredFields)
+    this.#handle(session, frame)
   }
 
   /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
@@ -458,13 +561,30 @@ export class Gateway {
 
   /** Removes all of the session's subscriptions, and cancels the orders that are tied to it. */
   #leave(session: SocketSession): void {
-    const { books, fanOut, orders, streams } = this.#context
-    this.#paced.leave(session)
-    fanOut.leave(session)
-    streams.leave(session)
-    this.#context.topics?.leave(session)
-    books.leave(session)
+    const { books, fanOut, orders, scheduler, streams, topics } = this.#context
+    this.#frames.leave(session)
+    this.#timeRequests.leave(session)
     orders.leave(session)
+
+    // A crowd that leaves together may have a million subscriptions.
+    const unsubscribe = (): void => {
+      fanOut.leave(session)
+      streams.leave(session)
+      topics?.leave(session)
+      books.leave(session)
+    }
+    if (scheduler.mayRunNow()) unsubscribe()
+    else this.#departures.add(clientOf(session.holder), () => this.#guard(session, 'close', unsubscribe))
+  }
+
+  /** Runs scheduled work, where an error would otherwise end the process. */
+  #guard(session: SocketSession, where: string, work: () => void): void {
+    try {
+      work()
+    } catch (error) {
+      session.close(1011)
+      this.#context.fault(error, where)
+    }
   }
 
   // ── All sessions ─────────────────────────────────────────────────────────────────────────────────────

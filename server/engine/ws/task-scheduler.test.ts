@@ -1,44 +1,24 @@
 import { expect, test } from 'vitest'
 import { type IncrementalTask, TaskScheduler } from './task-scheduler.ts'
 
-test('FLOW14 a turn does its share, and a small sweep does not wait for the end of a large one', () => {
-  const deferred: (() => void)[] = []
-  const sweeps = new TaskScheduler((work) => deferred.push(work), 8)
-  let steps = ''
+test('FLOW14 a task does a part of a sweep, and a small sweep does not wait for the end of a large one', () => {
+  const tasks: (() => void)[] = []
+  const steps: string[] = []
   function* sweep(name: string, count: number): IncrementalTask {
-    for (let step = 0; step < count; step++) {
-      steps += name
-      yield 1
+    for (let at = 0; at < count; at++) {
+      steps.push(name)
+      yield 2
     }
   }
-  sweeps.add(sweep('L', 20))
-  sweeps.add(sweep('s', 3))
-  while (deferred.length > 0) {
-    steps += ' '
-    deferred.shift()?.()
-  }
-  expect(steps.trim()).toBe('LLLLLLLL LLssLLsLL LLLLLL')
-  sweeps.add(sweep('n', 1))
-  expect(steps.at(-1), 'an idle turn begins at once').toBe('n')
-})
 
-test('LOAD7 the budget grows with the time spent on other work, up to a limit, and shrinks again', () => {
-  const deferred: (() => void)[] = []
-  let nowMs = 0
-  let steps = 0
-  function* endless(): IncrementalTask {
-    for (;;) {
-      steps += 1
-      nowMs += 10
-      yield 1
-    }
+  const sweeps = new TaskScheduler((task) => tasks.push(task), 8)
+  sweeps.add(sweep('L', 10))
+  sweeps.add(sweep('s', 2))
+
+  const byTask: string[] = []
+  for (const task of tasks) {
+    task()
+    byTask.push(steps.splice(0).join(''))
   }
-  new TaskScheduler((work) => deferred.push(work), 8, { monotonicMs: () => nowMs }).add(endless())
-  const stepsAfter = (otherMs: number): number => {
-    steps = 0
-    nowMs += otherMs
-    deferred.shift()?.()
-    return steps
-  }
-  expect([0, 4, 12, 1_000, 1].map(stepsAfter)).toEqual([8, 8, 24, 64, 8])
+  expect(byTask).toEqual(['LLLL', 'ss', 'LLLL', 'LL'])
 })

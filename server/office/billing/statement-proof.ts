@@ -26,7 +26,7 @@ export async function buildStatementProof(
   const { commitment, salt } = account.settlement
 
   const pages = await readPages((after: number = 0) =>
-    prover.paced.read(reads.statementEvents, { bookId, consignorId, after }),
+    prover.cluster.read(reads.statementEvents, { bookId, consignorId, after }),
   )
   const found = new Map<string, PlacedEvent>()
   for (const placed of pages.flatMap(({ events }) => events)) {

@@ -1,0 +1,133 @@
+import { setImmediate as settle } from 'node:timers/promises'
+import { describe, expect, test } from 'vitest'
+import { ManualClock, systemClock } from './clock.ts'
+import { findScheduler, Scheduler, type WorkQueue } from './scheduler.ts'
+
+/** A scheduler whose iterations end, and whose time passes, only when the test says so. */
+class Scene {
+  readonly clock = new ManualClock()
+  readonly #deferred: (() => void)[] = []
+  readonly #ran: string[] = []
+  readonly scheduler = new Scheduler({ clock: this.clock, afterTurn: (run) => this.#deferred.push(run) })
+  readonly queue = this.scheduler.openQueue()
+
+  /** The tasks spend their time after a chain of promises, as a handler does. */
+  add(client: string, count: number, ms = 1, queue: WorkQueue = this.queue): void {
+    for (let at = 0; at < count; at++)
+      void queue.waitForTurn(client).then(async () => {
+        for (let step = 0; step < 10; step++) await Promise.resolve()
+        this.clock.advance(ms)
+        this.#ran.push(client)
+      })
+  }
+
+  /** Returns the clients that were served since the last call. */
+  async iterate(count = 1): Promise<string[]> {
+    await settle()
+    for (let at = 0; at < count; at++) {
+      for (const run of this.#deferred.splice(0)) run()
+      await settle()
+    }
+    return this.#ran.splice(0)
+  }
+
+  /** One bid takes `usualMs`, and the next has then waited for `waitedMs`. */
+  bid(usualMs: number, waitedMs: number): void {
+    const { bids } = this.scheduler
+    bids.begin()
+    this.clock.advance(usualMs)
+    bids.end(1)
+    bids.begin()
+    this.clock.advance(waitedMs)
+  }
+}
+
+const countOf = (ran: readonly string[], client: string): number => ran.filter((one) => one === client).length
+
+describe('LOAD5 one budget', () => {
+  test('is 1 ms while a bid waits, and grows to 8 ms afterwards', async () => {
+    const scene = new Scene()
+    scene.scheduler.bids.begin()
+    scene.add('ann', 1_000)
+    expect(await scene.iterate(0)).toHaveLength(1)
+    expect(await scene.iterate(5)).toHaveLength(5)
+
+    scene.scheduler.bids.end(1)
+    await scene.iterate(40)
+    expect(await scene.iterate()).toHaveLength(8)
+
+    scene.scheduler.bids.begin()
+    expect(await scene.iterate()).toHaveLength(1)
+  })
+
+  test('gives clients equal time, not equal numbers of tasks', async () => {
+    const scene = new Scene()
+    scene.add('searcher', 100, 10)
+    scene.add('reader', 100, 1)
+    const first = (await scene.iterate(20)).slice(0, 55)
+    expect([countOf(first, 'searcher'), countOf(first, 'reader')]).toEqual([5, 50])
+  })
+
+  test('gives a kind of work its share, however many clients another kind has', async () => {
+    const scene = new Scene()
+    for (let at = 0; at < 100; at++) scene.add(`guest-${at}`, 1)
+    scene.add('clerk', 100, 1, scene.scheduler.openQueue())
+    expect(countOf(await scene.iterate(0), 'clerk')).toBe(4)
+  })
+
+  test('counts work that could not wait, and lets no new work overtake waiting work', async () => {
+    const scene = new Scene()
+    const sinceMs = scene.clock.monotonicMs()
+    scene.clock.advance(8)
+    scene.scheduler.chargeSince(sinceMs)
+    expect(scene.scheduler.mayRunNow()).toBe(false)
+
+    await scene.iterate()
+    expect(scene.scheduler.mayRunNow()).toBe(true)
+    scene.add('ann', 1)
+    expect(scene.scheduler.mayRunNow()).toBe(false)
+  })
+
+  test('keeps a fifth of the time when bids make iterations long', async () => {
+    const scene = new Scene()
+    scene.scheduler.bids.begin()
+    scene.add('ann', 100)
+    await scene.iterate(0)
+    scene.clock.advance(20)
+    expect(await scene.iterate()).toHaveLength(5)
+  })
+
+  test('is shared by all parts of a process', () => {
+    const ofProcess = findScheduler({ clock: systemClock })
+    expect(findScheduler({ clock: systemClock })).toBe(ofProcess)
+    expect(findScheduler({ clock: new ManualClock() })).not.toBe(ofProcess)
+  })
+})
+
+describe('LOAD9 a pause', () => {
+  test('follows a slice while a bid is late, and ends with its response', async () => {
+    const scene = new Scene()
+    scene.bid(5, 40)
+    scene.add('ann', 100, 2)
+    expect(await scene.iterate(5)).toHaveLength(1)
+
+    scene.clock.advance(7)
+    expect(await scene.iterate(5)).toHaveLength(0)
+    scene.clock.advance(1)
+    expect(await scene.iterate(5)).toHaveLength(1)
+
+    scene.scheduler.bids.end(1)
+    expect(await scene.iterate(2)).toHaveLength(3)
+  })
+
+  test.each([
+    ['bids are on time', 5, 5],
+    ['all bids are slow, as on a slow disk', 80, 100],
+    ['no bid gets a response, as in an election', 5, 1_000],
+  ])('is not made while %s', async (_, usualMs, waitedMs) => {
+    const scene = new Scene()
+    scene.bid(usualMs, waitedMs)
+    scene.add('ann', 100)
+    expect(await scene.iterate(9)).toHaveLength(10)
+  })
+})

@@ -1,0 +1,42 @@
+/**
+ * Decides whose turn it is, so that all members get the same time however long their tasks take.
+ *
+ * The algorithm is deficit round-robin, with the cost charged afterwards because it is not known in advance.
+ */
+
+/** A member keeps its turn for this long. After a longer task, it misses rounds until the others have caught up. */
+const quantumMs = 0.25
+
+export class TimeShares<Member> {
+  /** The time that each member has used ahead of the others, in round-robin order. */
+  readonly #usedMs = new Map<Member, number>()
+
+  get isEmpty(): boolean {
+    return this.#usedMs.size === 0
+  }
+
+  /** Adds a member behind all others, unless it is present. */
+  add(member: Member): void {
+    if (!this.#usedMs.has(member)) this.#usedMs.set(member, 0)
+  }
+
+  delete(member: Member): void {
+    this.#usedMs.delete(member)
+  }
+
+  next(): Member | undefined {
+    for (const [member, usedMs] of this.#usedMs) {
+      if (usedMs < quantumMs) return member
+
+      // The member moves to the end, where this loop will reach it again.
+      this.#usedMs.delete(member)
+      this.#usedMs.set(member, this.#usedMs.size === 0 ? 0 : usedMs - quantumMs)
+    }
+    return undefined
+  }
+
+  charge(member: Member, ms: number): void {
+    const usedMs = this.#usedMs.get(member)
+    if (usedMs !== undefined) this.#usedMs.set(member, usedMs + ms)
+  }
+}

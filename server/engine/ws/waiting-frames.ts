@@ -1,0 +1,104 @@
+/**
+ * Keeps sockets' frames until the scheduler has time for them.
+ *
+ * uWebSockets.js cannot pause a socket, so every frame must be taken as it arrives. The only way to slow a flood is
+ * to close its socket.
+ *
+ * Invariant: a socket's frames keep their order, and a client's sockets are served round-robin.
+ * Source: docs/reference/spec.md LOAD7.
+ */
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import { FairQueue } from '../../../lib/runtime/fair-queue.ts'
+import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'
+import { clientOf } from '../limits/budget.ts'
+import type { SocketSession } from './socket-session.ts'
+
+/** Frames that wait on all sockets. Beyond it, a socket with `ownWaitingFramesMax` waiting closes with 1013. */
+export const waitingFramesMax = 50_000
+/** Frames that one socket may still queue when the shared limit, `waitingFramesMax`, has been reached. */
+export const ownWaitingFramesMax = 64
+/** Bytes of the frames that wait on all sockets. Beyond it, a socket that queues a second frame closes with 1013. */
+export const waitingBytesMax = 128 * 1024 * 1024
+/** The shared limit counts as reached for this long. Otherwise each closed flood would make room for the next. */
+const fullMs = 1_000
+/** One task handles about this many bytes of a socket's frames, so that their responses share a system call. */
+const taskBytes = 1_024
+/** The smallest size that a frame counts as. */
+const frameBytesMin = 64
+
+interface Waiting<Frame> {
+  readonly frame: Frame
+  readonly bytes: number
+  readonly receivedAtMs: number
+}
+
+export class WaitingFrames<Frame> {
+  readonly #scheduler: Scheduler
+  readonly #clock: Clock
+  readonly #queue: WorkQueue
+  readonly #handle: (session: SocketSession, frame: Frame) => void
+  readonly #waiting = new FairQueue<SocketSession, Waiting<Frame>>()
+  #bytes = 0
+  /** Monotonic ms. */
+  #fullUntilMs = Number.NEGATIVE_INFINITY
+
+  /** `handle` does not throw. */
+  constructor(scheduler: Scheduler, clock: Clock, handle: (session: SocketSession, frame: Frame) => void) {
+    this.#scheduler = scheduler
+    this.#clock = clock
+    this.#queue = scheduler.openQueue()
+    this.#handle = handle
+  }
+
+  has(session: SocketSession): boolean {
+    return this.#waiting.countOf(session) > 0
+  }
+
+  /** Handles the frame now if the scheduler has time, and otherwise in its socket's turn. */
+  take(session: SocketSession, frame: Frame, size: number): void {
+    const ownCount = this.#waiting.countOf(session)
+    if (ownCount === 0 && this.#scheduler.mayRunNow()) {
+      this.#handle(session, frame)
+      return
+    }
+
+    if (!this.#hasRoom(ownCount)) {
+      session.close(1013)
+      return
+    }
+
+    const bytes = Math.max(size, frameBytesMin)
+    this.#bytes += bytes
+    this.#waiting.add(session, { frame, bytes, receivedAtMs: session.receivedAtMs })
+    if (ownCount === 0) this.#schedule(session)
+  }
+
+  /** Discards the frames of an ended session. */
+  leave(session: SocketSession): void {
+    for (const { bytes } of this.#waiting.delete(session)) this.#bytes -= bytes
+  }
+
+  #hasRoom(ownCount: number): boolean {
+    if (ownCount > 0 && this.#bytes >= waitingBytesMax) return false
+    if (ownCount < ownWaitingFramesMax) return true
+
+    const nowMs = this.#clock.monotonicMs()
+    if (this.#waiting.size >= waitingFramesMax) this.#fullUntilMs = nowMs + fullMs
+    return nowMs >= this.#fullUntilMs
+  }
+
+  #schedule(session: SocketSession): void {
+    this.#queue.add(clientOf(session.holder), () => {
+      for (let bytes = 0; bytes < taskBytes; ) {
+        const next = this.#waiting.take(session)
+        if (next === undefined) return
+        bytes += next.bytes
+        this.#bytes -= next.bytes
+
+        session.receivedAtMs = next.receivedAtMs
+        if (session.isOpen) this.#handle(session, next.frame)
+      }
+      if (this.has(session)) this.#schedule(session)
+    })
+  }
+}
