@@ -66,7 +66,7 @@ test('LOAD10 a bid and a probe overtake waiting requests', async () => {
   const write = house.ask('/buyers', { body: { name: 'Bob' } })
   await expect.poll(() => held?.length, { timeout: 30_000 }).toBeGreaterThanOrEqual(2)
   expect((await house.ask('/bids', { token, body: { auctionId, amount: 100 } })).status).toBe(201)
-  expect((await house.ask('/healthz')).status).toBe(200)
+  expect((await house.ask('/livez')).status).toBe(200)
 
   release()
   expect((await read).body).toMatchObject({ bidCount: 1 })
