@@ -19,6 +19,7 @@ const bidders = 64
 const bidsPerSecond = 500
 const ordersPerSecond = 200
 const auctionCount = 2_000
+const warmUpMs = 8_000
 const waitMsMax = 1_000
 /** The p99 beside a crowd, as a multiple of that beside nobody. */
 const slowdownMax = 3
@@ -108,7 +109,10 @@ async function beside(folder: string, seconds: number, chosen: RegExp): Promise<
     await bidding.bid({ auctionIds: ids.slice(0, 2), ms: 9_000, pace: { perSecond: 2_000 } })
     await house.openMarket(2)
     // Cold code would make bids slow beside nobody, and the target easy.
-    await house.load.trade({ ms: 3_000, perSecond: 1_000 })
+    await Promise.all([
+      bidding.bid({ auctionIds: ids.slice(0, 1), ms: warmUpMs, pace: { perSecond: bidsPerSecond } }),
+      house.load.trade({ ms: warmUpMs, perSecond: 2 * ordersPerSecond }),
+    ])
 
     const crowds: BesideCrowd[] = []
     for (const [name, crowd] of Object.entries(crowdsOf(ids))) {
