@@ -3,6 +3,7 @@ import { constants } from 'node:os'
 import { inspect } from 'node:util'
 import { exitCodes, run } from '../clients/cli/index.ts'
 import { runInBackground } from '../lib/runtime/background.ts'
+import { limitHeapGrowth } from '../lib/runtime/heap-growth.ts'
 import { keepNextTickFast } from '../lib/runtime/next-tick.ts'
 import { ProcessOutput } from '../lib/runtime/process-output.ts'
 import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
@@ -71,6 +72,8 @@ const shell: Shell = {
   serving() {
     stopsItself = true
     isServing = true
+    // Only these roles serve crowds. In a state node, more collections would add to the cost of a bid.
+    if (argv[0] === 'start' || argv[0] === 'server') limitHeapGrowth()
   },
   setEnv(name, value) {
     process.env[name] = value
