@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
-import { exportJWK, exportSPKI, generateKeyPair, type JWK, SignJWT } from 'jose'
+import { exportJWK, exportSPKI, generateKeyPair, type JWK, jwtVerify, SignJWT } from 'jose'
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { silentLogger } from '../../../lib/runtime/logger.ts'
@@ -571,4 +571,14 @@ describe('tokens with the header that the server writes', () => {
     ])
       expect(await tokensWith().verify(token)).toEqual(definite)
   })
+})
+
+test('a standard JWT library verifies an issued token', async () => {
+  const { token } = await tokensWith().issue('ann' as SubjectId, ['bidder'], 60)
+  const { payload, protectedHeader } = await jwtVerify(token, secret, {
+    currentDate: new Date(clock.nowMs()),
+  })
+
+  expect(protectedHeader).toEqual({ alg: 'HS256', typ: 'JWT' })
+  expect(payload).toMatchObject({ sub: 'ann', aud: 'martillo', iss: 'martillo', roles: ['bidder'] })
 })

@@ -23,7 +23,6 @@ import {
   type JWTVerifyGetKey,
   type JWTVerifyOptions,
   jwtVerify,
-  SignJWT,
   UnsecuredJWT,
 } from 'jose'
 import type { Clock } from '../../../lib/runtime/clock.ts'
@@ -331,21 +330,23 @@ export class Tokens {
   ): Promise<IssuedToken> {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000)
     const expiresAtSeconds = nowSeconds + ttlSeconds
-    const token = await new SignJWT({
+    const claims = new UnsecuredJWT({
       roles: [...granted],
       link,
       sponsor,
       jobsOnly,
       seen: this.signOuts.seen,
     })
-      .setProtectedHeader({ alg: 'HS256', typ: 'JWT' })
       .setIssuer(houseIssuer)
       .setSubject(subject)
       .setAudience(this.#options.audience)
       // With its milliseconds, so that a token issued just after a revocation is distinguished from one before.
       .setIssuedAt(issuedAtMs / 1000)
       .setExpirationTime(expiresAtSeconds)
-      .sign(await (this.#keys[0] as HouseKey).imported)
+
+    const [, payload] = claims.encode().split('.')
+    const content = `${issuedHeader}${payload}`
+    const token = `${content}.${sign(content, (this.#keys[0] as HouseKey).secret)}`
     return { token, expiresAtMs: expiresAtSeconds * 1000 }
   }
 
@@ -613,14 +614,19 @@ async function* reads(
 }
 
 /**
- * Reads a valid token in exactly the form that `issue` writes, and returns `undefined` for any other. jose checks
- * signatures through Web Crypto's thread pool, which costs several times as much when thousands of bidders reconnect.
+ * Computes an HS256 signature. jose does that through Web Crypto's thread pool, which costs several times as much when
+ * thousands of bidders register or reconnect.
  */
+function sign(content: string, secret: Uint8Array): string {
+  return createHmac('sha256', secret).update(content).digest('base64url')
+}
+
+/** Reads a valid token in exactly the form that `issue` writes, and returns `undefined` for any other. */
 function readIssued(token: string, secret: Uint8Array, options: JWTVerifyOptions): JWTPayload | undefined {
   if (!token.startsWith(issuedHeader)) return undefined
   const dot = token.lastIndexOf('.')
   const given = Buffer.from(token.slice(dot + 1))
-  const expected = Buffer.from(createHmac('sha256', secret).update(token.slice(0, dot)).digest('base64url'))
+  const expected = Buffer.from(sign(token.slice(0, dot), secret))
   if (given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined
   try {
     // The signature is verified. This call is jose's way to check only the claims.
