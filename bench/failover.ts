@@ -3,16 +3,15 @@
  *
  * Every bidder must reconnect on the first attempt, and none may be refused. The other server's own bidders must never
  * wait so long that their client would switch servers (docs/reference/spec.md CLIENT17). The times are compared with
- * those of the last release, which serves the same clients.
+ * those of release 0.6.0, which serves the same clients.
  */
 import { setTimeout } from 'node:timers/promises'
-import { lastRelease } from '../tests/support/releases.ts'
 import { alternateBuilds } from './baseline.ts'
 import { LoadedHouse, missedZeros, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'
 import { type BenchOptions, median } from './report.ts'
 
-const baseline = lastRelease().version
+const baseline = '0.6.0'
 /**
  * Bidders who bid as soon as their server is gone. They run in a separate process, because a process with thousands of
  * clients needs most of a second just to notice the closed sockets.
@@ -25,7 +24,7 @@ const bidsPerSecond = 100
 /** Long enough for a checkpoint of the first bids, and for every client to have asked for the time again. */
 const settleMs = 8_000
 const waitMsMax = 1_000
-const ratioTarget = 0.6
+const ratioTarget = 0.5
 
 interface Times {
   /** The median time from the kill until all of a bidder's lots were current. */

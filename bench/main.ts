@@ -12,7 +12,7 @@ const benches: readonly Bench[] = [
   {
     name: 'room',
     description:
-      '5,000 guests who send what the pages send, beside bare sockets and a real browser (needs a build)',
+      '5,000 guests who send what the pages send, through a restart, compared with release 0.6.0 (needs a build)',
     run: async (options) => (await import('./room/room.ts')).room(options),
   },
   {
@@ -27,6 +27,12 @@ const benches: readonly Bench[] = [
     description:
       'bids of three members beside separate roles, and idle memory beside a single server (needs a build)',
     run: async (options) => (await import('./members.ts')).members(options),
+  },
+  {
+    name: 'second-core',
+    description:
+      'bids and reads of a single server, with and without its replica in a child process (needs a build)',
+    run: async (options) => (await import('./second-core.ts')).secondCore(options),
   },
   {
     name: 'barrier',
@@ -83,7 +89,7 @@ const benches: readonly Bench[] = [
   {
     name: 'failover',
     description:
-      'a server dies with 5,000 bidders, and another one takes them in, compared with the last release (needs a build)',
+      'a server dies with 5,000 bidders, and another one takes them in, compared with release 0.6.0 (needs a build)',
     run: async (options) => (await import('./failover.ts')).failover(options),
   },
   {
@@ -200,11 +206,11 @@ Options:
   --json         one line of JSON a bench: figures, rounds, parameters, Node version, number of cpus
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
-  --seconds N    how long each run takes: commit, fanout, members and stack 4,
+  --seconds N    how long each run takes: second-core 2, commit, fanout, members and stack 4,
                  exhaust and guard 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
   --guests N     for room and failover: 5,000 by default
   --lots N       for room: 3,000 by default
-  --rounds N     how often each is measured: failover 3, commit, fanout and stack 5, members 6, guard 7 by default
+  --rounds N     how often each is measured: failover and second-core 3, commit, fanout and stack 5, members 6, guard 7 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it

@@ -41,6 +41,8 @@ const warmUpMs = 15_000
 export interface HouseOptions {
   /** Extra environment variables for its processes. */
   readonly env?: NodeJS.ProcessEnv
+  /** Extra arguments of a single server. */
+  readonly args?: readonly string[]
   /** The number of servers in a cluster. Default: 1. */
   readonly servers?: number
   /** Whether a cluster has a queue and a notifier. A single process always delivers notifications. */
@@ -226,15 +228,15 @@ async function ofMembers({ env }: HouseOptions): Promise<Processes> {
   }
 }
 
-async function ofOneProcess({ env = {} }: HouseOptions): Promise<Processes> {
+async function ofOneProcess({ args = [], env = {} }: HouseOptions): Promise<Processes> {
   const dataDir = temporaryFolder()
-  const house = await startHouse({ dataDir, env })
+  const house = await startHouse({ args, dataDir, env })
   const operatorToken = house.operatorToken()
   await until('the house is ready', async () => (await fetch(`${house.url}/readyz`)).ok)
   return {
     urls: [house.url],
     operatorToken,
-    all: [{ name: 'house', pid: house.process.pid as number }],
+    all: listProcessTree(house.process.pid as number).map((pid) => ({ name: 'house', pid })),
     metrics: async () =>
       await (
         await fetch(`${house.url}/metrics`, { headers: { authorization: `Bearer ${operatorToken}` } })

@@ -3,20 +3,21 @@
  *
  * Every figure comes from a result file. The text says what was measured, and names any setting that is not the default.
  */
-import { sum } from 'es-toolkit'
+import { sum, upperFirst } from 'es-toolkit'
 import { z } from 'zod'
 import type { Spread } from '../report.ts'
+import type { Costs } from '../room/room.ts'
 import type { Picture } from './picture.ts'
 import { checked, type Result } from './results.ts'
 
 export interface Chapter {
   readonly title: string
   readonly text: string
-  /** A comparison with peers. A chapter that has one gets its own section; the others share a table. */
+  /** A table of figures. A chapter that has one gets its own section; the others share a table. */
   readonly comparison?: {
     readonly heads: readonly string[]
     readonly rows: readonly (readonly string[])[]
-    readonly picture: Picture
+    readonly picture?: Picture
   }
   /** The targets that the run missed, in words. */
   readonly shortfalls: readonly string[]
@@ -89,59 +90,119 @@ function compare<Sample extends { readonly name: string }>(
   }
 }
 
-const lastMinute = z.object({ ms: count, cpuMs: count, generatorCpuMs: count, bytes: count, bidP99Ms: count })
-const phase = z.object({ cpuMs: count, failedReads: count })
-const recovery = z.object({ current: spread, visits: spread, failedVisits: count })
-const restart = phase.extend({ requests: z.record(z.string(), count), recovery: recovery.optional() })
+const phase = z.object({ ms: count, cpuMs: count, requests: z.record(z.string(), count) })
+const costs: z.ZodType<Costs> = z.object({
+  arrivalCpuMs: count,
+  biddingCpuMs: count,
+  bidP99Ms: count,
+  restartWithBiddingCpuMs: count,
+  restartCpuMs: z.number(),
+  currentMs: count,
+  ownBytes: count,
+})
+const evening = z.object({
+  costs,
+  failedReads: count,
+  failedSteps: count,
+  generator: z.object({ share: count, lateP99Ms: count, isOverloaded: z.boolean() }),
+  phone: z.object({ firstVisitBytes: count, returnBytes: count, idleRequests: count }).optional(),
+  phases: z.object({
+    arrival: phase,
+    lastMinute: phase,
+    restart: phase.extend({ recovery: z.object({ visits: spread }) }),
+    close: phase,
+    invoices: phase,
+  }),
+})
+type Evening = z.infer<typeof evening>
 
-function describeRestart({ cpuMs, failedReads, recovery: pages, requests }: z.infer<typeof restart>): string {
-  const cost = `${format(sum(Object.values(requests)))} requests, of which ${format(failedReads)} failed, and ${formatTime(cpuMs)} of CPU`
-  if (pages === undefined) return `After a restart, while nobody bid, reconnecting took ${cost}.`
-  const { current, failedVisits, visits } = pages
-  return `Then the server was killed and started again, and the guests went on bidding for a minute. That minute took ${cost}. Half of the pages were current after ${formatTime(current.p50Ms)}, and 99% after ${formatTime(current.p99Ms)}. Opening a lot and bidding took ${formatTime(visits.p99Ms)} at p99, and failed ${format(failedVisits)} times.`
+const countRequests = ({ requests }: z.infer<typeof phase>): number => sum(Object.values(requests))
+
+function describeGenerator(build: string, { generator }: Evening): string {
+  const load = `For ${build}, the load generator used up to ${format(100 * generator.share)}% of a core and was ${formatTime(generator.lateP99Ms)} late at p99.`
+  return generator.isOverloaded
+    ? `${load} **It was overloaded, so those times include its own delays.**`
+    : load
+}
+
+function describePhone({ phone }: Evening): string {
+  if (phone === undefined) return 'No browser was measured.'
+  return `In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.`
 }
 
 const room = defineChapter(
   z.object({
     guests: count,
     lots: count,
-    ownBytes: count,
-    bare: lastMinute,
-    pages: lastMinute,
-    ratios: z.object({ cpu: count, bytes: count, bidP99: count, tenTimes: count }),
-    phone: z.object({ firstVisitBytes: count, returnBytes: count, idleRequests: count }),
-    phases: z.object({ arrival: phase, restart, close: phase, invoices: phase }).catchall(phase),
+    seconds: count,
+    baseline: z.string(),
+    now: evening,
+    before: evening,
+    ratios: costs,
   }),
-  ({ bare, guests, lots, ownBytes, pages, phases, phone, ratios }) => {
-    const failedReads = sum(Object.values(phases).map((one) => one.failedReads))
-    const runs = [
-      { name: 'Bare sockets', ...bare },
-      { name: 'Pages', ...pages },
-    ].map((run) => ({ ...run, cpu: (100 * run.cpuMs) / run.ms }))
+  ({ baseline, before, guests, lots, now, ratios, seconds }) => {
+    const formatPerGuest = (ms: number): string => formatTime(ms / guests)
+    const compareCost = (title: string, name: keyof Costs, write = formatTime): string[] => [
+      title,
+      write(now.costs[name]),
+      write(before.costs[name]),
+      ratios[name].toFixed(2),
+    ]
+    const showBoth = (title: string, write: (one: Evening) => string): string[] => [
+      title,
+      write(now),
+      write(before),
+      '–',
+    ]
+    const listCpuSeconds = ({ phases }: Evening): number[] =>
+      [phases.arrival, phases.lastMinute, phases.restart, phases.close].map(({ cpuMs }) => cpuMs / 1_000)
+    const { lastMinute } = now.phases
+
     return {
       title: 'A full room',
-      text: `The last minute of a silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and
-returns to the catalogue. A few hundred guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
-Each guest cost ${formatTime(phases.arrival.cpuMs / guests)} of CPU on arrival, ${formatTime(phases.close.cpuMs / guests)} at the close and ${formatTime(phases.invoices.cpuMs / guests)} for the invoice.
-${describeRestart(phases.restart)}
-Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.
-The load generator used ${format((100 * pages.generatorCpuMs) / pages.ms)}% of a core for the pages, and ${format((100 * bare.generatorCpuMs) / bare.ms)}% for the bare sockets.`,
+      text: `A silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and returns to the catalogue.
+That took ${format((100 * lastMinute.cpuMs) / lastMinute.ms)}% of one core. After ${seconds} s of bidding, the server is killed and started again, and the guests bid for another ${seconds} s while their pages reconnect.
+Recovery is timed from when the server listens again. Release ${baseline} played the same evening with its own pages.
+
+A few hundred guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations are raised.**
+${describeGenerator('this version', now)}
+${describeGenerator(`release ${baseline}`, before)}
+${describePhone(now)}`,
       comparison: {
-        heads: ['Guests', 'CPU', 'Mbit per second', 'Bid p99'],
+        heads: ['Measurement', 'This version', `Release ${baseline}`, 'Ratio'],
         rows: [
-          ...runs.map(({ bidP99Ms, bytes, cpu, ms, name }) => [
-            name,
-            `${format(cpu)}%`,
-            format(bytes / 125 / ms),
-            formatTime(bidP99Ms),
-          ]),
-          ['Ratio', ...[ratios.cpu, ratios.bytes, ratios.bidP99].map(String)],
+          compareCost('Arrival: CPU for each guest', 'arrivalCpuMs', formatPerGuest),
+          showBoth('Arrival: requests for each guest', ({ phases }) =>
+            format(countRequests(phases.arrival) / guests),
+          ),
+          compareCost('Bidding: CPU', 'biddingCpuMs'),
+          compareCost('Bidding: p99 of a bid', 'bidP99Ms'),
+          compareCost('Restart: CPU, including the bidding', 'restartWithBiddingCpuMs'),
+          compareCost('Restart: CPU beyond that of the bidding before', 'restartCpuMs'),
+          compareCost('Restart: time until 99% of the pages are current', 'currentMs'),
+          showBoth('Restart: p99 of opening a lot and bidding', ({ phases }) =>
+            formatTime(phases.restart.recovery.visits.p99Ms),
+          ),
+          showBoth('Restart: requests, including the bidding', ({ phases }) =>
+            format(countRequests(phases.restart)),
+          ),
+          showBoth('Close and invoice: CPU for each guest', ({ phases }) =>
+            formatPerGuest(phases.close.cpuMs + phases.invoices.cpuMs),
+          ),
+          compareCost('Peak memory', 'ownBytes', formatMebibytes),
+          showBoth('Failed reads', ({ failedReads }) => format(failedReads)),
+          showBoth("Failed bids or pages, among the guests who run the pages' code", ({ failedSteps }) =>
+            format(failedSteps),
+          ),
         ],
         picture: {
-          title: 'Server CPU, in percent of one core',
-          placeName: 'guests',
-          places: [format(guests)],
-          series: runs.map(({ cpu, name }) => ({ name, values: [cpu] })),
+          title: 'Server CPU, in seconds',
+          placeName: 'phase',
+          places: ['Arrival', 'Bidding', 'Restart and bidding', 'Close'],
+          series: [
+            { name: 'This version', values: listCpuSeconds(now) },
+            { name: `Release ${baseline}`, values: listCpuSeconds(before) },
+          ],
         },
       },
     }
@@ -180,6 +241,31 @@ Each cell gives bids per second, then the median and p99 response time in ms. ${
     [/ 256 in flight: .* rate of etcd, at least (\S+)/, "with 256, $1 times etcd's rate"],
     [/ 256 in flight: .* p99 of etcd, at most (\S+)/, "with 256, at most $1 times etcd's p99"],
   ],
+)
+
+const secondCore = defineChapter(
+  z.object({
+    rounds: count,
+    seconds: count,
+    samples: z.array(
+      z.object({ name: z.string(), inFlight: count, perSecond: count, p99Ms: count, cpuMicros: count }),
+    ),
+  }),
+  ({ samples, ...run }) => ({
+    title: 'A second process',
+    text: `A single server runs in one process. A lone member (**\`--member-address\`**) runs its replica in a second one.
+Each cell gives responses per second, then the p99 response time in ms and the CPU time of each response in µs. ${formatRounds({ ...run, leftOut: [] })}`,
+    comparison: compare(
+      samples.toSorted((one, other) => one.name.localeCompare(other.name, 'en')),
+      {
+        title: 'Responses per second',
+        loadName: 'in flight',
+        load: ({ inFlight }) => inFlight,
+        rate: ({ perSecond }) => perSecond,
+        cell: (one) => `${format(one.perSecond)} (${format(one.p99Ms)}, ${format(one.cpuMicros)})`,
+      },
+    ),
+  }),
 )
 
 const sustained = z.object({
@@ -250,21 +336,39 @@ then the median and p99 response time in ms with one bid in flight. ${formatRoun
   ],
 )
 
+const stackSample = z.object({
+  name: z.string(),
+  workload: z.string(),
+  perSecond: count,
+  acceptedPerSecond: count,
+  p50Ms: count,
+  p99Ms: count,
+  cpuMicros: count,
+})
+
+/** Lists Martillo's rate as a multiple of the other stack's, and each figure in which it is worse. */
+function describeStackResults(samples: readonly z.infer<typeof stackSample>[]): string {
+  const lines = samples.flatMap((own) => {
+    const [software, nodes] = own.name.split(', ')
+    const other = samples.find(
+      ({ name, workload }) => name === `PostgreSQL, ${nodes}` && workload === own.workload,
+    )
+    if (software !== 'Martillo' || other === undefined) return []
+
+    const losses = [
+      own.perSecond < other.perSecond && 'rate',
+      own.p50Ms > other.p50Ms && 'median response time',
+      own.p99Ms > other.p99Ms && 'p99',
+      own.cpuMicros > other.cpuMicros && 'CPU per bid',
+    ].filter((loss) => loss !== false)
+    const verdict = losses.length > 0 ? ` It loses on ${new Intl.ListFormat('en-GB').format(losses)}.` : ''
+    return `* ${own.workload}, ${nodes}: Martillo answers ${(own.perSecond / other.perSecond).toFixed(2)} times as many bids.${verdict}`
+  })
+  return lines.join('\n')
+}
+
 const stack = defineChapter(
-  z.object({
-    ...rounds,
-    inFlight: count,
-    poolSize: count,
-    samples: z.array(
-      z.object({
-        name: z.string(),
-        workload: z.string(),
-        perSecond: count,
-        acceptedPerSecond: count,
-        p99Ms: count,
-      }),
-    ),
-  }),
+  z.object({ ...rounds, inFlight: count, poolSize: count, samples: z.array(stackSample) }),
   ({ inFlight, poolSize, samples, ...run }) => {
     const workloads = distinct(samples.map(({ workload }) => workload))
     const systems = distinct(samples.map(({ name }) => name)).map((name) => ({
@@ -274,7 +378,11 @@ const stack = defineChapter(
     return {
       title: 'Compared with Socket.IO and PostgreSQL',
       text: `The other stack has one Socket.IO process, a pool of ${poolSize} connections and one prepared statement for each bid. It has no tokens, maximum bids, history for reconnecting or ledger.
-On three nodes, both sides answer once two of three disks have the bid. Each cell gives bids answered per second with ${inFlight} in flight, then those that were accepted, and the p99 response time in ms.
+On three nodes, both sides answer once two of three disks have the bid.
+
+${describeStackResults(samples)}
+
+Each cell gives bids answered per second with ${inFlight} in flight, then those that were accepted, and the p99 response time in ms.
 A pool reorders the bids on one lot, so more of them arrive too low, and PostgreSQL writes nothing for those. ${formatRounds(run)}`,
       comparison: {
         heads: ['System', ...workloads],
@@ -349,17 +457,37 @@ const exhaust = defineChapter(
   ],
 )
 
+const besideCrowd = z.object({
+  strangers: z.string(),
+  bids: spread,
+  failed: count,
+  rare: z.object({ elections_won: count.default(0) }),
+})
 const strangers = defineChapter(
-  z.object({ bidsPerSecond: count, crowds: z.array(z.object({ strangers: z.string(), bids: spread })) }),
-  ({ bidsPerSecond, crowds }) => {
-    const floods = crowds.filter((crowd) => crowd.strangers !== 'nobody')
-    const calm = crowds.find((crowd) => crowd.strangers === 'nobody')
-    return {
-      title: 'Floods of requests',
-      text: `At ${format(bidsPerSecond)} bids per second, the slowest bid took ${format(calm?.bids.maxMs)} ms. While one address sent all the requests that its limits allow, in ${floods.length} different ways, the slowest took ${formatTime(Math.max(0, ...floods.map(({ bids }) => bids.maxMs)))}.`,
-    }
-  },
-  [[/a bid waited .* at most (\S+)/, 'no bid slower than $1 ms']],
+  z.object({ bidsPerSecond: count, crowds: z.tuple([besideCrowd], besideCrowd) }),
+  ({ bidsPerSecond, crowds }) => ({
+    title: 'Bids beside crowds',
+    text: `A cluster takes ${format(bidsPerSecond)} bids per second, while a crowd at one IP address sends its server all that the limits allow.
+The ratio compares the p99 of bids with the first row. The crowd's own process competes for the same cores.`,
+    comparison: {
+      heads: ['Crowd', 'Median', 'p99', 'Ratio', 'Failed bids', 'Elections'],
+      rows: crowds.map(({ bids, failed, rare, strangers: name }) => [
+        upperFirst(name),
+        formatTime(bids.p50Ms),
+        formatTime(bids.p99Ms),
+        format(bids.p99Ms / crowds[0].bids.p99Ms),
+        format(failed),
+        format(rare.elections_won),
+      ]),
+    },
+  }),
+  [
+    [/a bid waited .* at most (\S+)/, 'no bid slower than $1 ms'],
+    [/the p99 is .* at most (\S+)/, 'beside every crowd, at most $1 times the p99 beside nobody'],
+    [/bids that failed/, 'no failed bid'],
+    [/(?:campaigns|elections_won): /, 'no election'],
+    [/stalls: /, 'no stalls of the event loop'],
+  ],
 )
 
 const stalls = defineChapter(
@@ -515,15 +643,16 @@ const csvReport = defineChapter(
 /** By the name of the benchmark, in the order of the page. */
 export const chapters: Readonly<Record<string, Write>> = {
   room,
+  strangers,
   commit,
   fanout,
   stack,
+  'second-core': secondCore,
   guard,
   latency,
   close,
   failover,
   exhaust,
-  strangers,
   stalls,
   scale,
   sockets,

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { mapValues } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
@@ -13,7 +14,9 @@ import type { GuardFigures } from '../guard.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
+import type { Costs } from '../room/room.ts'
 import type { ScaleFigures } from '../scale.ts'
+import type { SecondCoreFigures } from '../second-core.ts'
 import type { SocketFigures } from '../sockets.ts'
 import type { StallFigures } from '../stalls.ts'
 import type { StrangersFigures } from '../strangers.ts'
@@ -33,28 +36,47 @@ const watched = {
 }
 const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 5, waits }
 
+const phase = { ms: 1_000, cpuMs: 300, requests: { '/bids': 150 } }
+const costs: Costs = {
+  arrivalCpuMs: 300,
+  biddingCpuMs: 300,
+  bidP99Ms: 4,
+  restartWithBiddingCpuMs: 900,
+  restartCpuMs: 600,
+  currentMs: 2_000,
+  ownBytes: 2 ** 27,
+}
+const evening = {
+  costs,
+  failedReads: 0,
+  failedSteps: 0,
+  generator: { share: 0.3, lateP99Ms: 5, isOverloaded: false },
+  phases: {
+    arrival: phase,
+    lastMinute: phase,
+    restart: { ...phase, recovery: { visits: waits } },
+    close: phase,
+    invoices: phase,
+  },
+}
+const manyLots = { ...of, workload: '1,000 lots', acceptedPerSecond: 890 }
+
 /** Made-up figures, typed like the benchmarks' output so that a changed field is a type error here. */
 const figures = {
   room: {
     guests: 50,
     lots: 30,
-    ownBytes: 2 ** 27,
-    bare: { ms: 1_000, cpuMs: 100, generatorCpuMs: 300, bytes: 1_000, bidP99Ms: 2 },
-    pages: { ms: 1_000, cpuMs: 200, generatorCpuMs: 300, bytes: 2_000, bidP99Ms: 4 },
-    ratios: { cpu: 2, bytes: 2, bidP99: 2, tenTimes: 5 },
-    phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0 },
-    phases: {
-      arrival: { cpuMs: 300, failedReads: 0 },
-      restart: {
-        cpuMs: 900,
-        failedReads: 45,
-        requests: { '/bids': 50 },
-        recovery: { current: waits, visits: waits, failedVisits: 0 },
-      },
-      close: { cpuMs: 100, failedReads: 0 },
-      invoices: { cpuMs: 50, failedReads: 0 },
-    },
+    seconds: 60,
+    baseline: '0.6.0',
+    now: { ...evening, phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0 } },
+    before: { ...evening, costs: mapValues(costs, (cost) => 4 * cost), failedReads: 45 },
+    ratios: mapValues(costs, () => 0.25),
   },
+  'second-core': {
+    rounds: 3,
+    seconds: 2,
+    samples: [{ ...of, name: 'Bids, one process', perSecond: 1_000 }],
+  } satisfies SecondCoreFigures,
   stack: {
     ...good,
     rounds: 5,
@@ -62,13 +84,10 @@ const figures = {
     inFlight: 64,
     poolSize: 16,
     samples: [
-      {
-        name: 'Martillo, one node',
-        workload: '1,000 lots',
-        perSecond: 900,
-        acceptedPerSecond: 890,
-        p99Ms: 12,
-      },
+      { ...manyLots, name: 'Martillo, one node', perSecond: 900, p99Ms: 12 },
+      { ...manyLots, name: 'PostgreSQL, one node', perSecond: 1_000 },
+      { ...manyLots, name: 'Martillo, three nodes', perSecond: 1_800 },
+      { ...manyLots, name: 'PostgreSQL, three nodes', perSecond: 900 },
     ],
   },
   commit: {
@@ -268,6 +287,33 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
   for (const name of pictures.keys()) expect(markdown).toContain(`(performance/${name})`)
   expect(pictures.get('commit.svg'), 'the picture names what was compared').toContain('>etcd</text>')
+})
+
+it('the room keeps its figures when the load generator was late, and says so', () => {
+  const now = { ...evening, generator: { share: 0.5, lateP99Ms: 400, isOverloaded: true } }
+  const { markdown } = buildPage(read(lineOf('room', { now })))
+
+  expect(markdown).toMatch(/^For this version, .* 400 ms late .*overloaded/m)
+  expect(markdown).not.toMatch(/^For release .*overloaded/m)
+  expect(markdown).toContain('are current | 2 s | 8 s | 0.25 |')
+  expect(markdown).toContain('| Failed reads | 0 | 45 |')
+})
+
+it('each crowd has its ratio, its failed bids and its elections', () => {
+  const crowd = {
+    strangers: '1,000 search',
+    bids: { ...waits, p99Ms: 9 },
+    failed: 55,
+    rare: { elections_won: 2 },
+  }
+  const { markdown } = buildPage(read(lineOf('strangers', { crowds: [...figures.strangers.crowds, crowd] })))
+  expect(markdown).toContain('| 1,000 search | 1 ms | 9 ms | 4.5 | 55 | 2 |')
+})
+
+it('the page says where the other stack wins', () => {
+  const { markdown } = buildPage(read(lineOf('stack')))
+  expect(markdown).toMatch(/one node: .* 0\.90 times .* loses on rate and p99\.$/m)
+  expect(markdown).toMatch(/three nodes: .* 2\.00 times as many bids\.$/m)
 })
 
 it('every missed target is a shortfall, also one that the page has no wording for', () => {

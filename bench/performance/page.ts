@@ -34,13 +34,11 @@ export function buildPage(results: readonly Result[]): Page {
   const comparisons = measured.flatMap(({ comparison, result, text, title }) => {
     if (comparison === undefined) return []
     const { heads, picture, rows } = comparison
+    const section = [`## ${title}`, `${text}\nRun: ${describeRun(result)}.`, formatTable(heads, rows)]
+    if (picture === undefined) return section
+
     pictures.set(`${result.bench}.svg`, svgOf(picture))
-    return [
-      `## ${title}`,
-      `${text}\nRun: ${describeRun(result)}.`,
-      formatTable(heads, rows),
-      `![${picture.title}](performance/${result.bench}.svg)`,
-    ]
+    return [...section, `![${picture.title}](performance/${result.bench}.svg)`]
   })
   const others = measured
     .filter(({ comparison }) => comparison === undefined)

@@ -1,8 +1,9 @@
-/** The process that plays the guests of the room benchmark, as pages or as bare sockets. It runs one phase for each message. */
-import { randomInt, randomUUID } from 'node:crypto'
-import { on, once } from 'node:events'
+/** The process that plays the guests of the room benchmark. It runs one phase for each message. */
+import { randomInt } from 'node:crypto'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { clamp } from 'es-toolkit'
+import { pathToFileURL } from 'node:url'
+import { clamp, withTimeout } from 'es-toolkit'
 import pLimit from 'p-limit'
 import { connectHttp } from '../../clients/core/index.ts'
 import type { Fetch } from '../../clients/core/ports.ts'
@@ -18,6 +19,7 @@ import {
   forgetUnreachable,
   type Recovery,
   takeTraffic,
+  tally,
 } from './traffic.ts'
 
 export interface Setting {
@@ -26,16 +28,17 @@ export interface Setting {
   readonly guests: number
   readonly lots: number
   readonly seconds: number
-  readonly isBare: boolean
+  /** The folder whose `clients/` the guests run. */
+  readonly sources: string
 }
 
 /** clients/web/testing/room-guest.ts, which is type-checked with the pages. */
 interface Guest {
-  readonly isCurrent?: boolean
-  readonly seesEnd?: boolean
+  readonly isCurrent: boolean
+  readonly seesEnd: boolean
   browse(ids: readonly string[], search?: string): Promise<void>
   bid(id: string, nextAmount: () => number): Promise<void>
-  openInvoice?(): Promise<void>
+  openInvoice(): Promise<void>
 }
 
 interface Seat {
@@ -49,14 +52,18 @@ const bidEveryMs = 30_000
 const onLotMs = 3_000
 /** A phase ends after this long without a request. It exceeds the delay of the last replayer. */
 const quietMs = 1_200
+/** A replayed bid that was lost with its socket never gets a response. A phase waits this long for such bids. */
+const lostAfterMs = 15_000
+/** A guest gives up a step after this long, so that an overloaded server still yields figures. */
+const stepMsMax = 150_000
 /** About this many guests at most run the pages' code. The others replay what they send (replay.ts). */
 const originalsMax = 250
 /** A guest's replayers are spread over this time, so that their bids do not arrive together. */
 const replayMs = 1_060
 
-const { guests, isBare, lots, saleId, seconds, url } = JSON.parse(process.argv[2] ?? '') as Setting
+const { guests, lots, saleId, seconds, sources, url } = JSON.parse(process.argv[2] ?? '') as Setting
 const { RoomGuest } = (await import(
-  new URL('../../clients/web/testing/room-guest.ts', import.meta.url).href
+  pathToFileURL(join(sources, 'clients/web/testing/room-guest.ts')).href
 )) as {
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
@@ -117,37 +124,6 @@ Object.assign(globalThis, noEvents, {
   WebSocket: RecordedSocket,
 })
 
-/** Subscribes and bids, and does nothing else. */
-async function connectBare(token: string): Promise<Guest> {
-  const socket = new RecordedSocket(`${url.replace('http', 'ws')}/ws`, [
-    'martillo.v1.json',
-    `bearer.${token}`,
-  ])
-  const send = (frame: object): void => socket.send(JSON.stringify({ id: 1, ...frame }))
-  await once(socket, 'message')
-  let watched: readonly string[] = []
-  return {
-    async browse(ids) {
-      if (ids === watched) return
-      for (const auctionId of watched) send({ type: 'unsubscribe', auctionId })
-      for (const auctionId of ids) send({ type: 'subscribe', auctionId })
-      watched = ids
-      // Without this wait, all guests would subscribe at the same moment, and a refusal would go unnoticed.
-      let awaited = ids.length
-      for await (const [frame] of on(socket, 'message', { close: ['close'] })) {
-        if (String(frame).startsWith('{"type":"error"')) throw new Error(`a bare socket got ${frame}`)
-        if (String(frame).startsWith('{"type":"subscribed"') && --awaited === 0) return
-      }
-      throw new Error('the server closed a bare socket')
-    },
-    async bid(auctionId, nextAmount) {
-      send({ type: 'place_bid', auctionId, amount: nextAmount(), kind: 'exact', requestId: randomUUID() })
-      // A page takes as long. Without it, the first bids of all guests would arrive together.
-      await sleep(100)
-    },
-  }
-}
-
 const listCards = (from: number): string[] =>
   Array.from({ length: cardsShown }, (_, at) => `${saleId}:${from + at + 1}`)
 const seats: Seat[] = []
@@ -185,17 +161,31 @@ function bidOnAny({ cards, guest }: Seat): Promise<void> {
   return guest.bid(id, () => prices.set(id, (prices.get(id) ?? 0) + 100_000).get(id) as number)
 }
 
-async function untilAll(holds: (guest: Guest) => boolean | undefined): Promise<void> {
-  while (!seats.every(({ guest }) => holds(guest))) await sleep(20)
+/** Runs one step of a guest. If it fails or takes too long, that is counted and the evening goes on. */
+async function attempt(step: () => Promise<unknown>): Promise<void> {
+  await withTimeout(step, stepMsMax).catch(countFailedStep)
+}
+
+function countFailedStep(error: unknown): void {
+  if (tally.failedSteps === 0)
+    process.stderr.write(`room: a guest's step failed: ${(error as Error).stack}\n`)
+  tally.failedSteps += 1
+}
+
+function waitUntil(holds: () => boolean): Promise<void> {
+  return attempt(async () => {
+    while (!holds()) await sleep(50)
+  })
 }
 
 /** Waits for the replayers and for delayed reads, so that a phase's figures include all its work. */
 async function untilQuiet(): Promise<void> {
-  let seen: number
-  do {
-    seen = countRequests()
+  let quietForMs = 0
+  while (quietForMs < (areReplayersIdle() ? quietMs : lostAfterMs)) {
+    const seen = countRequests()
     await sleep(quietMs)
-  } while (seen !== countRequests() || !areReplayersIdle())
+    quietForMs = seen === countRequests() ? quietForMs + quietMs : 0
+  }
 }
 
 /** Every 30 s, each guest opens a lot, bids and returns to the catalogue. */
@@ -204,9 +194,9 @@ async function bidForMinute(visit: (seat: Seat) => Promise<void>): Promise<void>
   const bids = seats.map(async (seat, at) => {
     for (let dueMs = (at / originals) * bidEveryMs; dueMs < seconds * 1_000; dueMs += bidEveryMs) {
       await sleep(Math.max(0, startMs + dueMs - performance.now()))
-      await visit(seat)
+      await attempt(() => visit(seat))
       await sleep(onLotMs)
-      await whilePending(seat.token, seat.guest.browse(seat.cards))
+      await attempt(() => whilePending(seat.token, seat.guest.browse(seat.cards)))
     }
   })
   await Promise.all(bids)
@@ -217,31 +207,26 @@ async function recover(): Promise<{ readonly recovery: Recovery }> {
   forgetUnreachable()
   const startMs = performance.now()
   const visitsMs: number[] = []
-  let failedVisits = 0
 
   async function visit(seat: Seat): Promise<void> {
     const sinceMs = performance.now()
-    try {
-      await whilePending(seat.token, bidOnAny(seat))
-      visitsMs.push(performance.now() - sinceMs)
-    } catch {
-      failedVisits += 1
-    }
+    await whilePending(seat.token, bidOnAny(seat))
+    visitsMs.push(performance.now() - sinceMs)
   }
 
   async function timeUntilCurrent({ guest, token }: Seat): Promise<number> {
-    while (!guest.isCurrent || pendingCounts.get(token)) await sleep(50)
+    await waitUntil(() => guest.isCurrent && !pendingCounts.get(token))
     return performance.now() - startMs
   }
 
   const [currentMs] = await Promise.all([Promise.all(seats.map(timeUntilCurrent)), bidForMinute(visit)])
-  return { recovery: { current: spreadOf(currentMs), visits: spreadOf(visitsMs), failedVisits } }
+  return { recovery: { current: spreadOf(currentMs), visits: spreadOf(visitsMs) } }
 }
 
 async function runPhase(phase: Phase): Promise<object> {
   try {
     const result = await phases[phase]()
-    await untilQuiet()
+    await attempt(untilQuiet)
     return { ...takeTraffic(), ...(phase === 'restart' && result) }
   } catch (error) {
     return { fault: `${(error as Error).stack}\n${JSON.stringify(takeTraffic())}` }
@@ -252,21 +237,21 @@ const phases = {
   arrival: () =>
     limit.map(Array.from({ length: originals }), async () => {
       const token = await registerWithCopies()
-      const guest = isBare ? await connectBare(token) : new RoomGuest(url, token, saleId)
+      const guest = new RoomGuest(url, token, saleId)
       await guest.browse(listCards(0))
       seats.push({ guest, token, cards: listCards(cardsMax + randomInt(lotsPerCopy - cardsShown + 1)) })
     }),
   async browsing() {
-    await limit.map(seats, ({ cards, guest }) => guest.browse(cards, 'license work'))
+    await limit.map(seats, ({ cards, guest }) => attempt(() => guest.browse(cards, 'license work')))
     // The pages hold the first screen's watches for a moment.
     await sleep(onLotMs)
-    await limit.map(seats, (seat) => bidOnAny(seat).then(() => seat.guest.browse(seat.cards)))
+    await limit.map(seats, (seat) => attempt(() => bidOnAny(seat).then(() => seat.guest.browse(seat.cards))))
     await sleep(onLotMs)
   },
   lastMinute: () => bidForMinute(bidOnAny),
   restart: recover,
-  close: () => untilAll(({ seesEnd }) => seesEnd),
-  invoices: () => limit.map(seats, ({ guest }) => guest.openInvoice?.()),
+  close: () => waitUntil(() => seats.every(({ guest }) => guest.seesEnd)),
+  invoices: () => limit.map(seats, ({ guest }) => attempt(() => guest.openInvoice())),
 }
 
 export type Phase = keyof typeof phases
@@ -281,5 +266,7 @@ process.on('message', (phase: Phase) => {
     .then((report) => process.send?.(report))
     .finally(() => clearTimeout(timer))
 })
+// A browser keeps a page running after such an error.
+process.on('unhandledRejection', countFailedStep)
 process.on('disconnect', () => process.exit(0))
 process.send?.({})

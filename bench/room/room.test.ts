@@ -9,6 +9,7 @@ const minute = {
   bytes: 1_000,
   requests: {},
   failedReads: 0,
+  failedSteps: 0,
   failures: {},
   staleConnections: 0,
   bids: 900,
@@ -17,29 +18,59 @@ const minute = {
   lateP99Ms: 5,
 }
 
-function compare(pages: object, bare: object = {}) {
-  const lastMinute = { ...minute, ...pages }
-  return compareEvenings({ lastMinute, phases: { lastMinute } }, { ...minute, ...bare }, minute)
+function createEvening(restart: object, { arrivalCpuMs = 20_000, currentMs = 10_000 } = {}) {
+  const current = { p50Ms: 1, p99Ms: currentMs, p999Ms: currentMs, maxMs: currentMs }
+  return {
+    phases: {
+      arrival: { ...minute, cpuMs: arrivalCpuMs },
+      browsing: minute,
+      lastMinute: minute,
+      restart: { ...minute, cpuMs: 30_000, recovery: { current, visits: current }, ...restart },
+      close: minute,
+      invoices: minute,
+    },
+    closes: { ended: 5, moved: 0 },
+    phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0, requests: [] },
+  }
 }
 
-it('a run whose load generator kept up has ratios', () => {
-  expect(compare({ cpuMs: 30_000 })).toMatchObject({ ratios: { cpu: 1.5, bidP99: 1 } })
-})
+const overloadedRelease = createEvening(
+  { cpuMs: 70_000, ownBytes: 2 ** 29, failedReads: 2_000, failedSteps: 3, lateP99Ms: 500 },
+  { arrivalCpuMs: 50_000, currentMs: 40_000 },
+)
 
-it('a read that fails after the restart counts', () => {
-  const phases = { lastMinute: minute, restart: { ...minute, failedReads: 45 } }
-  expect(compareEvenings({ lastMinute: minute, phases }, minute, minute)).toMatchObject({
-    failedReads: 45,
-    missed: expect.arrayContaining(['no failed read']),
+it('an overloaded release gives ratios, and its failures are not held against the current build', () => {
+  expect(compareEvenings(createEvening({}), overloadedRelease)).toMatchObject({
+    passed: true,
+    ratios: {
+      restartCpuMs: 0.2,
+      restartWithBiddingCpuMs: 0.43,
+      currentMs: 0.25,
+      arrivalCpuMs: 0.4,
+      ownBytes: 0.5,
+    },
+    before: { failedReads: 2_000, failedSteps: 3, generator: { isOverloaded: true } },
   })
 })
 
+it('a build that is no better than the release misses every ratio', () => {
+  expect(compareEvenings(createEvening({}), createEvening({})).missed).toEqual([
+    "0.25 of release 0.6.0's CPU for a restart",
+    "0.25 of release 0.6.0's time until 99% of the pages are current",
+    "0.5 of release 0.6.0's CPU for an arrival",
+    "0.6 of release 0.6.0's peak memory",
+  ])
+})
+
 it.each([
-  ['filled a core', { generatorCpuMs: 58_000 }, {}],
-  ['fell behind', { lateP99Ms: 400 }, {}],
-  ['fell behind with the bare sockets', {}, { lateP99Ms: 400 }],
-])('a run whose load generator %s is invalid, and has no ratios', (_, pages, bare) => {
-  const result = compare(pages, bare)
-  expect(result).toMatchObject({ passed: false, missed: [expect.stringMatching(/^invalid: /)] })
-  expect(result).not.toHaveProperty('ratios')
+  [{ failedReads: 45 }, 'no failed read'],
+  [{ failedSteps: 1 }, 'no bid or page that fails'],
+  [{ generatorCpuMs: 58_000 }, 'a load generator that keeps up'],
+  [{ lateP99Ms: 400 }, 'a load generator that keeps up'],
+])('a restart with %o misses a target, and keeps its ratios', (restart, target) => {
+  expect(compareEvenings(createEvening(restart), overloadedRelease)).toMatchObject({
+    passed: false,
+    missed: [target],
+    ratios: { currentMs: 0.25 },
+  })
 })

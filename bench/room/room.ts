@@ -1,16 +1,16 @@
 /**
  * An evening in a full room against one process: arrival, browsing, the last minute, a restart, the close and the invoices.
  *
- * Each guest has 20 cards near the screen and, every 30 s, opens one, bids and comes back. The baseline is the same bids
- * and watches from bare sockets. Most guests are replayed (replay.ts), and their bids are timed. A run in which the load
- * generator falls behind is reported as invalid.
+ * Each guest has 20 cards near the screen and, every 30 s, opens one, bids and comes back. Most guests are replayed (replay.ts),
+ * and their bids are timed. The baseline is the same evening with the server and the pages of release 0.6.0.
  */
 import { fileURLToPath } from 'node:url'
-import { sum } from 'es-toolkit'
+import { mapValues, round, sumBy } from 'es-toolkit'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { hasChromium, openChromium } from '../../tests/support/browser.ts'
 import { freePort } from '../../tests/support/ports.ts'
-import { removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
+import { builtMain, removeFolder, root, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
+import { type Build, withRelease } from '../baseline.ts'
 import { Child } from '../child.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
@@ -23,7 +23,7 @@ import type { Recovery, Traffic } from './traffic.ts'
 const env = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
 /** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
 const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
-/** A run is invalid if the load generator uses a larger share of a core, or sends later than this at p99. */
+/** The load generator is overloaded if it uses a larger share of a core, or sends later than this at p99. */
 const generatorShareMax = 0.7
 const lateMsMax = 50
 /** Eleven pages of cards: the first, which all guests see, and one each for a guest and at least nine replayers. */
@@ -31,6 +31,15 @@ const lotsMin = 264
 const memorySampleMs = 250
 /** By default, a restart keeps every lot open for this long. */
 const recoveryMsMax = 30_000
+
+const baseline = '0.6.0'
+/** The highest ratio to the baseline that meets each target. */
+const ratioTargets = [
+  ['restartCpuMs', 0.25, 'CPU for a restart'],
+  ['currentMs', 0.25, 'time until 99% of the pages are current'],
+  ['arrivalCpuMs', 0.5, 'CPU for an arrival'],
+  ['ownBytes', 0.6, 'peak memory'],
+] as const
 
 interface PhaseFigures extends Traffic {
   readonly ms: number
@@ -43,11 +52,24 @@ interface PhaseFigures extends Traffic {
 }
 
 interface Evening {
-  readonly phases: Partial<Record<Phase, PhaseFigures>>
-  readonly lastMinute: PhaseFigures
+  readonly phases: Readonly<Record<Phase, PhaseFigures>>
   readonly phone?: PhoneFigures | undefined
   /** Auctions beside the sale that fell due before the restart. Without a failure, none may move. */
-  readonly closes?: { readonly ended: number; readonly moved: number }
+  readonly closes: { readonly ended: number; readonly moved: number }
+}
+
+/** The figures that are compared between two evenings. */
+export interface Costs {
+  readonly arrivalCpuMs: number
+  readonly biddingCpuMs: number
+  readonly bidP99Ms: number
+  /** The guests bid after the restart as they did before it. */
+  readonly restartWithBiddingCpuMs: number
+  /** What the restart added to the CPU time of that bidding. */
+  readonly restartCpuMs: number
+  /** From the restart until 99% of the pages were current. */
+  readonly currentMs: number
+  readonly ownBytes: number
 }
 
 async function visitInChromium({ saleId, seconds, url }: Setting): Promise<PhoneFigures> {
@@ -63,20 +85,24 @@ async function visitInChromium({ saleId, seconds, url }: Setting): Promise<Phone
   }
 }
 
-/** Unless `isWhole`, it ends after the last minute. */
-export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole = false): Promise<Evening> {
+/** Without `release`, it runs the current build, which Chromium visits too. A release fixture serves no pages. */
+export async function runEvening(
+  size: Pick<Setting, 'guests' | 'lots' | 'seconds'>,
+  release?: Build,
+): Promise<Evening> {
+  const { main, sources } = release ?? { main: builtMain(), sources: root }
   const dataDir = temporaryFolder()
   const port = await freePort()
-  let house = await startHouse({ dataDir, env, port })
+  let house = await startHouse({ dataDir, env, main, port })
   let child: Child | undefined
-  const phases: Evening['phases'] = {}
+
   async function measure(phase: Phase, first?: () => Promise<unknown>): Promise<PhaseFigures> {
     const readCpu = (pid: number | undefined): number => cpuMsOf([pid]) ?? Number.NaN
     const { pid } = house.process
     const sinceMs = performance.now()
     const server = readCpu(pid)
     const generator = readCpu(child?.pid)
-    process.stderr.write(`room: ${size.guests} ${size.isBare ? 'bare sockets' : 'pages'}, ${phase}\n`)
+    process.stderr.write(`room: ${size.guests} pages of ${release ? baseline : 'this build'}, ${phase}\n`)
 
     const memory: number[] = []
     const sampleMemory = (): unknown => memory.push(ownBytesOf([pid]) ?? Number.NaN)
@@ -86,36 +112,38 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
     clearInterval(sampler)
     sampleMemory()
 
-    phases[phase] = {
+    const figures: PhaseFigures = {
       ...traffic,
       ms: Math.round(performance.now() - sinceMs),
       cpuMs: readCpu(pid) - server,
       generatorCpuMs: readCpu(child?.pid) - generator,
       ownBytes: Math.max(...memory),
     }
-    return phases[phase]
+    process.stderr.write(`${JSON.stringify(figures)}\n`)
+    return figures
   }
+
   try {
     const http = houseHttp(house.url, house.operatorToken(), 3)
-    const setting = { ...size, url: house.url, saleId: await createGala(http, size.lots) }
-    const phone = isWhole && hasChromium() ? await visitInChromium(setting) : undefined
+    const setting = { ...size, sources, url: house.url, saleId: await createGala(http, size.lots) }
+    const phone = release === undefined && hasChromium() ? await visitInChromium(setting) : undefined
     const file = fileURLToPath(new URL('guests.ts', import.meta.url))
     child = (await Child.start(file, [JSON.stringify(setting)], [...process.execArgv, ...generatorFlags]))[0]
-    const countCloses = await createClosingAuctions(http, isWhole ? 4_000 * size.seconds : 0)
-    await measure('arrival')
-    await measure('browsing')
+
+    const countCloses = await createClosingAuctions(http, 4_000 * size.seconds)
+    const arrival = await measure('arrival')
+    const browsing = await measure('browsing')
     const lastMinute = await measure('lastMinute')
     const closes = await countCloses()
-    if (isWhole) {
-      await house.stop('SIGKILL')
-      house = await startHouse({ dataDir, env, port })
-      await measure('restart')
-      await measure('close', () =>
-        http.send('POST', `/sales/${setting.saleId}/close`, { reason: 'Time is up' }),
-      )
-      await measure('invoices', () => http.send('POST', `/sales/${setting.saleId}/invoices`))
-    }
-    return { phases, lastMinute, phone, closes }
+
+    await house.stop('SIGKILL')
+    house = await startHouse({ dataDir, env, main, port })
+    const restart = await measure('restart')
+
+    const sale = `/sales/${setting.saleId}`
+    const close = await measure('close', () => http.send('POST', `${sale}/close`, { reason: 'Time is up' }))
+    const invoices = await measure('invoices', () => http.send('POST', `${sale}/invoices`))
+    return { phases: { arrival, browsing, lastMinute, restart, close, invoices }, phone, closes }
   } finally {
     child?.stop()
     await house.stop('SIGKILL')
@@ -139,59 +167,56 @@ function judgePhone({ phases, phone }: Evening): readonly (string | false)[] {
 export async function room({ guests = 5_000, lots = 3_000, seconds = 60 }: BenchOptions) {
   if (guests < 100 || lots < lotsMin)
     throw new Error(`the room needs at least 100 guests and ${lotsMin} lots`)
-  const size = { guests, lots, seconds, isBare: false }
-  const bare = (await runEvening({ ...size, isBare: true })).lastMinute
-  const tenth = (await runEvening({ ...size, guests: Math.round(guests / 10) })).lastMinute
-  return { guests, lots, seconds, ...compareEvenings(await runEvening(size, true), bare, tenth) }
+
+  const size = { guests, lots, seconds }
+  const now = await runEvening(size)
+  const before = await withRelease(baseline, (release) => runEvening(size, release))
+  return { ...size, baseline, ...compareEvenings(now, before) }
 }
 
-/** Returns an error message if the load generator was overloaded, which makes the run invalid. */
-function judgeGenerator(name: string, { generatorCpuMs, lateP99Ms, ms }: PhaseFigures): readonly string[] {
-  const share = Math.round((100 * generatorCpuMs) / ms)
-  return share > 100 * generatorShareMax || lateP99Ms > lateMsMax
-    ? [
-        `invalid: for the ${name}, the load generator used ${share}% of a core and was ${lateP99Ms} ms late at p99`,
-      ]
-    : []
-}
-
-export function compareEvenings(evening: Evening, bare: PhaseFigures, tenth: PhaseFigures) {
-  const { closes, lastMinute: pages, phases, phone } = evening
-  const invalid = [...judgeGenerator('pages', pages), ...judgeGenerator('bare sockets', bare)]
-  if (invalid.length > 0) return { passed: false, missed: invalid, closes, bare, pages, phases }
-  const divide = (a: number, b: number): number => Math.round((100 * a) / b) / 100
-  const ratios = {
-    cpu: divide(pages.cpuMs, bare.cpuMs),
-    bytes: divide(pages.bytes, bare.bytes),
-    bidP99: divide(pages.bidP99Ms, bare.bidP99Ms),
-    tenTimes: divide(pages.cpuMs, tenth.cpuMs),
+function summarise(evening: Evening) {
+  const { arrival, lastMinute, restart } = evening.phases
+  const all = Object.values(evening.phases)
+  const costs: Costs = {
+    arrivalCpuMs: arrival.cpuMs,
+    biddingCpuMs: lastMinute.cpuMs,
+    bidP99Ms: lastMinute.bidP99Ms,
+    restartWithBiddingCpuMs: restart.cpuMs,
+    restartCpuMs: restart.cpuMs - lastMinute.cpuMs,
+    currentMs: restart.recovery?.current.p99Ms ?? Number.NaN,
+    ownBytes: Math.max(...all.map(({ ownBytes }) => ownBytes)),
   }
-  const ownBytes = Math.max(...Object.values(phases).map((one) => one.ownBytes))
-  const failedReads = sum(Object.values(phases).map((one) => one.failedReads))
-  const recovery = phases.restart?.recovery
-  const missed = [
-    failedReads > 0 && 'no failed read',
-    (recovery?.failedVisits ?? 0) > 0 && 'no bid that the restart makes fail',
-    (recovery?.current.p99Ms ?? 0) > recoveryMsMax &&
-      '99% of the pages current before an extended lot closes',
-    (closes?.moved ?? 0) > 0 && 'no close that moves without a failure',
-    ratios.cpu > 2 && 'at most twice the CPU of bare sockets',
-    ratios.bytes > 2 && 'at most twice the bytes of bare sockets',
-    ratios.bidP99 > 2 && 'at most twice the bid p99 of bare sockets',
-    ratios.tenTimes > 10 && 'at most ten times the CPU for ten times the guests',
-    ownBytes >= 2 ** 30 && 'a server under 1 GiB',
-    ...judgePhone(evening),
-  ].filter((target) => target !== false)
+
+  // The other phases report no times, so a late generator does not distort them.
+  const timed = [lastMinute, restart]
+  const share = round(Math.max(...timed.map(({ generatorCpuMs, ms }) => generatorCpuMs / ms)), 2)
+  const lateP99Ms = Math.max(...timed.map((one) => one.lateP99Ms))
+
   return {
-    passed: missed.length === 0,
-    ratios,
-    ownBytes,
-    failedReads,
-    closes,
-    missed,
-    phone,
-    bare,
-    pages,
-    phases,
+    costs,
+    failedReads: sumBy(all, ({ failedReads }) => failedReads),
+    failedSteps: sumBy(all, ({ failedSteps }) => failedSteps),
+    generator: { share, lateP99Ms, isOverloaded: share > generatorShareMax || lateP99Ms > lateMsMax },
+    ...evening,
   }
+}
+
+export function compareEvenings(current: Evening, released: Evening) {
+  const now = summarise(current)
+  const before = summarise(released)
+  const ratios = mapValues(now.costs, (cost, name) => round(cost / before.costs[name], 2))
+
+  const missed = [
+    ...ratioTargets.map(
+      ([name, most, what]) =>
+        now.costs[name] > most * before.costs[name] && `${most} of release ${baseline}'s ${what}`,
+    ),
+    now.failedReads > 0 && 'no failed read',
+    now.failedSteps > 0 && 'no bid or page that fails',
+    now.costs.currentMs > recoveryMsMax && '99% of the pages current before an extended lot closes',
+    now.closes.moved > 0 && 'no close that moves without a failure',
+    now.generator.isOverloaded && 'a load generator that keeps up',
+    ...judgePhone(current),
+  ].filter((target) => target !== false)
+  return { passed: missed.length === 0, ratios, missed, now, before }
 }

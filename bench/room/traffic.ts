@@ -14,6 +14,8 @@ export interface Traffic {
   readonly failedReads: number
   /** The failed reads, by status or error code and kind of request. */
   readonly failures: Readonly<Record<string, number>>
+  /** Steps that failed or timed out, such as a bid or a page's recovery, among the guests who run the pages' code. */
+  readonly failedSteps: number
   /** Requests that were sent again, as a browser does, because the server had closed their idle connection. */
   readonly staleConnections: number
   /** The replayed bids that got a response, and those of them that were rejected. */
@@ -31,8 +33,6 @@ export interface Recovery {
   readonly current: Spread
   /** From opening a lot until the response to the bid, including any wait for the connection. */
   readonly visits: Spread
-  /** Visits to a lot that ended without a response to the bid. */
-  readonly failedVisits: number
 }
 
 /** Replaces the id in `/sales/ID/paddle`, and drops the query. */
@@ -43,6 +43,7 @@ const newTally = () => ({
   bytes: 0,
   requests: {} as Record<string, number>,
   failures: {} as Record<string, number>,
+  failedSteps: 0,
   staleConnections: 0,
   rejectedBids: 0,
   bidsMs: [] as number[],
