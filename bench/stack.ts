@@ -134,6 +134,9 @@ async function runOn(
 
 function summarise(name: string, workload: string, runs: readonly Run[]): Sample {
   const pick = (figure: keyof Run): number => median(runs.map((run) => run[figure]))
+  if (!Number.isFinite(pick('cpuMicros')))
+    throw new Error(`${name} answered no bid within a round: raise --seconds`)
+
   return {
     name,
     workload,
