@@ -113,6 +113,10 @@ export const pageLimitDefault = 100
 export const topicsPerSocketMax = 32
 /** Auctions in one `resume` frame. */
 export const resumedAuctionsMax = 48
+/** Frames in one `batch` frame. */
+export const batchedFramesMax = 64
+/** Length of the body that a `read` frame returns, so that it cannot hold up a bid's response (`limit_exceeded`). */
+export const readBodyLengthMax = 32 * 1024
 
 /** Streams that one socket follows (`limit_exceeded`). */
 export const streamsPerSocketMax = 32

@@ -1,4 +1,4 @@
-/** Splits a long list into batches that each fit into one request. */
+/** Splits a long list into batches that each fit into one request or frame. */
 import { bodyBytesMax } from '../../protocol/limits.ts'
 import { utf8Length } from '../../protocol/socket/utf8.ts'
 
@@ -6,12 +6,16 @@ import { utf8Length } from '../../protocol/socket/utf8.ts'
 const envelopeBytes = 4_096
 
 /** Keeps the order. Entries are measured as JSON. */
-export function splitBatches<Entry>(entries: readonly Entry[], countMax: number): Entry[][] {
+export function splitBatches<Entry>(
+  entries: readonly Entry[],
+  countMax: number,
+  bytesMax = bodyBytesMax,
+): Entry[][] {
   const batches: Entry[][] = []
   let bytes = Number.POSITIVE_INFINITY
   for (const entry of entries) {
     const length = utf8Length(JSON.stringify(entry)) + 1
-    if (bytes + length > bodyBytesMax - envelopeBytes || batches.at(-1)?.length === countMax) {
+    if (bytes + length > bytesMax - envelopeBytes || batches.at(-1)?.length === countMax) {
       batches.push([])
       bytes = 0
     }

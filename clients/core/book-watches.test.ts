@@ -17,6 +17,7 @@ function scene() {
   const watches = new BookWatches({
     random: () => 0.5,
     isOpen: () => true,
+    canBatch: () => false,
     notify: createNotify(),
     nextFrameId: () => sent.length + 1,
     send: (frame) => sent.push(frame) > 0,

@@ -138,6 +138,10 @@ export class Connection {
     return this.#line?.isPolled === true
   }
 
+  get canBatch(): boolean {
+    return this.state.name === 'open' && this.#line !== undefined && this.hello?.canBatch === true
+  }
+
   readonly nextFrameId = (): number => this.#nextFrameId++
 
   /** Sends a frame. Returns false if no socket is open. Bids and watches are sent again after the next `hello`. */

@@ -14,9 +14,11 @@ import { type BookDepth, type BookWatchEvent, BookWatches } from './book-watches
 import type { Channel } from './channel.ts'
 import { Connection } from './connection.ts'
 import { ClientError } from './errors.ts'
+import { FrameBatcher } from './frame-batcher.ts'
 import { createNotify, type Notify, visitEach } from './listeners.ts'
 import type { LotWatch } from './lot-watch.ts'
 import { type BidFrame, type OrderFrame, PendingRequests } from './pending-requests.ts'
+import type { HttpResponse } from './ports.ts'
 import { isPrivate } from './private-events.ts'
 import type {
   BidOutcome,
@@ -32,6 +34,7 @@ import type {
   SessionState,
   WithdrawRequest,
 } from './session-types.ts'
+import { SocketReads } from './socket-reads.ts'
 import { type FollowListener, Streams } from './streams.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { type TopicListener, Topics } from './topics.ts'
@@ -46,6 +49,8 @@ type FeedFrame = Extract<
   {
     type:
       | `${'stream' | 'book'}_${string}`
+      | 'batched'
+      | 'read_result'
       | 'pushed'
       | 'listening'
       | 'unlistened'
@@ -61,6 +66,8 @@ export class Session {
   readonly #options: SessionOptions
   readonly #notify: Notify
   readonly #connection: Connection
+  readonly #batcher: FrameBatcher
+  readonly #reads: SocketReads
   readonly #bids: PendingRequests
   readonly #subscriptions: Subscriptions
   readonly #streams: Streams
@@ -76,7 +83,7 @@ export class Session {
       clock: options.clock,
       random: options.random,
       patienceMs: options.bidPatienceMs ?? bidPatienceMsDefault,
-      send: (frame) => this.#connection.send(frame),
+      send: (frame) => this.#batcher.send(frame),
       onAccepted: (frame) => this.#subscriptions.onAccepted(frame),
     })
 
@@ -93,19 +100,26 @@ export class Session {
       onAbandoned: () => {
         this.#subscriptions.reset()
         this.#streams.reset()
+        this.#reads.reset()
+        this.#batcher.reset()
       },
       onEnded: (reason) => this.#onEnded(reason),
     })
 
     const { later, nextFrameId, send } = this.#connection
-    const channel: Channel = {
+    const socket: Channel = {
       random: options.random,
       nextFrameId,
       isOpen: () => this.state.name === 'open',
+      canBatch: () => this.canRead,
       send,
       later,
       notify: this.#notify,
     }
+    this.#batcher = new FrameBatcher(socket)
+
+    const channel: Channel = { ...socket, send: this.#batcher.send }
+    this.#reads = new SocketReads(channel)
     this.#subscriptions = new Subscriptions(channel, () => this.#connection.hello?.canRefresh === true)
     this.#streams = new Streams(channel)
     this.#books = new BookWatches(channel)
@@ -144,6 +158,11 @@ export class Session {
   /** Whether WebSockets are blocked, so that the session works over HTTP. It keeps trying to open a socket. */
   get isPolling(): boolean {
     return this.#connection.isPolling
+  }
+
+  /** Whether `read` can use the socket now. */
+  get canRead(): boolean {
+    return this.#connection.canBatch
   }
 
   /** The id of the token's owner, as reported by the server. Undefined until the first `hello`. */
@@ -234,6 +253,14 @@ export class Session {
     listener: TopicListener<TopicValues[Kind]>,
   ): () => void {
     return this.#topics.listen(`${kind}/${id}`, listener)
+  }
+
+  /**
+   * Requests the bidder's own records, such as `/bids`, over the socket. Resolves with `undefined` if that is not possible,
+   * and the caller must then use HTTP. The server handles the read after every `listen` that was called before it.
+   */
+  read(path: string): Promise<HttpResponse | undefined> {
+    return this.#reads.read(path)
   }
 
   /** Watches the best levels of a book until the returned function is called. */
@@ -407,9 +434,15 @@ export class Session {
     }
   }
 
-  /** Handles the frames of topics, streams and books. */
+  /** Handles the frames of batches, reads, topics, streams and books. */
   #onFeedFrame(frame: FeedFrame): void {
     switch (frame.type) {
+      case 'batched':
+        this.#batcher.settle(frame.replyTo)
+        return
+      case 'read_result':
+        this.#reads.settle(frame.replyTo, frame)
+        return
       case 'pushed':
         this.#topics.onPushed(frame.topic, frame.value)
         return
@@ -456,7 +489,14 @@ export class Session {
   }
 
   #onError(error: ServerFrameOf<'error'>): void {
-    if (this.#bids.failed(error) || this.#topics.onError(error)) return
+    // The refusal of a batch is a refusal of each of its frames.
+    const batched = this.#batcher.settle(error.replyTo)
+    if (batched !== undefined) {
+      for (const replyTo of batched) this.#onError({ ...error, replyTo })
+      return
+    }
+
+    if (this.#bids.failed(error) || this.#reads.settle(error.replyTo) || this.#topics.onError(error)) return
     if (this.#subscriptions.onError(error) || this.#streams.onError(error) || this.#books.onError(error))
       return
     this.#emit('error', error)

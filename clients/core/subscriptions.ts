@@ -1,7 +1,7 @@
 /**
  * A session's auction watches, and the `subscribe` frames that restore them on every new socket.
  *
- * Watches are subscribed at a rate of at most `subscribesMax` per `turnMs`, because thousands of frames at
+ * Watches are subscribed at a limited rate, because thousands of frames at
  * once would delay bids and exceed the server's per-socket limit. `watch.ts` keeps each auction's events in
  * order. Source: spec CLIENT10 to CLIENT12, CLIENT18.
  */
@@ -20,8 +20,9 @@ import { findStanding, LotWatch } from './lot-watch.ts'
 import { hasStake } from './own-standing.ts'
 import { type Since, Watch, type Watcher } from './watch.ts'
 
-const subscribesMax = 16
-const turnMs = 40
+/** Both allow 400 subscriptions per second. A batch has room for a whole screen of lots. */
+const singlePace = { subscribesMax: 16, turnMs: 40 }
+const batchPace = { subscribesMax: 48, turnMs: 120 }
 /**
  * The limit on `subscribe` frames in flight. An overloaded server closes sockets that have more than 64
  * waiting (LOAD7).
@@ -52,8 +53,8 @@ export class Subscriptions {
   readonly #watches = new Map<AuctionId, Watch>()
   /** Watches whose `subscribe` frame waits for its turn. */
   readonly #waiting = new Map<Watch, { readonly isQuiet: boolean }>()
-  /** How many more frames may be sent in the current `turnMs` interval. */
-  #left = subscribesMax
+  /** How many frames have been sent in the current `turnMs` interval. */
+  #sentCount = 0
   /** Subscriptions that are waiting for a response on this socket, by frame id. */
   readonly #unanswered = new Map<number, AuctionId>()
   #isLive = false
@@ -163,7 +164,7 @@ export class Subscriptions {
     this.#unanswered.clear()
     this.#waiting.clear()
     this.#refreshing.clear()
-    this.#left = subscribesMax
+    this.#sentCount = 0
     for (const watch of this.#watches.values()) watch.asked()
   }
 
@@ -291,15 +292,16 @@ export class Subscriptions {
    * for the next interval.
    */
   #subscribeWaiting(): void {
+    const { subscribesMax, turnMs } = this.#options.canBatch() ? batchPace : singlePace
     for (const [watch, { isQuiet }] of this.#waiting) {
-      if (this.#left === 0 || this.#unanswered.size >= unansweredMax) return
+      if (this.#sentCount >= subscribesMax || this.#unanswered.size >= unansweredMax) return
       this.#waiting.delete(watch)
       if (this.#watches.get(watch.auctionId) !== watch || (isQuiet && !watch.needsRefresh)) continue
-      this.#left -= 1
+      this.#sentCount += 1
       this.#subscribe(watch, isQuiet)
-      if (this.#left !== subscribesMax - 1) continue
+      if (this.#sentCount > 1) continue
       this.#options.later(turnMs, () => {
-        this.#left = subscribesMax
+        this.#sentCount = 0
         this.#subscribeWaiting()
       })
     }

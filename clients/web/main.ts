@@ -11,7 +11,7 @@ import { type App, type Connected, connect, heedBrowser } from './base/app.ts'
 import { identityStore } from './base/identity.ts'
 import { loadFallback } from './base/load-fallback.ts'
 import { waitForNextTask } from './base/next-task.ts'
-import { loadOrganisation } from './base/organisation.ts'
+import { loadOrganisation, organisation } from './base/organisation.ts'
 import { pictureBase } from './base/picture-address.ts'
 import { houseUrlOf, routeOf } from './base/route.ts'
 import { durableStore, localStore } from './base/storage.ts'
@@ -193,6 +193,8 @@ function render(): void {
   if (route.page === 'account' && routeOf(lastHash).page !== 'account') cameFrom = lastHash
   lastHash = location.hash
   if (route.page === 'office' || route.page === 'manage') lastOfficePage = lastHash
+  // A sale's page gets the organisation with its first screen.
+  if (organisation.peek() === undefined && route.page !== 'sale') void loadOrganisation(house.http)
   showPage(app(), route)
 }
 
@@ -208,7 +210,6 @@ skip?.addEventListener('click', (event) => {
 })
 applyBrand(houseUrl)
 follow()
-void loadOrganisation(house.http)
 window.addEventListener('hashchange', async () => {
   if (unsavedForms.size > 0 && !(await askToDiscard())) {
     history.pushState(null, '', lastHash)

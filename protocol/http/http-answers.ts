@@ -41,6 +41,11 @@ export const buyerRegistered = z.strictObject({
   endpoint: z.string().exactOptional(),
   ...contactDetails,
   token: z.string().describe('Has the bidder role'),
+  paddle: count
+    .exactOptional()
+    .describe(
+      "The paddle's number in the requested `sale`. If it is absent, `POST /sales/:id/paddle` gives the reason",
+    ),
   webhookSecret: z
     .string()
     .exactOptional()

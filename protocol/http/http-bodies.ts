@@ -54,6 +54,7 @@ import {
   mayLower,
   nonce,
   quantity,
+  saleId,
   seenVersions,
   subjectId,
   tags,
@@ -94,6 +95,14 @@ const randomCode = z
   .string({ error: 'must be text' })
   .regex(/^[A-Za-z0-9_-]{43}$/, { error: 'must be the 43-character code that the server issued' })
 
+const saleEntry = z.object({
+  conditionsVersion: integer(1, Number.MAX_SAFE_INTEGER, '')
+    .exactOptional()
+    .describe(
+      'Accepts this version of the conditions of sale. Any but the current one is refused with `state_changed`',
+    ),
+})
+
 export const httpBodies = {
   /** POST /buyers */
   registerBuyer: z.object({
@@ -101,6 +110,10 @@ export const httpBodies = {
     interests: tags(limits.interestsMax).default([]),
     endpoint: endpoint.exactOptional().describe('Webhook for notifications'),
     ...contactFields,
+    sale: z
+      .object({ id: saleId, ...saleEntry.shape }, { error: 'must be {id, conditionsVersion}' })
+      .exactOptional()
+      .describe('Also requests a paddle in this sale, as `POST /sales/:id/paddle` does'),
   }),
   /** PATCH /buyers/ID */
   changeBuyer: buyerChanges,
@@ -160,13 +173,7 @@ export const httpBodies = {
   ...letterBodies,
   ...doorBodies,
   /** POST /sales/:id/paddle */
-  enterSale: z.object({
-    conditionsVersion: integer(1, Number.MAX_SAFE_INTEGER, '')
-      .exactOptional()
-      .describe(
-        'Accepts this version of the conditions of sale. Any but the current one is refused with `state_changed`',
-      ),
-  }),
+  enterSale: saleEntry,
   retryOrder: z.object({}),
   markOrder: orderMarkRequest,
   answerOffer: z.object({ accept: z.boolean() }),

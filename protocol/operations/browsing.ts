@@ -1,5 +1,5 @@
 /** Operations that read part of a catalogue. Source: docs/reference/protocol.md, "Browsing a catalogue". */
-import { cardPrices, cardTexts, catalogueIndex } from '../sales/browsing.ts'
+import { cardPrices, cardTexts, catalogueIndex, firstScreen } from '../sales/browsing.ts'
 import type { Operation } from './operation.ts'
 
 const read = {
@@ -12,6 +12,14 @@ const read = {
 } as const
 
 export const browsingOperations = {
+  showFirstScreen: {
+    ...read,
+    path: '/sales/:id/first-screen',
+    summary:
+      "Everything public that a sale's page shows first: the site, the sale, its index and its first lots",
+    answer: firstScreen,
+    link: 'path.id',
+  },
   searchLots: {
     ...read,
     path: '/sales/:id/index',

@@ -1,7 +1,9 @@
 /** The responses with which a page shows part of a large catalogue. Source: docs/reference/protocol.md, "Browsing a catalogue". */
 import { z } from 'zod'
 import { auctionView } from '../auctions/auction-view.ts'
+import { signInMethods } from '../http/page-answers.ts'
 import { amount, count, instantMs } from '../values/fields.ts'
+import { saleBody } from './sale-answers.ts'
 
 const sectionSummary = z.strictObject({
   id: z.string().describe('`~` stands for the lots without a section'),
@@ -48,3 +50,13 @@ export type CardTexts = z.infer<typeof cardTexts>
 
 export const cardPrices = z.strictObject({ lots: z.array(auctionView.omit(texts)) })
 export type CardPrices = z.infer<typeof cardPrices>
+
+export const firstScreen = z.strictObject({
+  site: signInMethods.describe('As from `GET /sign-in`'),
+  sale: saleBody.describe('As from `GET /sales/:id`, but the count of `paddles` may be out of date'),
+  index: catalogueIndex,
+  cards: z
+    .array(auctionView)
+    .describe('The first 24 lots. `item` has only the first picture and the estimate'),
+})
+export type FirstScreen = z.infer<typeof firstScreen>

@@ -10,7 +10,7 @@ import { z } from 'zod'
 import { bookDepth, bookId, marketId, orderRequests } from '../exchange/exchange.ts'
 import { findIgnoredFields } from '../http/ignored-fields.ts'
 import type { AuctionId, RequestId } from '../ids.ts'
-import { frameIdLengthMax, resumedAuctionsMax } from '../limits.ts'
+import { batchedFramesMax, frameIdLengthMax, resumedAuctionsMax } from '../limits.ts'
 import {
   ageMs,
   amount,
@@ -26,6 +26,7 @@ import {
   seenVersions,
   traceparent,
 } from '../values/fields.ts'
+import { batchedTypes, ownRecordPaths } from './batching.ts'
 import type { FrameErrorCode } from './frame-errors.ts'
 import { cursor, streamName } from './streams.ts'
 
@@ -53,6 +54,15 @@ const position = z.object(
 const topicError = 'must be KIND/ID, such as giving/spring'
 const topic = z.string({ error: topicError }).regex(/^[a-z]{1,16}\/[^\s/]{1,200}$/, { error: topicError })
 
+const pathError = "must be the path of a bidder's own records, such as /bids"
+const versionError = 'must be the `version` of an earlier `read_result`'
+
+/** Its other fields are validated when it is handled, so that one invalid entry does not refuse the others. */
+const batchEntry = z.looseObject(
+  { type: z.enum(batchedTypes, { error: `must be one of ${batchedTypes.join(', ')}` }), id: frameId },
+  { error: 'must be a frame' },
+)
+
 export const clientFrames = {
   subscribe: z
     .object({
@@ -78,6 +88,28 @@ export const clientFrames = {
     })
     .describe(
       'Several `subscribe` frames in one, once per socket. An entry gets its own response only if there is something to say',
+    ),
+  batch: z
+    .object({
+      type: z.literal('batch'),
+      id: frameId,
+      frames: z
+        .array(batchEntry, { error: 'must be an array of frames' })
+        .max(batchedFramesMax, { error: `must have at most ${batchedFramesMax} entries` }),
+    })
+    .describe('Several frames in one message. They are handled in order, and each gets its own response'),
+  read: z
+    .object({
+      type: z.literal('read'),
+      id: frameId,
+      path: z
+        .string({ error: pathError })
+        .max(1_024, { error: pathError })
+        .regex(ownRecordPaths, { error: pathError }),
+      version: z.string({ error: versionError }).max(64, { error: versionError }).exactOptional(),
+    })
+    .describe(
+      "A GET request for a bidder's own records. With `version`, the body is sent only if it has changed",
     ),
   listen: z
     .object({ type: z.literal('listen'), id: frameId, topic })
@@ -204,6 +236,8 @@ const ofOrders = ['order_placed', 'order_rejected'] as const
 export const frameAnswers = {
   subscribe: ['subscribed', 'resumed'],
   resume: ['all_resumed'],
+  batch: ['batched'],
+  read: ['read_result'],
   listen: ['listening'],
   unlisten: ['unlistened'],
   unsubscribe: ['unsubscribed'],

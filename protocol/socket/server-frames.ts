@@ -405,6 +405,7 @@ export const serverFrames = {
       heartbeatMs: count,
       canResume: z.literal(true).exactOptional().describe('The server knows the `resume` frame'),
       canRefresh: z.literal(true).exactOptional().describe('The server knows `wantsRefresh`'),
+      canBatch: z.literal(true).exactOptional().describe('The server knows the frames `batch` and `read`'),
       you: z.strictObject({ id: subjectId, roles: z.array(z.enum(roles)) }).exactOptional(),
       cutOff,
       otherUrls: otherUrls.exactOptional(),
@@ -437,6 +438,19 @@ export const serverFrames = {
   all_resumed: z
     .strictObject({ type: z.literal('all_resumed'), replyTo })
     .describe('Every entry of `resume` that has had no response continues from its `since`'),
+  batched: z
+    .strictObject({ type: z.literal('batched'), replyTo })
+    .describe('The batch was accepted. Each of its frames gets its own response'),
+  read_result: z
+    .strictObject({
+      type: z.literal('read_result'),
+      replyTo,
+      status: count.describe('The HTTP status'),
+      version: z.string().describe('A hash of the body, which is the same on every server'),
+      body: z.string().exactOptional().describe('JSON text. Absent if the request named this `version`'),
+      possiblyStale,
+    })
+    .describe('The response that the same request gets over HTTP'),
   listening: z.strictObject({ type: z.literal('listening'), replyTo }).describe('A `pushed` frame follows'),
   unlistened: z.strictObject({ type: z.literal('unlistened'), replyTo }),
   pushed: z

@@ -2,6 +2,7 @@
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
+import type { OperationId } from '../../protocol/operations/index.ts'
 import type { Cluster } from '../../state-cluster/engine.ts'
 import type { FindStaffed } from './access/policy.ts'
 import type { Policy } from './access/rules.ts'
@@ -11,7 +12,7 @@ import type { Tokens } from './auth/auth.ts'
 import type { SessionRecords } from './auth/ended-tokens.ts'
 import type { Catalogues } from './catalogue/catalogues.ts'
 import type { Faults } from './faults.ts'
-import type { Call, Handlers } from './http/route.ts'
+import type { Call, Handlers, Route } from './http/route.ts'
 import type { OutboxMail } from './jobs/publisher.ts'
 import type { Prover } from './ledger/prover.ts'
 import type { Backlog } from './limits/backlog.ts'
@@ -94,6 +95,8 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   readonly released: AbortSignal
   /** Where this server listens. Call it only once the port is open. */
   readonly readUrl: () => string
+  /** For an operation that includes another, with that one's rules of access. Call it only while handling a request. */
+  readonly findRoute: (id: OperationId) => Route
   /** Cluster time, which is what clients are told. */
   readonly readAuctionTime: () => number
   readonly isDraining: () => boolean

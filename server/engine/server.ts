@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import type { OperationId } from '../../protocol/operations/index.ts'
 import type { FrameId } from '../../protocol/socket/client-frames.ts'
 import { type Cluster, ClusterError, reads } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
@@ -111,6 +112,7 @@ class Server<O extends Office> {
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
+  readonly #routes: ReadonlyMap<OperationId, Route>
   readonly #groups: readonly GroupDuties[]
   /** The clock for the times that are reported to clients. */
   readonly #houseTime: HouseTime
@@ -207,6 +209,7 @@ class Server<O extends Office> {
       page,
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
+    this.#routes = new Map(this.#http.routes.map((route) => [route.id, route]))
     this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
     this.#gateway = this.#newGateway()
   }
@@ -310,7 +313,7 @@ class Server<O extends Office> {
     return new Topics({
       sets,
       clock: this.#options.clock,
-      routes: new Map(this.#http.routes.map((route) => [route.id, route])),
+      routes: this.#routes,
       clusterFor: (client) => this.#readQueue.clusterOf(client),
       get buildPayUrl() {
         return office.buildPayUrl
@@ -359,6 +362,7 @@ class Server<O extends Office> {
         ...shared,
         cluster,
         commands,
+        http: this.#http,
         arrivals: this.#arrivals,
         following: this.#following,
         sessionCount: () => this.#gateway.sessionCount,
@@ -433,6 +437,7 @@ class Server<O extends Office> {
       metrics: this.#metrics,
       released: this.#released.signal,
       readUrl: () => this.url,
+      findRoute: (id) => this.#routes.get(id) as Route,
       readAuctionTime: () => this.#houseTime.nowMs(),
       isDraining: () => this.#isDraining,
       revoked: () => this.#revocations.look(),

@@ -38,7 +38,7 @@ test.runIf(here)(
     const figures = await measurePhone(page, `${house.url}/#/sale/${saleId}`, 0)
     expect(figures.firstVisitBytes).toBeLessThan(800_000)
     expect(figures.returnBytes).toBeLessThan(40_000)
-    expect(figures.requests).not.toContain('/sales/:id/lots')
+    expect(figures.requests).toEqual(['/sales/:id/first-screen', '/auctions/:id/bids'])
 
     const requests: string[] = []
     page.on('request', (request) => request.resourceType() === 'fetch' && requests.push(request.url()))
@@ -101,6 +101,44 @@ test.runIf(here)(
     await waitForText(page, 'Your bid is still being sent')
     await page.clock.fastForward(61_000)
     await waitForText(page, 'Your bid was not placed')
+    await page.close()
+  },
+  180_000,
+)
+
+test.runIf(here)(
+  'ROOM10 a phone that was offline learns in one exchange that it is outbid',
+  async () => {
+    const page = await openPhone(browser, house.url, saleId)
+    const rival = houseHttp(house.url, await tokenOf(house.url, house.operatorToken(), 'fred'))
+    await rival.enterSale(saleId)
+    let online = Promise.resolve<unknown>(undefined)
+    let cut = async (): Promise<void> => undefined
+    let sent: { type: string; frames?: { path?: string }[] }[] = []
+    await page.routeWebSocket(/\/ws$/, async (socket) => {
+      await online
+      const server = socket.connectToServer()
+      sent = []
+      cut = () => socket.close({ code: 1012 })
+      socket.onMessage((frame) => {
+        sent.push(JSON.parse(String(frame)))
+        server.send(frame)
+      })
+    })
+    await page.goto(`${house.url}/#/auction/${saleId}:120`)
+    await findButton(page, /Place bid/).click()
+    await waitForText(page, 'You are in the lead')
+    await page.goto(`${house.url}/#/sale/${saleId}`)
+    await waitForText(page, 'Make a donation')
+
+    const requests: string[] = []
+    page.on('request', (request) => request.resourceType() === 'fetch' && requests.push(request.url()))
+    online = cut().then(() => rival.send('POST', '/bids', { auctionId: `${saleId}:120`, amount: 90_000 }))
+    await waitForText(page.locator('.notice-stack'), /outbid/)
+
+    const paths = sent.find(({ type }) => type === 'batch')?.frames?.map(({ path }) => path)
+    expect(paths).toContain(`/sales/${saleId}/paddle`)
+    expect(requests.filter((url) => url.includes('/bids'))).toEqual([])
     await page.close()
   },
   180_000,

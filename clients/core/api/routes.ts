@@ -190,6 +190,7 @@ export const routes: Readonly<Record<string, Route>> = {
   showWatchList: ['GET', '/buyers/:id/watching', 'json'],
   watchAuction: ['PUT', '/buyers/:id/watching/:auctionId', 'none'],
   unwatchAuction: ['DELETE', '/buyers/:id/watching/:auctionId', 'none'],
+  showFirstScreen: ['GET', '/sales/:id/first-screen', 'json'],
   searchLots: ['GET', '/sales/:id/index', 'json'],
   listLotTexts: ['GET', '/sales/:id/index/texts', 'json'],
   listLotPrices: ['GET', '/sales/:id/index/prices', 'json'],

@@ -4,7 +4,7 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import { markOf, noteResult, type OwnMark, type OwnMarks, type OwnResult } from '../auction/own-mark.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
-import { onChange, Rereading } from '../base/rereading.ts'
+import { onOwnChange, Rereading } from '../base/rereading.ts'
 import { type Share, share } from '../base/shared.ts'
 import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
 import { readResults } from './own-results.ts'
@@ -23,20 +23,23 @@ function followMarks(app: App): FollowedMarks {
   /** Whether private events may have been missed. */
   let hasGap = true
   let cursor = '0'
+
+  async function readMissedResults(): Promise<void> {
+    const before = revision.peek()
+    cursor = await readResults(app, history, cursor)
+    hasGap = revision.peek() !== before
+    if (hasGap) reading.request()
+  }
   const reading = new Rereading(async () => {
-    if (hasGap) {
-      const before = revision.peek()
-      cursor = await readResults(app, history, cursor)
-      hasGap = revision.peek() !== before
-      if (hasGap) reading.request()
-    }
-    purchases.value = await readOwnPurchases(app)
+    const [bought] = await Promise.all([readOwnPurchases(app), hasGap && readMissedResults()])
+    purchases.value = bought
   })
+
   const ends = [() => running.release(), reading.stop]
   if (identity?.roles.includes('bidder')) {
-    if (session.isLive) reading.request()
+    if (session.state.name === 'open') reading.request()
     ends.push(
-      onChange(session, 'holdings', identity.id, reading.request),
+      onOwnChange(session, 'holdings', identity.id, reading.request),
       session.on('hello', () => {
         hasGap = true
       }),

@@ -5,7 +5,7 @@
  * Source: docs/reference/protocol.md, "Streams".
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { readAccountStart } from '../auction/account-start.ts'
+import { readAccountEvents } from '../auction/account-events.ts'
 import { noteResult, type OwnResult } from '../auction/own-mark.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { applyPurchases, readOwnPurchases } from '../invoices/own-purchases.ts'
@@ -27,8 +27,8 @@ export async function readResults(
 ): Promise<string> {
   let after = cursor
   for (let page = 0; page < pagesMax; page += 1) {
-    const { events, isEnd, next } = await (after === '0'
-      ? readAccountStart(app)
+    const { events, isEnd, next } = await (page === 0
+      ? readAccountEvents(app, after)
       : app.http.stream('account', { after, limit: pageSize }))
     for (const { event } of events) noteResult(results, event)
     after = next

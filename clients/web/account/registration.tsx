@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
-import type { RequestId } from '../../../protocol/ids.ts'
+import type { RequestId, SaleId } from '../../../protocol/ids.ts'
 import { endpointLengthMax, interestsMax, tagLengthMax } from '../../../protocol/limits.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { newId, ProblemError } from '../../core/index.ts'
@@ -35,6 +35,13 @@ function readEndpoint(text: string): { readonly endpoint?: string } {
   return { endpoint }
 }
 
+const describeEntry = ({
+  conditions,
+  conditionsVersion,
+  id,
+}: SaleBody): { id: SaleId; conditionsVersion?: number } =>
+  conditions === undefined ? { id } : { id, conditionsVersion }
+
 export interface RegistrationProps {
   readonly methods: SignInMethodsBody
   /** The guest also accepts the conditions of this sale, and gets a paddle in it. */
@@ -61,6 +68,7 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
       interests: readInterests(interests.value),
       ...readEndpoint(endpoint.value),
       language,
+      ...(sale && { sale: describeEntry(sale) }),
     }
     // Sending the same details again after a lost response uses the same key, so it creates one account.
     const content = JSON.stringify(body)
@@ -70,7 +78,8 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
       throw error
     })
     if (methods.email) awaitCode(buyer.id, details.email)
-    if (sale !== undefined) enterAfterSignIn(sale)
+    // The sale's page requests a missing paddle again, and shows the reason if it is refused.
+    if (sale !== undefined && buyer.paddle === undefined) enterAfterSignIn(sale)
     app.signIn(buyer.token, buyer.name, next)
     app.say(
       isEmailLeftOut

@@ -10,11 +10,11 @@ import type { SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
-import { type BidOutcome, ProblemError } from '../../core/index.ts'
+import { type BidOutcome, ProblemError, type Session } from '../../core/index.ts'
 import { acceptConditions } from '../../core/live-sales.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
-import { onChange } from '../base/rereading.ts'
-import { dropAllShared, dropShared, type Share, share } from '../base/shared.ts'
+import { onOwnChange } from '../base/rereading.ts'
+import { dropAllShared, dropShared, findShared, type Share, share } from '../base/shared.ts'
 import { t } from '../base/text.ts'
 import { lacksAcceptance } from './paddle-words.ts'
 
@@ -58,6 +58,9 @@ export class SaleVisit {
   #hasFailed = false
   /** Settles when changes of the paddle are reported, or after `socketWaitMs`. A read before that has to be repeated. */
   readonly #listening: Promise<void> | undefined
+  /** A read of the sale that the page has started beside this visit. It replaces the visit's first read. */
+  offered: Promise<SaleBody | undefined> | undefined
+  #hasReadSale = false
   readonly #awaited = new Map<string, () => void>()
 
   constructor(app: LotApp, saleId: SaleId, listener: SaleListener) {
@@ -83,7 +86,7 @@ export class SaleVisit {
     this.#ends = [
       () => window.clearInterval(timer),
       () => this.#stopFollowing(),
-      ...(this.#isBidder ? [onChange(app.session, 'paddles', app.identity?.id ?? '', onPaddles)] : []),
+      ...(this.#isBidder ? [onOwnChange(app.session, 'paddles', app.identity?.id ?? '', onPaddles)] : []),
       app.session.on('private', ({ auctionId, type }) => {
         const matters = this.#hasLimit || (type !== 'lost' && type !== 'outbid') || Boolean(this.paddle?.won)
         if (matters && lotOfId(auctionId)?.saleId === saleId) this.look(type === 'terms_corrected')
@@ -207,8 +210,7 @@ export class SaleVisit {
       try {
         const isStale = this.#isSaleStale
         this.#isSaleStale = false
-        if (this.#sale.peek() == null || isStale)
-          this.#learn({ sale: await this.#app.http.sale(this.saleId) })
+        if (this.#sale.peek() == null || isStale) this.#learn({ sale: await this.#readSale() })
         if (this.#isBidder && entryAfterSignIn?.id === this.saleId) {
           const seen = entryAfterSignIn
           entryAfterSignIn = undefined
@@ -225,6 +227,14 @@ export class SaleVisit {
       }
     }
     this.#isLooking = false
+  }
+
+  async #readSale(): Promise<SaleBody> {
+    // Lets the rest of the page start, which may offer the sale.
+    await Promise.resolve()
+    const offered = this.#hasReadSale ? undefined : this.offered
+    this.#hasReadSale = true
+    return (await offered) ?? (await this.#app.http.sale(this.saleId))
   }
 
   #failed(error: unknown): void {
@@ -278,4 +288,10 @@ export function shareVisit(
       release(handOverMs)
     },
   }
+}
+
+/** Saves a visit that has just been shared its first request. */
+export function offerSale(session: Session, saleId: SaleId, sale: SaleVisit['offered']): void {
+  const shared = findShared(session, `visit/${saleId}`) as { readonly visit: SaleVisit } | undefined
+  if (shared !== undefined) shared.visit.offered = sale
 }

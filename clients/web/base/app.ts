@@ -13,6 +13,7 @@ import {
   type Transport,
 } from '../../core/index.ts'
 import { platform, platformClock, platformTransport, randomBytes } from '../../core/platform.ts'
+import type { Fetch } from '../../core/ports.ts'
 import type { Identity } from './identity.ts'
 import { StorageBlockedError } from './storage.ts'
 import { t } from './text.ts'
@@ -105,7 +106,12 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
   const onPossiblyStale = (): void => {
     unconfirmedCount += 1
   }
-  const http = new HouseHttp({ ...common, session, onPossiblyStale })
+  const fetch: Fetch = async (address, request) => {
+    const isBiddersRead = request.method === 'GET' && identity?.roles.includes('bidder')
+    const path = address.slice(session.url.replace(/\/+$/, '').length)
+    return (isBiddersRead && (await session.read(path))) || platform.fetch(address, request)
+  }
+  const http = new HouseHttp({ ...common, fetch, session, onPossiblyStale })
   const ticker = new Ticker(
     platformClock,
     () => session.serverNowMs(),

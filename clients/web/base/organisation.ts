@@ -27,14 +27,17 @@ export const keepsInvoices = signal(false)
 /** Pages set it with `useTitle`. */
 export const pageTitle = signal('')
 
+export function setOrganisation(site: SignInMethodsBody): void {
+  organisation.value = site.organisation
+  publicUrl.value = site.publicUrl
+  takesCards.value = site.cards === true
+  keepsInvoices.value = site.featuresOff?.includes('invoices') !== true
+}
+
 /** If the server cannot be reached, the last known details stay. */
 export async function loadOrganisation(http: HouseHttp): Promise<void> {
   try {
-    const site = await http.signInMethods()
-    organisation.value = site.organisation
-    publicUrl.value = site.publicUrl
-    takesCards.value = site.cards === true
-    keepsInvoices.value = site.featuresOff?.includes('invoices') !== true
+    setOrganisation(await http.signInMethods())
   } catch (error) {
     // Rethrows programming errors.
     sentenceFor(error)

@@ -62,3 +62,26 @@ export function onChange(session: Session, kind: TopicKind, id: string, changed:
     isNews = true
   })
 }
+
+/**
+ * Like `onChange`, for the bidder's own records. Their reads follow `listen` in a new socket's first frame, so they need
+ * not wait for the topic's first value. Reads over HTTP must wait, or they could miss a change.
+ */
+export function onOwnChange(
+  session: Session,
+  kind: 'holdings' | 'paddles',
+  id: string,
+  changed: () => void,
+): () => void {
+  let isNews = !session.isLive
+  const stopHello = session.on('hello', () => session.canRead && changed())
+  const stopTopic = session.listen(kind, id, (count) => {
+    if (session.canRead ? count : isNews) changed()
+    isNews = true
+  })
+
+  return () => {
+    stopHello()
+    stopTopic()
+  }
+}

@@ -3,7 +3,7 @@ import { signal } from '@preact/signals'
 import type { GivingBody, PledgeBody } from '../../../protocol/office/billing/giving.ts'
 import { getGiving, listDonations, listItemOrders } from '../../core/billing/giving.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
-import { onChange, Rereading } from '../base/rereading.ts'
+import { onOwnChange, Rereading } from '../base/rereading.ts'
 import { type Share, share } from '../base/shared.ts'
 
 class GivingFeed {
@@ -47,7 +47,7 @@ class GivingFeed {
       })
     const isAsking = giving !== null && (giving.donations || giving.appeals.length + giving.items.length > 0)
     if (!isAsking || !identity?.roles.includes('bidder') || this.#stopPledges !== undefined) return
-    this.#stopPledges = onChange(session, 'holdings', identity.id, this.#reading.request)
+    this.#stopPledges = onOwnChange(session, 'holdings', identity.id, this.#reading.request)
     this.#reading.request()
   }
 

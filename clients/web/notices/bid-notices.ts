@@ -9,7 +9,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { ProblemError } from '../../core/index.ts'
-import { readAccountStart } from '../auction/account-start.ts'
+import { readAccountEvents } from '../auction/account-events.ts'
 import { type RunningBids, shareRunningBids } from '../auction/running-bids.ts'
 import type { App } from '../base/app.ts'
 import { Rereading } from '../base/rereading.ts'
@@ -72,6 +72,8 @@ export class BidNotices {
   readonly #running: RunningBids
   readonly #reading = new Rereading(() => this.#readWins().then(() => this.#update()))
   #needsWinHistory = true
+  /** How far the account's events have been read. */
+  #cursor = '0'
   #hasStopped = false
   #lot = shownLot()
 
@@ -133,24 +135,35 @@ export class BidNotices {
     this.#show([...[...own, ...this.#wins.values()].flatMap(toNotices), ...corrections.values()])
   }
 
-  async #readWins(): Promise<void> {
+  /** Finds the lots that the bidder has won, or may have lost again, while no socket was open. */
+  async #readWinHistory(): Promise<void> {
     const { http, session } = this.#app
-    if (this.#needsWinHistory) {
-      const from = Math.round(session.serverNowMs() - recentWinMs)
-      const dismissed = this.#dismissed()
-      for (let page = await readAccountStart(this.#app); ; ) {
-        for (const { event } of page.events)
-          if (
-            event.type === 'won' &&
-            event.serverTime >= from &&
-            !dismissed.includes(`${event.auctionId}/won`)
-          )
-            this.#winsToCheck.add(event.auctionId)
-        if (page.isEnd) break
-        page = await http.stream('account', { type: 'won', from, limit: 1_000, after: page.next })
-      }
-      this.#needsWinHistory = false
+    const from = Math.round(session.serverNowMs() - recentWinMs)
+    const dismissed = this.#dismissed()
+
+    let page = await readAccountEvents(this.#app, this.#cursor).catch((error: unknown) => {
+      // The deployment was restored from a backup.
+      if (error instanceof ProblemError && error.code === 'cursor_unknown')
+        return readAccountEvents(this.#app, '0')
+      throw error
+    })
+    for (;;) {
+      for (const { event } of page.events)
+        if (event.type === 'won' && event.serverTime >= from && !dismissed.includes(`${event.auctionId}/won`))
+          this.#winsToCheck.add(event.auctionId)
+      if (page.isEnd) break
+      page = await http.stream('account', { type: 'won', from, limit: 1_000, after: page.next })
     }
+
+    for (const id of this.#wins.keys()) this.#winsToCheck.add(id)
+    this.#cursor = page.next
+    this.#needsWinHistory = false
+  }
+
+  async #readWins(): Promise<void> {
+    const { http } = this.#app
+    if (this.#needsWinHistory) await this.#readWinHistory()
+
     const ids = [...this.#winsToCheck].slice(-winsPerRead)
     const auctions = await Promise.all(ids.map((id) => http.auction(id).catch(ignoreRemoved)))
     for (const [at, id] of ids.entries()) {

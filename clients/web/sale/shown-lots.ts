@@ -8,7 +8,7 @@ import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { cardsMax, readLotRanges, writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import type { CatalogueIndex, CatalogueSummary, FirstScreen } from '../../../protocol/sales/browsing.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
@@ -17,9 +17,15 @@ import type { SaleEvent } from '../auction/sale-visit.ts'
 import type { LotApp } from '../base/app.ts'
 import { Rereading } from '../base/rereading.ts'
 import { findShared, type Share, share } from '../base/shared.ts'
+import { loadFirstScreen } from './first-screen.ts'
 
 /** Long enough for the cards of a page that has come back to watch their lots again. */
 const handOverMs = 2_000
+
+interface FoundLots {
+  readonly ids: readonly AuctionId[]
+  readonly summary: CatalogueSummary
+}
 
 export class ShownLots extends SaleLots {
   /** Rises when cards arrive or lots change their status. */
@@ -37,6 +43,8 @@ export class ShownLots extends SaleLots {
   readonly #stopListening: () => void
   #pushed: CatalogueSummary | null = null
   #version = ''
+  /** Until the first summary has been read. */
+  #firstScreen: Promise<FirstScreen | undefined> | undefined
   /** The lot that opened last, if its card is still missing. */
   #opened: AuctionId | undefined
   #heldWatches: readonly (() => void)[] = []
@@ -45,6 +53,7 @@ export class ShownLots extends SaleLots {
     super()
     this.#app = app
     this.#saleId = saleId
+    this.#firstScreen = loadFirstScreen(app, saleId)
     this.#summaries.request()
     this.#stopListening = app.session.listen('catalogue', saleId, (summary) => {
       this.#pushed = summary
@@ -69,13 +78,13 @@ export class ShownLots extends SaleLots {
     this.revision.value = this.revision.peek() + 1
   }
 
-  async search(
-    query: object,
-  ): Promise<{ readonly ids: readonly AuctionId[]; readonly summary: CatalogueSummary }> {
-    const { lots, summary } = await callRoute(this.#app.http, 'GET /sales/:id/index', {
-      id: this.#saleId,
-      query,
-    })
+  async search(query: object): Promise<FoundLots> {
+    return this.#readIndex(
+      await callRoute(this.#app.http, 'GET /sales/:id/index', { id: this.#saleId, query }),
+    )
+  }
+
+  #readIndex({ lots, summary }: CatalogueIndex): FoundLots {
     return {
       summary,
       ids: (readLotRanges(lots, summary.count) ?? []).map((lot) => lotIdOf(this.#saleId, lot)),
@@ -122,18 +131,25 @@ export class ShownLots extends SaleLots {
   }
 
   async #readSummary(): Promise<void> {
+    const screen = await this.#firstScreen
+    this.#firstScreen = undefined
+    if (screen !== undefined) this.add(screen.cards)
+
     let summary = this.#pushed
     if (summary?.version !== this.#version) {
-      const index = await this.search({})
+      const index = screen ? this.#readIndex(screen.index) : await this.search({})
       summary = index.summary
       this.ids = index.ids
       this.#version = summary.version
     }
+
     const [firstId] = this.ids
     const first = firstId === undefined || this.get(firstId) ? [] : this.ids.slice(0, cardsMax)
     const front =
       summary.front !== this.summary?.front && summary.front && lotIdOf(this.#saleId, summary.front)
-    await Promise.all([this.#readCards(first), front && !first.includes(front) && this.#readCards([front])])
+    const fresh = screen?.cards.map(({ id }) => id) ?? first
+    await Promise.all([this.#readCards(first), front && !fresh.includes(front) && this.#readCards([front])])
+
     this.summary = summary
     this.isComplete = true
     this.revise()

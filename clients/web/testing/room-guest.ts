@@ -10,7 +10,6 @@ import { isOnWatchList } from '../auction/account-watch-list.ts'
 import { shareVisit } from '../auction/sale-visit.ts'
 import { type App, connect } from '../base/app.ts'
 import { identityOf } from '../base/identity.ts'
-import { loadOrganisation } from '../base/organisation.ts'
 import { sessionStore } from '../base/storage.ts'
 import { shareGiving } from '../giving/giving-feed.ts'
 import { LotFeed } from '../lot/lot-feed.ts'
@@ -43,7 +42,6 @@ export class RoomGuest {
       signIn: () => false,
       signInWith: async () => undefined,
     }
-    void loadOrganisation(this.#app.http)
     let stop: (() => void) | undefined
     new BidNotices(this.#app).notices.subscribe(([top]) => {
       // A watch tells its listeners apart by identity, so each needs its own function.
@@ -66,15 +64,12 @@ export class RoomGuest {
     const app = this.#app
     const saleId = this.#saleId
     this.#leavePage()
+    const visit = shareVisit(app, saleId, (event) => lots.happened(event))
     const { release, value: lots } = shareLots(app, saleId, 'public', () => true)
     this.#lots = lots
-    this.#ends = [
-      release,
-      shareVisit(app, saleId, (event) => lots.happened(event)).release,
-      shareMarks(app).release,
-      shareGiving(app, saleId).release,
-    ]
+    this.#ends = [release, visit.release]
     await until(() => lots.isComplete)
+    this.#ends.push(shareMarks(app).release, shareGiving(app, saleId).release)
     if (search !== undefined) await lots.search({ q: search })
     this.#ends.push(...ids.map((id) => lots.show(id, lots.ids)))
     await until(() => ids.every((id) => lots.get(id) !== undefined))

@@ -21,7 +21,9 @@ const order = { bookId: 'm:b', session: 0, number: 1 }
 export const sampleFrames: { readonly [Type in ClientFrame['type']]: Extract<ClientFrame, { type: Type }> } =
   {
     subscribe: { type: 'subscribe', id: 1, auctionId, since: { epoch: 1, seq: 1 } },
-    unsubscribe: { type: 'unsubscribe', id: 1, auctionId },
+    batch: { type: 'batch', id: 1, frames: [{ type: 'read', id: 2, path: '/bids' }] },
+  read: { type: 'read', id: 1, path: '/bids' },
+  unsubscribe: { type: 'unsubscribe', id: 1, auctionId },
     subscribe_stream: { type: 'subscribe_stream', id: 1, stream: 'account', since: '1-1' },
     unsubscribe_stream: { type: 'unsubscribe_stream', id: 1, stream: 'account' },
     place_bid: { type: 'place_bid', id: 1, auctionId, amount: 1, kind: 'max', requestId },

@@ -199,3 +199,104 @@ test('ROOM6 resume answers only for auctions with news, and all of them go live'
   await client.until(() => client.all('bid_placed').length === 2, 'both bids')
   expect(await client.ask({ type: 'resume', auctions })).toMatchObject({ code: 'limit_exceeded' })
 })
+
+test('ROOM9 the frames of a batch are handled in order, and an invalid one stops no other', async () => {
+  const id = await createSale(2)
+  const client = await house.client({ token: ann })
+  const frames = [
+    { type: 'subscribe', id: 'first', auctionId: `${id}:1` },
+    { type: 'subscribe', id: 'invalid', auctionId: 'not an id' },
+    { type: 'unsubscribe', id: 'leave', auctionId: `${id}:1` },
+    { type: 'listen', id: 'topic', topic: `catalogue/${id}` },
+  ]
+
+  expect(await client.ask({ type: 'batch', frames })).toMatchObject({ type: 'batched' })
+
+  const responses = await Promise.all(frames.map((frame) => client.find(({ replyTo }) => replyTo === frame.id)))
+  expect(responses.map(({ type }) => type)).toEqual(['subscribed', 'error', 'unsubscribed', 'listening'])
+})
+
+test.each([
+  ['a bid', [{ type: 'place_bid', id: 1 }]],
+  ['another batch', [{ type: 'batch', id: 1, frames: [] }]],
+  ['a frame without an id', [{ type: 'listen', topic: 'listings/all' }]],
+  ['65 frames', Array.from({ length: 65 }, (_, id) => ({ type: 'listen', id, topic: 'listings/all' }))],
+])('ROOM9 a batch with %s is refused whole', async (_, frames) => {
+  const client = await house.client({ token: ann })
+  expect(await client.ask({ type: 'batch', frames })).toMatchObject({ code: 'field_invalid' })
+})
+
+test('ROOM10 a read has the response of its route, and leaves out an unchanged body on any socket', async () => {
+  const id = await createSale(1)
+  const path = '/bids?limit=50'
+  const first = await (await house.client({ token: ann })).ask({ type: 'read', path })
+  expect(first).toMatchObject({ status: 200, body: (await house.ask(path, { token: ann })).text })
+
+  const client = await house.client({ token: ann })
+  const again = { type: 'read', path, version: first['version'] }
+  expect(await client.ask(again)).not.toHaveProperty('body')
+
+  await send('/bids', { auctionId: `${id}:1`, amount: 900 }, ann)
+  expect((await client.ask(again))['body']).toContain(`${id}:1`)
+})
+
+test('ROOM10 a read is refused like its route, and reaches no other routes', async () => {
+  const token = await house.tokenFor('bob', 'bidder')
+  const client = await house.client({ token })
+  for (const path of ['/buyers/ann/purchases', '/buyers/ann/watching', '/bids?limit=x', '/sales/%/paddle']) {
+    const { status } = await house.ask(path, { token })
+    expect(status).toBeGreaterThanOrEqual(400)
+    expect(await client.ask({ type: 'read', path })).toMatchObject({ status })
+  }
+
+  expect(await client.ask({ type: 'read', path: '/metrics' })).toMatchObject({ code: 'field_invalid' })
+  expect(await (await house.client({})).ask({ type: 'read', path: '/bids' })).toMatchObject({ status: 401 })
+})
+
+test('ROOM10 a long response is left to HTTP', async () => {
+  const id = await createSale(100)
+  const token = await house.tokenFor('dealer', 'bidder')
+  await send(`/sales/${id}/paddle`, {}, token)
+  for (let lot = 1; lot <= 100; lot++) await send('/bids', { auctionId: `${id}:${lot}`, amount: 90_000 }, token)
+
+  const client = await house.client({ token })
+  expect(await client.ask({ type: 'read', path: '/bids' })).toMatchObject({ code: 'limit_exceeded' })
+})
+
+test('ROOM11 the first screen equals its parts, and stays valid in a cache until a bid changes it', async () => {
+  const id = await createSale(30)
+  const path = `/sales/${id}/first-screen`
+  const screen = await house.call(ann, 'showFirstScreen', { id })
+  expect(screen.site).toEqual((await house.ask('/sign-in')).body)
+  expect(screen.sale).toEqual((await house.ask(`/sales/${id}`)).body)
+  expect(screen.index).toEqual(await search(id))
+  expect(screen.cards).toHaveLength(24)
+  expect(screen.cards[23]).toMatchObject({ id: `${id}:24`, title: 'Vase', openingBid: 2_400 })
+
+  const first = await house.ask(path)
+  expect(first.headers.get('cache-control')).toBe('public, no-cache')
+  const headers = { 'if-none-match': first.headers.get('etag') ?? '' }
+  await send('/buyers', { name: 'Cleo', sale: { id } })
+  expect((await house.ask(path, { headers })).status).toBe(304)
+
+  const forStaff = await house.ask(path, { headers, token: house.operatorToken })
+  expect([forStaff.status, forStaff.headers.get('cache-control')]).toEqual([200, 'no-store'])
+
+  await send('/bids', { auctionId: `${id}:1`, amount: 900 }, ann)
+  expect((await house.ask(path, { headers })).body).toHaveProperty('cards.0.bidCount', 1)
+})
+
+test('ROOM11 a registration gets its paddle once, and succeeds without one that is refused', async () => {
+  const id = await createSale(1)
+  const register = (sale: object, key: string) =>
+    house.ask('/buyers', { method: 'POST', body: { name: 'Dora', sale }, headers: { 'idempotency-key': key } })
+
+  const { body } = await register({ id }, 'dora')
+  expect(await house.call(String(body['token']), 'showPaddle', { id })).toMatchObject({ paddle: 2 })
+  expect((await register({ id }, 'dora')).body).toMatchObject({ id: body['id'], paddle: 2 })
+
+  for (const sale of [{ id: 'missing' }, { id, conditionsVersion: 9 }, { id: await createSale(1, true) }]) {
+    const refused = await register(sale, `for-${sale.id}`)
+    expect([refused.status, refused.body['paddle']]).toEqual([201, undefined])
+  }
+})

@@ -122,6 +122,16 @@ export class SaleIndex {
     return numbers.flatMap((number) => this.#entries.get(`${this.#sale.id}:${number}`) ?? [])
   }
 
+  /** The first lots of the catalogue, each with its text and its prices. */
+  listFirstCards(count: number): AuctionView[] {
+    const cards: AuctionView[] = []
+    for (const { prices, text } of this.#entries.values()) {
+      if (cards.length === count) break
+      cards.push({ ...prices, ...text })
+    }
+    return cards
+  }
+
   /** Returns the matching lots as ranges. */
   search({ max, q, section, show, sort, tag }: HttpQueryOf<'lotIndex'>): string {
     if ((max ?? q ?? section ?? show ?? sort ?? tag) === undefined) return this.#describeTexts().ranges

@@ -25,8 +25,8 @@ export function withReadBarrier(operation: Operation, serve: Serve): Serve {
   return (call, body) => (call.cluster.confirmReads === undefined ? serve : serveAfterBarrier)(call, body)
 }
 
-/** Content that is addressed by version is never stale, and a cache would keep the mark. */
+/** A cache would keep the mark, so it must not store a marked response. Content that is addressed by version is never stale. */
 function markStale(answer: HttpAnswer): HttpAnswer {
   if (answer.status >= 500 || answer.headers['Cache-Control']?.includes('immutable')) return answer
-  return { ...answer, headers: { ...answer.headers, [staleHeader]: 'true' } }
+  return { ...answer, headers: { ...answer.headers, [staleHeader]: 'true', 'Cache-Control': 'no-store' } }
 }

@@ -52,6 +52,12 @@ interface Asker {
   readonly body: Promise<BodyRead> | undefined
 }
 
+interface SocketCaller {
+  readonly address: string
+  readonly holder: Holder
+  readonly identity: Identity | undefined
+}
+
 interface Match {
   readonly route: Route
   readonly params: Readonly<Record<string, string>>
@@ -100,6 +106,23 @@ export class Http {
       .finally(() => {
         this.#pending.remove()
       })
+  }
+
+  /** Handles a GET request that arrived on a socket, whose token has been verified. `target` is a path and a query. */
+  async answerSocket(target: string, { address, holder, identity }: SocketCaller): Promise<HttpAnswer> {
+    const { slots } = this.#context.admission
+    const [path = ''] = target.split('?')
+    const match = this.#match(path).find(({ route }) => route.operation.method === 'GET')
+    if (match === undefined) return problemAnswer('not_found')
+    if (!slots.hold(holder)) return problemAnswer('overloaded')
+
+    const query = target.slice(path.length + 1)
+    const request = { method: 'GET', path, query, peerAddress: address, header: () => '', has: () => false }
+    try {
+      return await this.#admit(request, match, '', identity)
+    } finally {
+      slots.release(holder)
+    }
   }
 
   /** Resolves when no request is in flight, or after `ms`. */

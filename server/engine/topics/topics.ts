@@ -92,7 +92,10 @@ export class Topics {
       this.#bySession.set(session, own.set(name, topic))
       session.send(encodeServerFrame({ type: 'listening', replyTo }))
       if (topic.frame !== undefined) session.send(topic.frame)
-      this.#wake(topic)
+
+      // A new topic is read without a timer, so that its value leaves in the same write as the other responses of a batch.
+      if (topic.stage === 'resting' && topic.notBeforeMs === 0) void this.#update(topic)
+      else this.#wake(topic)
     }
   }
 

@@ -26,12 +26,14 @@ import { type Following, followNext } from '../following.ts'
 import { buildBidCommand } from '../frames/bid-commands.ts'
 import type { OrderRequest } from '../frames/exchange-frames.ts'
 import { rejectedFrame } from '../frames/frames.ts'
+import type { Http } from '../http/http.ts'
 import { cursorUnknown, placesOf, streamOf } from '../streams/stream-pages.ts'
 import { type BidFrame, bidAnswer } from './bids.ts'
 import type { BookFanOut } from './books.ts'
 import type { Answer, CommandContext, Commands } from './commands.ts'
 import type { FanOut } from './fan-out.ts'
 import type { Orders } from './orders.ts'
+import { answerRead } from './read-frames.ts'
 import { type FrameError, refuse, tooBusy } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
@@ -40,6 +42,7 @@ export interface FrameContext extends CommandContext {
   readonly cluster: Cluster
   readonly admission: Admission
   readonly fanOut: FanOut
+  readonly http: Pick<Http, 'answerSocket'>
   readonly streams: StreamReaders
   readonly topics: {
     listen(session: SocketSession, frame: ClientFrameOf<'listen'>): void
@@ -86,6 +89,11 @@ export function frameHandlers(
       await Promise.all(auctions.map((one) => subscribe(context, session, one, true)))
       session.send(encodeServerFrame({ type: 'all_resumed', replyTo: id }))
     },
+
+    // The gateway passes on each of its frames, as if it had come alone.
+    batch: (session, { id }) => session.send(encodeServerFrame({ type: 'batched', replyTo: id })),
+
+    read: (session, frame) => answerRead(context.http, session, frame),
 
     listen: (session, frame) => context.topics.listen(session, frame),
 

@@ -19,6 +19,7 @@ import type {
   FrameRead,
   FrameRefused,
 } from '../../../protocol/socket/client-frames.ts'
+import { readClientFrame } from '../../../protocol/socket/client-frames.ts'
 import type { CloseCode } from '../../../protocol/socket/close-codes.ts'
 import { decodeClientBinary, decodeClientText } from '../../../protocol/socket/decode.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
@@ -271,6 +272,7 @@ export class Gateway {
         heartbeatMs: config.heartbeatMs,
         canResume: true,
         canRefresh: true,
+        canBatch: true,
         ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
         ...(cutOff && { cutOff }),
         ...(otherUrls.length > 0 && { otherUrls }),
@@ -348,6 +350,12 @@ export class Gateway {
     else {
       if (read.ignoredFields !== undefined) session.noteIgnoredFields(read.frame.id, read.ignoredFields)
       this.#paced.take(session, read.frame)
+      if (read.frame.type === 'batch')
+        for (const entry of read.frame.frames) {
+          const one = readClientFrame(entry)
+          if (one.ok) this.#paced.take(session, one.frame)
+          else this.#refuseFrame(session, one)
+        }
     }
   }
 

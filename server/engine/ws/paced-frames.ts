@@ -26,7 +26,7 @@ const frameCost = 16
 
 const pacedTypes: ReadonlySet<ClientFrame['type']> = new Set([
   ...(['subscribe', 'unsubscribe', 'subscribe_stream', 'unsubscribe_stream'] as const),
-  ...(['subscribe_book', 'unsubscribe_book', 'sync_time', 'resume', 'listen', 'unlisten'] as const),
+  ...(['subscribe_book', 'unsubscribe_book', 'sync_time', 'resume', 'listen', 'unlisten', 'read'] as const),
 ])
 
 interface Waiting {

@@ -4,6 +4,7 @@ import { createAuction } from '../../engine/auctions/routes.ts'
 import type { Engine } from '../../engine/feature.ts'
 import { copyHandlers } from './copies/routes.ts'
 import { draftHandlers } from './draft-routes.ts'
+import { firstScreenHandlers } from './first-screen.ts'
 import { historyHandlers } from './history-routes.ts'
 import { liveHandlers } from './live-routes.ts'
 import { batchHandlers } from './lot-batch/routes.ts'
@@ -24,7 +25,14 @@ function createSaleHandlers(context: Context) {
 }
 
 export const sales = {
-  routes: [createSaleHandlers, batchHandlers, liveHandlers, pageHandlers, () => historyHandlers],
+  routes: [
+    createSaleHandlers,
+    batchHandlers,
+    liveHandlers,
+    pageHandlers,
+    firstScreenHandlers,
+    () => historyHandlers,
+  ],
   topics: salesTopics,
   policy: () => salesPolicy,
 } as const

@@ -758,6 +758,10 @@ class Api:
         """Removes an auction from a buyer's watch list."""
         return cast(None, await self._house.request("DELETE", path_of("buyers", id, "watching", auction_id), result="none", key=idempotency_key, headers=headers))
 
+    async def show_first_screen(self, id: str) -> models.ShowFirstScreenResponse:
+        """Everything public that a sale's page shows first: the site, the sale, its index and its first lots."""
+        return cast(models.ShowFirstScreenResponse, await self._house.request("GET", path_of("sales", id, "first-screen"), result="json"))
+
     async def search_lots(self, id: str, *, section: str | Literal['~'] | None = None, q: str | None = None, tag: str | None = None, max: int | None = None, show: Literal['coming', 'unbid', 'over'] | None = None, sort: Literal['closing', 'lowest', 'highest'] | None = None) -> models.SearchLotsResponse:
         """Searches, filters and sorts all lots of a sale, and returns their numbers with the sale's totals."""
         return cast(models.SearchLotsResponse, await self._house.request("GET", path_of("sales", id, "index"), result="json", query={"section": section, "q": q, "tag": tag, "max": max, "show": show, "sort": sort}))

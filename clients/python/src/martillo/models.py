@@ -3036,6 +3036,29 @@ WatchListBody = TypedDict("WatchListBody", {
     "limit": "int",
 })
 
+_SignInMethods_organisation = TypedDict("_SignInMethods_organisation", {
+    "name": "NotRequired[str]",
+    "timeZone": "str",
+    "kind": "NotRequired[Literal['charity', 'saleroom']]",
+    "logo": "NotRequired[str]",
+    "colour": "NotRequired[str]",
+    "currency": "NotRequired[str]",
+})
+
+SignInMethods = TypedDict("SignInMethods", {
+    "registration": "bool",
+    "oidc": "bool",
+    "email": "bool",
+    "cards": "NotRequired[bool]",
+    "required": "list[Literal['email', 'phone', 'postalAddress']]",
+    "organisation": "_SignInMethods_organisation",
+    "publicUrl": "NotRequired[str]",
+    "drill": "NotRequired[bool]",
+    "replaced": "NotRequired[Literal[True]]",
+    "upgradeWaits": "NotRequired[Literal[True]]",
+    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates']]]",
+})
+
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {
     "id": "str",
     "count": "int",
@@ -3060,6 +3083,13 @@ _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
 SearchLotsResponse = TypedDict("SearchLotsResponse", {
     "summary": "_SearchLotsResponse_summary",
     "lots": "str",
+})
+
+ShowFirstScreenResponse = TypedDict("ShowFirstScreenResponse", {
+    "site": "SignInMethods",
+    "sale": "SaleBody",
+    "index": "SearchLotsResponse",
+    "cards": "list[AuctionView]",
 })
 
 _ListLotTextsResponse_lots = TypedDict("_ListLotTextsResponse_lots", {
@@ -3130,29 +3160,6 @@ PictureStored = TypedDict("PictureStored", {
 
 WatchersBody = TypedDict("WatchersBody", {
     "watchers": "NotRequired[int]",
-})
-
-_SignInMethods_organisation = TypedDict("_SignInMethods_organisation", {
-    "name": "NotRequired[str]",
-    "timeZone": "str",
-    "kind": "NotRequired[Literal['charity', 'saleroom']]",
-    "logo": "NotRequired[str]",
-    "colour": "NotRequired[str]",
-    "currency": "NotRequired[str]",
-})
-
-SignInMethods = TypedDict("SignInMethods", {
-    "registration": "bool",
-    "oidc": "bool",
-    "email": "bool",
-    "cards": "NotRequired[bool]",
-    "required": "list[Literal['email', 'phone', 'postalAddress']]",
-    "organisation": "_SignInMethods_organisation",
-    "publicUrl": "NotRequired[str]",
-    "drill": "NotRequired[bool]",
-    "replaced": "NotRequired[Literal[True]]",
-    "upgradeWaits": "NotRequired[Literal[True]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates']]]",
 })
 
 CreateSignInCodeRequest = TypedDict("CreateSignInCodeRequest", {
@@ -4332,6 +4339,11 @@ Health = TypedDict("Health", {
     "status": "Literal['up', 'ready']",
 })
 
+_RegisterBuyerRequest_sale = TypedDict("_RegisterBuyerRequest_sale", {
+    "id": "str",
+    "conditionsVersion": "NotRequired[int]",
+})
+
 RegisterBuyerRequest = TypedDict("RegisterBuyerRequest", {
     "name": "str",
     "interests": "NotRequired[list[str]]",
@@ -4340,6 +4352,7 @@ RegisterBuyerRequest = TypedDict("RegisterBuyerRequest", {
     "phone": "NotRequired[str | None]",
     "postalAddress": "NotRequired[str | None]",
     "language": "NotRequired[Literal['en', 'es']]",
+    "sale": "NotRequired[_RegisterBuyerRequest_sale]",
 })
 
 BuyerRegistered = TypedDict("BuyerRegistered", {
@@ -4354,6 +4367,7 @@ BuyerRegistered = TypedDict("BuyerRegistered", {
     "language": "NotRequired[Literal['en', 'es']]",
     "mailOptOut": "NotRequired[Literal[True]]",
     "token": "str",
+    "paddle": "NotRequired[int]",
     "webhookSecret": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })

@@ -16,6 +16,7 @@ import type { Admission } from '../../../engine/auth/admission.ts'
 import { hasRole, type Identity, isEndedSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
+import type { Engine } from '../../../engine/feature.ts'
 import {
   jsonAnswer,
   problemAnswer,
@@ -33,8 +34,9 @@ import { limitRegistration } from '../../directory/routes.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { erasePerson, noteErased } from './erasure.ts'
+import { requestFirstPaddle } from './first-paddle.ts'
 
-interface BuyerContext extends DebtSources {
+interface BuyerContext extends DebtSources, Pick<Engine, 'findRoute'> {
   readonly admission: Admission
   readonly clock: Clock
   readonly cluster: Cluster
@@ -86,7 +88,7 @@ async function registerBuyer(
   const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
-  const { name, endpoint, interests: _interests, ...given } = body
+  const { name, endpoint, interests: _interests, sale, ...given } = body
   const account = { name, interests: body.interests, ...(endpoint !== undefined && { endpoint }) }
   // Until the feature is on, contact details are ignored, as release 0.3.0 ignored them.
   const contact: typeof given = (await isPeopleOn(cluster)) ? given : {}
@@ -143,11 +145,13 @@ async function registerBuyer(
   const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity)
   context.emailSignIn.tellOldAddress(call, known, person)
   context.emailSignIn.confirmNewAddress(call, known, person)
+  const paddle = sale && (await requestFirstPaddle(context, call, token, sale))
   const answer: BuyerRegisteredBody = {
     id: buyerId,
     ...account,
     ...describeContact(person),
     token,
+    ...(paddle !== undefined && { paddle }),
     ...(endpoint !== undefined && webhookSecretOf && { webhookSecret: webhookSecretOf(buyerId) }),
   }
   return ignored.length === 0 ? jsonAnswer(201, answer) : withIgnoredFields(jsonAnswer(201, answer), ignored)
