@@ -18,6 +18,7 @@ import {
   countRequests,
   forgetUnreachable,
   type Recovery,
+  SocketReadCounter,
   takeTraffic,
   tally,
 } from './traffic.ts'
@@ -78,10 +79,13 @@ const replayers = new Map<string, readonly Replayer[]>()
 /** The requests and steps that each guest is waiting for, by token. */
 const pendingCounts = new Map<string, number>()
 
+function addPending(token: string, step: number): void {
+  pendingCounts.set(token, (pendingCounts.get(token) ?? 0) + step)
+}
+
 async function whilePending<Result>(token: string, work: Promise<Result>): Promise<Result> {
-  const add = (step: number): unknown => pendingCounts.set(token, (pendingCounts.get(token) ?? 0) + step)
-  add(1)
-  return await work.finally(() => add(-1))
+  addPending(token, 1)
+  return await work.finally(() => addPending(token, -1))
 }
 
 const recordedFetch: Fetch = (address, init) => {
@@ -92,10 +96,16 @@ const recordedFetch: Fetch = (address, init) => {
 
 class RecordedSocket extends CountedSocket {
   readonly #replayers: readonly Replayer[]
+  readonly #reads: SocketReadCounter
 
   constructor(address: string, protocols: string[]) {
     super(address, protocols)
-    this.#replayers = replayers.get(protocols.at(-1)?.slice('bearer.'.length) ?? '') ?? []
+    const token = protocols.at(-1)?.slice('bearer.'.length) ?? ''
+    this.#replayers = replayers.get(token) ?? []
+    this.#reads = new SocketReadCounter((step) => addPending(token, step))
+
+    this.on('message', (frame) => this.#reads.isWaiting && this.#reads.noteReceived(String(frame)))
+    this.once('close', () => this.#reads.noteClosed())
     this.once('open', () => {
       for (const replayer of this.#replayers) replayer.open()
     })
@@ -103,6 +113,7 @@ class RecordedSocket extends CountedSocket {
 
   override send(frame: string): void {
     for (const replayer of this.#replayers) replayer.send(frame)
+    this.#reads.noteSent(frame)
     super.send(frame)
   }
 }
@@ -132,8 +143,9 @@ const prices = new Map<string, number>()
 const limit = pLimit(Math.ceil(60 / copies))
 
 async function register(): Promise<Account> {
-  const account = await connectHttp(url).send<Account>('POST', '/buyers', { name: 'Guest' })
-  await connectHttp(url, account.token).enterSale(saleId)
+  const account = await connectHttp(url).registerBuyer({ name: 'Guest', sale: { id: saleId } })
+  // Release 0.6.0 ignores `sale`.
+  if (account.paddle === undefined) await connectHttp(url, account.token).enterSale(saleId)
   return account
 }
 

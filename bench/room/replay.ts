@@ -7,7 +7,7 @@
  */
 import { cardsMax, readLotRanges, writeLotRanges } from '../../protocol/auctions/lot-ranges.ts'
 import { RawSocket } from '../load/raw-socket.ts'
-import { type RequestInit, sendCounted, tally } from './traffic.ts'
+import { type RequestInit, SocketReadCounter, sendCounted, tally } from './traffic.ts'
 
 export interface Account {
   readonly id: string
@@ -30,6 +30,8 @@ const rejection = Buffer.from('{"type":"bid_rejected"')
 const invoiceId = /(?<=\/invoices\/|"invoice\/)[^/?"]+/
 /** The usual size of a WebSocket frame's header. */
 const frameHeadBytes = 4
+/** Enough for a response's type, id and status. */
+const responseHeadBytes = 64
 
 const beginsWith = (bytes: Buffer, from: number, start: Buffer): boolean =>
   bytes[from + start.length - 1] === start.at(-1) && start.equals(bytes.subarray(from, from + start.length))
@@ -45,6 +47,9 @@ export class Replayer {
   #socket: Promise<RawSocket | undefined> | undefined
   /** When each unanswered bid was due. */
   readonly #bidsDueMs: number[] = []
+  readonly #reads = new SocketReadCounter((step) => {
+    pendingCount += step
+  })
   #invoiceId: Promise<string | undefined> | undefined
 
   constructor(options: ReplayOptions) {
@@ -59,6 +64,7 @@ export class Replayer {
         text: this.#received,
         closed: (): void => {
           pendingCount -= this.#bidsDueMs.splice(0).length
+          this.#reads.noteClosed()
         },
       }
       void this.#socket?.then((earlier) => earlier?.close())
@@ -76,6 +82,7 @@ export class Replayer {
         this.#bidsDueMs.push(dueMs)
         pendingCount += 1
       }
+      this.#reads.noteSent(text)
       socket.send(text)
     })
   }
@@ -108,7 +115,7 @@ export class Replayer {
     const { original, own, shift } = this.#options
     const move = (lot: string): string => (Number(lot) > cardsMax ? String(Number(lot) + shift) : lot)
     const moved = text
-      .replace(original.id, own.id)
+      .replaceAll(original.id, own.id)
       .replace(this.#lotId, move)
       .replace(/(?<=[?&]lots=)[^&]+/, (ranges) =>
         writeLotRanges((readLotRanges(decodeURIComponent(ranges), cardsMax) ?? []).map(move)),
@@ -120,6 +127,8 @@ export class Replayer {
 
   readonly #received = (bytes: Buffer, from: number, to: number): void => {
     tally.bytes += frameHeadBytes + to - from
+    if (this.#reads.isWaiting)
+      this.#reads.noteReceived(bytes.toString('latin1', from, from + responseHeadBytes))
     if (this.#bidsDueMs.length === 0) return
     if (!beginsWith(bytes, from, bidResponse) || beginsWith(bytes, from, publicBid)) return
     tally.bidsMs.push(performance.now() - (this.#bidsDueMs.shift() as number))

@@ -11,6 +11,8 @@ export interface Traffic {
   readonly bytes: number
   /** By kind of request. */
   readonly requests: Readonly<Record<string, number>>
+  /** `read` frames, which most often travel in a batch. Their failures count like those of requests. */
+  readonly socketReads: number
   readonly failedReads: number
   /** The failed reads, by status or error code and kind of request. */
   readonly failures: Readonly<Record<string, number>>
@@ -43,6 +45,7 @@ const newTally = () => ({
   bytes: 0,
   requests: {} as Record<string, number>,
   failures: {} as Record<string, number>,
+  socketReads: 0,
   failedSteps: 0,
   staleConnections: 0,
   rejectedBids: 0,
@@ -67,6 +70,42 @@ export class CountedSocket extends WebSocket {
   constructor(url: string, protocols: string[]) {
     super(url, protocols)
     this.once('upgrade', ({ socket }) => track(socket))
+  }
+}
+
+/** Counts the `read` frames of one socket, and those that fail. */
+export class SocketReadCounter {
+  readonly #unanswered = new Set<string | undefined>()
+  readonly #addPending: (step: number) => void
+
+  constructor(addPending: (step: number) => void) {
+    this.#addPending = addPending
+  }
+
+  get isWaiting(): boolean {
+    return this.#unanswered.size > 0
+  }
+
+  noteSent(frame: string): void {
+    for (const [, id] of frame.matchAll(/"type":"read","id":(\d+)/g)) {
+      tally.socketReads += 1
+      this.#unanswered.add(id)
+      this.#addPending(1)
+    }
+  }
+
+  /** `head` is the start of a frame. */
+  noteReceived(head: string): void {
+    const [, id, status] = /^{"type":"(?:read_result|error)","replyTo":(\d+),"\w+":"?(\w+)/.exec(head) ?? []
+    if (!this.#unanswered.delete(id)) return
+    this.#addPending(-1)
+    if (status !== '200') count(tally.failures, `${status} read frame`)
+  }
+
+  noteClosed(): void {
+    for (const _ of this.#unanswered) count(tally.failures, 'closed read frame')
+    this.#addPending(-this.#unanswered.size)
+    this.#unanswered.clear()
   }
 }
 
@@ -128,7 +167,7 @@ export function forgetUnreachable(): void {
   tally.failures = pickBy(tally.failures, (_, failure) => /^\d/.test(failure)) as Record<string, number>
 }
 
-export const countRequests = (): number => total(tally.requests)
+export const countRequests = (): number => total(tally.requests) + tally.socketReads
 
 /** The traffic since the last call. */
 export function takeTraffic(): Traffic {

@@ -12,7 +12,13 @@ const ignore = () => undefined
 function open() {
   const clock = new ManualClock()
   const transport = new FakeTransport()
-  const session = new Session({ url: 'http://127.0.0.1:8080', transport, clock, random: () => 0.5, newId: () => 'r' })
+  const session = new Session({
+    url: 'http://127.0.0.1:8080',
+    transport,
+    clock,
+    random: () => 0.5,
+    newId: () => 'r',
+  })
 
   function greet(): void {
     const hello = { type: 'hello', version: 1, sessionId: 's', serverTime: 1, heartbeatMs: 30_000 } as const
@@ -61,7 +67,8 @@ it('ROOM9 batches fit into frames', () => {
   for (let at = 0; at < 100; at++) session.listen('raised', `${'ü'.repeat(190)}${at}`, ignore)
 
   expect(listBatches().flatMap(({ frames }) => frames)).toHaveLength(100)
-  for (const batch of listBatches()) expect(Buffer.byteLength(JSON.stringify(batch))).toBeLessThan(frameBytesMax)
+  for (const batch of listBatches())
+    expect(Buffer.byteLength(JSON.stringify(batch))).toBeLessThan(frameBytesMax)
 })
 
 it('ROOM9 the frames of a refused batch are retried', async () => {
@@ -71,7 +78,13 @@ it('ROOM9 the frames of a refused batch are retried', async () => {
   const read = session.read('/bids')
 
   const replyTo = listBatches()[0]?.id ?? 0
-  transport.last.push({ type: 'error', replyTo, code: 'rate_limited', message: 'slow down', retryAfterMs: 50 })
+  transport.last.push({
+    type: 'error',
+    replyTo,
+    code: 'rate_limited',
+    message: 'slow down',
+    retryAfterMs: 50,
+  })
   clock.advance(50)
 
   expect(listBatches()[1]?.frames).toMatchObject([{ auctionId: 'a1' }, { topic: 'raised/spring' }])

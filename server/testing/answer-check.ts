@@ -34,7 +34,8 @@ const findProblemSchema = memoize((operation: Operation) => problemBody(problems
 export function answerFault({ body, method, path, status }: GivenAnswer): string | undefined {
   const [bare = ''] = path.split('?')
   const found = shapes.find(({ operation, shape }) => operation.method === method && shape.test(bare))
-  if (found === undefined) return undefined
+  // A 304 has no body to check.
+  if (found === undefined || status === 304) return undefined
   const { id, operation } = found
   if (status === operation.status) {
     // The response to any write may name the fields that it ignored.

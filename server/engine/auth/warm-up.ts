@@ -22,8 +22,8 @@ export const sampleFrames: { readonly [Type in ClientFrame['type']]: Extract<Cli
   {
     subscribe: { type: 'subscribe', id: 1, auctionId, since: { epoch: 1, seq: 1 } },
     batch: { type: 'batch', id: 1, frames: [{ type: 'read', id: 2, path: '/bids' }] },
-  read: { type: 'read', id: 1, path: '/bids' },
-  unsubscribe: { type: 'unsubscribe', id: 1, auctionId },
+    read: { type: 'read', id: 1, path: '/bids' },
+    unsubscribe: { type: 'unsubscribe', id: 1, auctionId },
     subscribe_stream: { type: 'subscribe_stream', id: 1, stream: 'account', since: '1-1' },
     unsubscribe_stream: { type: 'unsubscribe_stream', id: 1, stream: 'account' },
     place_bid: { type: 'place_bid', id: 1, auctionId, amount: 1, kind: 'max', requestId },

@@ -212,7 +212,9 @@ test('ROOM9 the frames of a batch are handled in order, and an invalid one stops
 
   expect(await client.ask({ type: 'batch', frames })).toMatchObject({ type: 'batched' })
 
-  const responses = await Promise.all(frames.map((frame) => client.find(({ replyTo }) => replyTo === frame.id)))
+  const responses = await Promise.all(
+    frames.map((frame) => client.find(({ replyTo }) => replyTo === frame.id)),
+  )
   expect(responses.map(({ type }) => type)).toEqual(['subscribed', 'error', 'unsubscribed', 'listening'])
 })
 
@@ -257,7 +259,8 @@ test('ROOM10 a long response is left to HTTP', async () => {
   const id = await createSale(100)
   const token = await house.tokenFor('dealer', 'bidder')
   await send(`/sales/${id}/paddle`, {}, token)
-  for (let lot = 1; lot <= 100; lot++) await send('/bids', { auctionId: `${id}:${lot}`, amount: 90_000 }, token)
+  for (let lot = 1; lot <= 100; lot++)
+    await send('/bids', { auctionId: `${id}:${lot}`, amount: 90_000 }, token)
 
   const client = await house.client({ token })
   expect(await client.ask({ type: 'read', path: '/bids' })).toMatchObject({ code: 'limit_exceeded' })
@@ -289,7 +292,11 @@ test('ROOM11 the first screen equals its parts, and stays valid in a cache until
 test('ROOM11 a registration gets its paddle once, and succeeds without one that is refused', async () => {
   const id = await createSale(1)
   const register = (sale: object, key: string) =>
-    house.ask('/buyers', { method: 'POST', body: { name: 'Dora', sale }, headers: { 'idempotency-key': key } })
+    house.ask('/buyers', {
+      method: 'POST',
+      body: { name: 'Dora', sale },
+      headers: { 'idempotency-key': key },
+    })
 
   const { body } = await register({ id }, 'dora')
   expect(await house.call(String(body['token']), 'showPaddle', { id })).toMatchObject({ paddle: 2 })
