@@ -273,18 +273,14 @@ async function asBidder(
 }
 
 async function openAsBidder(target: Target, name: string | undefined): Promise<Bidder> {
-  const given = name === undefined ? target.givenToken : undefined
-  if (given !== undefined) return await openSession(target, given)
-
-  const { token } = await target.bidder(name)
-  const bidder = await openSession(target, token)
-  target.shareBidder(name, token, bidder.session)
-  return bidder
-}
-
-async function openSession(target: Target, token: string): Promise<Bidder> {
   // Behind a load balancer, an attempt may land on a frozen server and the next on a healthy one.
-  const session = target.session(token, { isUrgent: true, firstAttemptsMax: 5 })
+  const urgent = { isUrgent: true, firstAttemptsMax: 5 }
+  const given = name === undefined ? target.givenToken : undefined
+  const { token, session } =
+    given === undefined
+      ? await target.connectBidder(name, urgent)
+      : { token: given, session: target.session(given, urgent) }
+
   await session.opened()
   return { session, http: target.http(token, { session }) }
 }

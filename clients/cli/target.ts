@@ -33,7 +33,15 @@ export interface TargetOptions {
   readonly waitReady?: string
 }
 
+interface BidderSession {
+  readonly token: string
+  readonly session: Session
+}
+
 const urlDefault = 'http://127.0.0.1:8080'
+
+/** How long a command waits to learn the addresses of a cluster's other servers. */
+const addressesTimeoutMs = 3_000
 
 export function withTargetOptions(command: Command): Command {
   return command
@@ -177,20 +185,42 @@ export class Target {
     })
   }
 
-  /** Returns the token of the user's default bidder, or of the one called `name`. Registers a buyer if there is none. */
+  /**
+   * Returns the token of the user's default bidder, or of the one called `name`. Registers a buyer if there is none.
+   * The token is also stored for the cluster's other servers, so that no command registers a second bidder there.
+   */
   async bidder(name: string | undefined): Promise<{ readonly token: string }> {
+    const token = await this.#findOrRegister(name)
+
+    // A server names the others only on a socket. A command that needs only HTTP must work without one.
+    const session = this.session(undefined, { helloTimeoutMs: addressesTimeoutMs })
+    this.#shareOnHello(session, name, token)
+    await session.opened().catch(() => {})
+    session.close()
+    return { token }
+  }
+
+  /** Like `bidder`, but uses the bidder's own session, so that a bid waits for no extra socket. */
+  async connectBidder(name: string | undefined, options: Partial<SessionOptions>): Promise<BidderSession> {
+    const token = await this.#findOrRegister(name)
+    const session = this.session(token, options)
+    this.#shareOnHello(session, name, token)
+    return { token, session }
+  }
+
+  async #findOrRegister(name: string | undefined): Promise<string> {
     const kept = await this.keptToken(name)
-    if (kept !== undefined) return { token: kept }
+    if (kept !== undefined) return kept
 
     const { id, token } = await this.http(this.managingToken).registerBuyer({ name: name ?? 'command line' })
     const path = new BidderTokens(this.#bidderPlace, name, this.#io).save(token)
     note(this.#io, `registered a bidder for you: ${id}, its token is in ${path}`)
-    return { token }
+    return token
   }
 
-  /** Stores a bidder's token for the other servers that the session knows. */
-  shareBidder(name: string | undefined, token: string, session: Session): void {
-    new BidderTokens(this.#bidderPlace, name, this.#io).share(token, [session.url, ...session.otherUrls])
+  #shareOnHello(session: Session, name: string | undefined, token: string): void {
+    const tokens = new BidderTokens(this.#bidderPlace, name, this.#io)
+    session.on('hello', () => tokens.share(token, [session.url, ...session.otherUrls]))
   }
 
   /** Returns a bidder's stored token, if the server accepts one. Unlike `bidder`, it never registers a buyer. */

@@ -177,6 +177,9 @@ export class FakeHouse {
   readonly streams = new Map<string, readonly StreamEventBody[]>()
   /** Maps each accepted token to its subject. */
   readonly tokens = new Map<string, string>([[operatorToken, 'operator']])
+  /** The other servers that `hello` names. */
+  readonly otherUrls: string[] = []
+  refusesSockets = false
   readonly #http: Server
   readonly #sockets = new WebSocketServer({
     noServer: true,
@@ -203,7 +206,8 @@ export class FakeHouse {
       )
     })
     this.#http.on('upgrade', (request, socket, head) => {
-      this.#sockets.handleUpgrade(request, socket, head, (client) => this.#welcome(client, request))
+      if (this.refusesSockets) socket.destroy()
+      else this.#sockets.handleUpgrade(request, socket, head, (client) => this.#welcome(client, request))
     })
   }
 
@@ -427,7 +431,14 @@ export class FakeHouse {
     this.#watchers.set(client, new Set())
     client.on('close', () => this.#watchers.delete(client))
     const send = (frame: ServerFrame): void => client.send(JSON.stringify(frame))
-    send({ type: 'hello', version: 1, sessionId: 's', serverTime: Date.now(), heartbeatMs: 30_000 })
+    send({
+      type: 'hello',
+      version: 1,
+      sessionId: 's',
+      serverTime: Date.now(),
+      heartbeatMs: 30_000,
+      otherUrls: this.otherUrls,
+    })
     client.on('message', (data) => {
       const read = decodeClientText(String(data))
       if (!read.ok) send({ type: 'error', code: 'field_invalid', message: read.message })
