@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { house, openOneHouse } from '../../server/testing/one-house.ts'
+import { house, openOneHouse, seller } from '../../server/testing/one-house.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 openOneHouse()
@@ -45,4 +45,22 @@ test('a draft is created, shown, edited and published with the token of the data
   expect(await sale('edit', id)).toMatchObject({ code: 2 })
   expect((await sale('publish', id)).stdout).toContain(`published ${id}`)
   expect((await house.ask(`/sales/${id}`)).body).toMatchObject({ title: 'Gala', draft: false })
+})
+
+test('`sale show` prints the new close once the lots are extended', async () => {
+  const env = { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: house.dataDir }
+  const martillo = (...argv: string[]) => startVerb(argv, env).ended
+  const day = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10)
+  const closesAt = Date.parse(`${day}T20:30Z`)
+  const { id } = await house.call(seller, 'createSale', { body: { title: 'Gala', closesAt } })
+  const lot = await house.call(seller, 'createLot', {
+    id,
+    body: { lot: '1', title: 'A vase', openingBid: 100 },
+  })
+  expect((await martillo('sale', 'show', id)).stdout).not.toContain('announced')
+
+  await house.call(seller, 'extendAuction', { id: lot.id, body: { byMs: 30_000 } })
+  const { stdout } = await martillo('sale', 'show', id)
+  expect(stdout).toMatch(new RegExp(`closes +${day} 20:30:30 `))
+  expect(stdout).toMatch(new RegExp(`announced +${day} 20:30 `))
 })

@@ -31,3 +31,20 @@ test("a schedule is printed in the sale's zone", () => {
   const sale = { timeZone: 'Europe/Madrid', closesAt: Date.parse('2027-03-06T20:30Z'), closesEveryMs: 30_000 }
   expect(scheduleFacts(sale)).toEqual([['closes', '2027-03-06 21:30 (Europe/Madrid), then a lot every 30s']])
 })
+
+test('the close is that of the next running lot that follows the schedule of the sale', () => {
+  const closesAt = Date.parse('2027-03-06T20:30Z')
+  const early = { id: 'early', title: 'Early', mode: 'silent', closesAt: closesAt - 60_000 } as const
+  const sale = { closesAt, sections: [early] }
+  const ignored = [
+    { status: 'open', section: early.id, closesAt: early.closesAt },
+    { status: 'sold', closesAt },
+    { status: 'open', live: true, closesAt: closesAt + 1_000 },
+  ] as const
+
+  expect(scheduleFacts(sale, ignored)).toEqual([['closes', '2027-03-06 20:30 (UTC)']])
+  expect(scheduleFacts(sale, [...ignored, { status: 'open', closesAt: closesAt + 25_000 }])).toEqual([
+    ['closes', '2027-03-06 20:30:25 (UTC) for the next lot'],
+    ['announced', '2027-03-06 20:30 (UTC)'],
+  ])
+})

@@ -1,6 +1,7 @@
 /** The options of `sale create` and `sale edit` that set a sale's schedule, and how `sale show` prints it. */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { formatLocalTime, isTimeZone, parseLocalTime } from '../../protocol/values/local-time.ts'
 import type { HouseHttp } from '../core/index.ts'
@@ -66,8 +67,28 @@ export function readSaleTime(text: string, zone: string, nowMs: number): number 
   return time.atMs
 }
 
+type SaleSchedule = SaleTimes & Pick<SaleBody, 'closesEveryMs' | 'sections'>
+type LotTimes = Pick<AuctionView, 'closesAt' | 'draft' | 'live' | 'section' | 'status'>
+
+/**
+ * Returns when the next lot closes, if that is after the sale's own time. A failure or a late bid extends the lots,
+ * and leaves the sale's terms as they were announced.
+ */
+function findLaterClose(sale: SaleSchedule, lots: readonly LotTimes[]): number | undefined {
+  const followsSale = ({ section }: LotTimes): boolean =>
+    sale.sections?.find(({ id }) => id === section)?.closesAt === undefined
+  const isCountingDown = ({ draft, live, status }: LotTimes): boolean =>
+    !draft && !live && (status === 'open' || status === 'scheduled')
+  const closes = lots.filter((lot) => followsSale(lot) && isCountingDown(lot)).map((lot) => lot.closesAt)
+  if (sale.closesAt === undefined || closes.length === 0) return undefined
+
+  const nextMs = Math.min(...closes)
+  return nextMs > sale.closesAt ? nextMs : undefined
+}
+
 export function scheduleFacts(
-  sale: SaleTimes & Pick<SaleBody, 'closesEveryMs'>,
+  sale: SaleSchedule,
+  lots: readonly LotTimes[] = [],
 ): (readonly [string, string])[] {
   const { closesAt, closesEveryMs, opensAt, softClose, timeZone = 'UTC' } = sale
   const timeText = (atMs: number): string => `${formatLocalTime(atMs, timeZone)} (${timeZone})`
@@ -75,10 +96,14 @@ export function scheduleFacts(
     ...(closesAt === undefined ? [] : [timeText(closesAt)]),
     ...(closesEveryMs === undefined ? [] : [`a lot every ${durationText(closesEveryMs)}`]),
   ]
+  const announced = closes.length === 0 ? undefined : closes.join(', then ')
+  const laterMs = findLaterClose(sale, lots)
+
   const facts = {
     'time zone': (opensAt ?? closesAt) === undefined ? sale.timeZone : undefined,
     opens: opensAt === undefined ? undefined : timeText(opensAt),
-    closes: closes.length === 0 ? undefined : closes.join(', then '),
+    closes: laterMs === undefined ? announced : `${timeText(laterMs)} for the next lot`,
+    announced: laterMs === undefined ? undefined : announced,
     'soft close': softClose && `a bid in the last ${durationText(softClose.windowMs)} extends the lot`,
   }
   return Object.entries(facts).flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]))

@@ -11,7 +11,7 @@ import { billOf, formatPercent } from '../../protocol/sales/charges.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { formatLocalTime } from '../../protocol/values/local-time.ts'
-import { formatAmount, ProblemError } from '../core/index.ts'
+import { formatAmount } from '../core/index.ts'
 import { acceptConditions } from '../core/live-sales.ts'
 import { paddleText, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
@@ -21,7 +21,7 @@ import { registerResaleVerbs } from './resale.ts'
 import { registerCatalogues } from './sale-catalogue.ts'
 import { registerSaleEdits } from './sale-edit.ts'
 import { registerSalePeopleVerbs } from './sale-people.ts'
-import { lotsOf, print } from './sale-shared.ts'
+import { lotsOf, print, readSale } from './sale-shared.ts'
 import { readSaleTerms, type SaleOptions, withSaleOptions } from './sale-terms.ts'
 import { readSaleTimes, scheduleFacts } from './sale-times.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -43,7 +43,7 @@ interface AdmitOptions extends TargetOptions {
 
 const partText = (basisPoints: number): string => `${formatPercent(basisPoints)}%`
 
-function saleText({ charges, currency, ...sale }: SaleBody): string {
+function saleText({ charges, currency, ...sale }: SaleBody, lots: readonly AuctionView[] = []): string {
   const money = (amount: number): string => formatAmount(amount, currency)
   const premium = charges.premium.map(({ basisPoints, from }) =>
     from === 0 ? partText(basisPoints) : `${partText(basisPoints)} from ${money(from)}`,
@@ -76,7 +76,7 @@ function saleText({ charges, currency, ...sale }: SaleBody): string {
     ['bidders', sale.needsApproval ? 'need approval' : 'register themselves'],
     ...(sale.requiresCard ? [['card', 'bidders must save one'] as const] : []),
     ['limit', sale.limit === undefined ? 'none' : money(sale.limit)],
-    ...scheduleFacts(sale),
+    ...scheduleFacts(sale, lots),
     ...(sale.deposit === undefined
       ? []
       : [
@@ -157,17 +157,11 @@ function registerSales(sale: Command, io: Io): void {
   withTargetOptions(sale.command('show <id>').description('show a sale and its lots')).action(
     async (id: string, options: TargetOptions) => {
       const target = new Target(options, io)
-      let http = target.http(target.givenToken)
       const saleId = readSaleId(id)
-      const shown = await http.sale(saleId).catch((error: unknown) => {
-        // It may be a draft, which only staff can see.
-        if (!(error instanceof ProblemError) || error.problem.code !== 'sale_not_found') throw error
-        if (target.managingToken === target.givenToken) throw error
-        http = target.http(target.managingToken)
-        return http.sale(saleId).catch(() => Promise.reject(error))
-      })
-      printSale(target, io, shown)
-      if (!target.isJson) printLots(io, await lotsOf(http, saleId), shown.timeZone)
+      const { sale: shown, http } = await readSale(target, saleId)
+      const lots = target.isJson ? [] : await lotsOf(http, saleId)
+      print(target, io, shown, () => saleText(shown, lots))
+      printLots(io, lots, shown.timeZone)
     },
   )
   withTargetOptions(
