@@ -231,7 +231,8 @@ describe('local cluster', () => {
     }
     const status = cluster.status().groups[0]
     expect(status?.firstIndex).toBeGreaterThan((status?.appliedIndex ?? 0) / 2)
-    const [early, late] = [sizes[3], sizes[7]] as [(typeof sizes)[0], (typeof sizes)[0]]
+    const early = sizes[3] as (typeof sizes)[0]
+    const late = sizes[7] as (typeof sizes)[0]
     const perEvent = (late.used - early.used) / (late.events - early.events)
     // What grows is one history event a bid; a log that is kept would add its entry, rows that are not reused more.
     expect(perEvent).toBeLessThan(400)

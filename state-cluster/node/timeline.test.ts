@@ -68,7 +68,8 @@ async function single(dataDir: string) {
 describe('timelines', () => {
   it('TIMELINE4: two folders that are recovered under one name refuse each other, and a server that knows the other one', async () => {
     const members = await madeHouse(5)
-    const [here, there] = ['here', 'there'].map((name) => join(bench.folder, name)) as [string, string]
+    const here = join(bench.folder, 'here')
+    const there = join(bench.folder, 'there')
     for (const dataDir of [here, there]) {
       cpSync(bench.dataDirOf(1), dataDir, { recursive: true })
       await recover(dataDir)

@@ -7,7 +7,9 @@ import { MemoryDisk } from './memory-store.ts'
 describe('parts of a disk', () => {
   it('STORE16: log, state and history are counted apart, for the groups in the request', async () => {
     const store = new MemoryDisk().open()
-    const [first, second, third] = [0, 1, 2] as GroupId[] as [GroupId, GroupId, GroupId]
+    const first = 0 as GroupId
+    const second = 1 as GroupId
+    const third = 2 as GroupId
     const put = (key: Uint8Array, length: number) => ({ key, value: new Uint8Array(length) })
     const sizeOf = ({ key, value }: { key: Uint8Array; value: Uint8Array }): number =>
       key.length + value.length

@@ -9,7 +9,8 @@ import { type Journal, openJournal } from './journal.ts'
 import { entryKey, entryRange, hardStateKey, logStartKey, numberOfKey } from './layout.ts'
 import type { StoreRange, StoreWrite } from './store.ts'
 
-const [first, second] = [0, 1] as GroupId[] as [GroupId, GroupId]
+const first = 0 as GroupId
+const second = 1 as GroupId
 const everything: StoreRange = { from: hardStateKey(first), to: new Uint8Array(9).fill(0xff) }
 const small = { fileBytes: 4_096 }
 const tiny = { fileBytes: 1_024 }

@@ -96,12 +96,10 @@ function writeU32(bytes: Uint8Array, at: number, value: number): void {
 }
 
 function readU32(bytes: Uint8Array, at: number): number {
-  const [a, b, c, d] = [bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]] as [
-    number,
-    number,
-    number,
-    number,
-  ]
+  const a = bytes[at] as number
+  const b = bytes[at + 1] as number
+  const c = bytes[at + 2] as number
+  const d = bytes[at + 3] as number
   return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0
 }
 

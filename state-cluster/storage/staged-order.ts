@@ -56,7 +56,9 @@ async function merge<T>(
   pause: () => Promise<void>,
 ): Promise<readonly Keyed<T>[]> {
   const merged: Keyed<T>[] = []
-  for (let [atA, atB] = [0, 0]; atA < a.length || atB < b.length; ) {
+  let atA = 0
+  let atB = 0
+  while (atA < a.length || atB < b.length) {
     const isA = atB === b.length || (atA < a.length && byKey(a[atA] as Keyed<T>, b[atB] as Keyed<T>) < 0)
     merged.push((isA ? a[atA++] : b[atB++]) as Keyed<T>)
     if (merged.length % rowsAtOnce === 0) await pause()

@@ -3,7 +3,7 @@
  * server restart, and a sale with a paddle. Skipped if Chromium is not installed.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -217,7 +217,8 @@ test.runIf(here)(
           [script('maker')]: script('Blaeu'),
         },
       })
-    const [first, second] = ['1', '2'].map((lot) => lotIdOf(sale.id, lot)) as [AuctionId, AuctionId]
+    const first = lotIdOf(sale.id, '1')
+    const second = lotIdOf(sale.id, '2')
 
     const tab = await openPage(await browser.newContext())
     const contentType = 'image/svg+xml'

@@ -70,12 +70,10 @@ test.skipIf(!hasPostgres)(
       postalAddress: '1 Main St\nLondon',
     })
     const bob = await operator.registerBuyer({ name: 'Bob', interests: [] })
-    const [sent, lost, unpaid, later] = [
-      await sell(house, ada.token),
-      await sell(house, bob.token, sara),
-      await sell(house, bob.token),
-      await sell(house, ada.token),
-    ] as const
+    const sent = await sell(house, ada.token)
+    const lost = await sell(house, bob.token, sara)
+    const unpaid = await sell(house, bob.token)
+    const later = await sell(house, ada.token)
     const mark = (id: string, token: string, body: object) =>
       call(house.url, 'POST', `/after-sale/orders/${id}/mark`, { token, body })
 

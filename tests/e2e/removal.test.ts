@@ -75,7 +75,9 @@ test('queued, retried and half-sent notifications of a removed buyer are dropped
     (post, response, request) =>
       post.path === '/cid' ? held.push(response) : repeat(post, response, request),
   )
-  const [ann, cid] = [await register('ann'), await register('cid'), await register('bob')]
+  const ann = await register('ann')
+  const cid = await register('cid')
+  await register('bob')
   await notifyAll()
   await notifyAll()
   await until('posts are in flight', () => held.length === 2 && postsTo('bob') >= 2)

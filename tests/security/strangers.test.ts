@@ -114,7 +114,8 @@ describe('strangers', () => {
 
   test('PEER24: a secret is changed in its file while every process runs', async () => {
     const secretFile = join(cluster.folder, 'shared.secret')
-    const [before, after] = ['a', 'b'].map((letter) => letter.repeat(40)) as [string, string]
+    const before = 'a'.repeat(40)
+    const after = 'b'.repeat(40)
     writeFileSync(secretFile, before)
     const env = { MARTILLO_CLUSTER_SECRET: '', MARTILLO_CLUSTER_SECRET_FILE: secretFile }
     const changing = await TestCluster.open({ nodes: 1, servers: 1, monitors: 1, env })

@@ -71,10 +71,8 @@ test('AUTH16 after a change of the key in the data folder the tokens before it c
 
 test('AUTH16 a server does not change the key of webhooks with that of tokens', async () => {
   const folder = newFolder()
-  const [first, second] = [randomBytes(32), randomBytes(32)].map((key) => key.toString('base64url')) as [
-    string,
-    string,
-  ]
+  const first = randomBytes(32).toString('base64url')
+  const second = randomBytes(32).toString('base64url')
   const env = {
     MARTILLO_JWT_SECRET: first,
     MARTILLO_JWT_SECRET_OTHER: second,

@@ -156,7 +156,9 @@ describe('tokens of the house', () => {
 
   test('AUTH16 tokens of the other key count until its moment and no longer; new ones are signed by the first', async () => {
     const own = new ManualClock()
-    const [first, second, third] = [randomBytes(32), randomBytes(32), randomBytes(32)] as const
+    const first = randomBytes(32)
+    const second = randomBytes(32)
+    const third = randomBytes(32)
     const untilMs = own.nowMs() + 3_600_000
     const before = tokensWith({ secret: first, other: { secret: second, untilMs }, clock: own })
     const after = tokensWith({ secret: second, other: { secret: first, untilMs }, clock: own })

@@ -9,7 +9,8 @@ it('PAGE12: a link gets the sum of the latest reports of the other links that ar
   const state = await openNodes(3)
   const links = await Promise.all([1, 2, 3].map(() => openLink(addressesOf(state))))
   const [a, b, c] = links.map(({ presence }) => presence) as [Presence, Presence, Presence]
-  const [clock, vase] = ['clock', 'vase'] as [AuctionId, AuctionId]
+  const clock = 'clock' as AuctionId
+  const vase = 'vase' as AuctionId
   await a.report([[clock, 1]])
   await b.report([
     [clock, 20],

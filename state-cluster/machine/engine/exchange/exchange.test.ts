@@ -315,7 +315,8 @@ describe('the exchange', () => {
 
   it('ORDER6: who opens its session at another gateway leaves nothing with the dead one', () => {
     const floor = new Floor()
-    const [dead, other] = ['s1', 's2'] as ServerId[] as [ServerId, ServerId]
+    const dead = 's1' as ServerId
+    const other = 's2' as ServerId
     const session = { marketId: 'm', subject: 'ann' as SubjectId, session: 0 }
     for (const serverId of [dead, other]) floor.ok({ type: 'enlist_server', serverId })
     floor.ok({ type: 'open_session', ...session, gateway: { serverId: dead, epoch: 1 } })
