@@ -12,8 +12,10 @@
 
 import { join } from 'node:path'
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
+import { findScheduler, type Scheduler } from '../../lib/runtime/scheduler.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import type { OperationId } from '../../protocol/operations/index.ts'
 import type { FrameId } from '../../protocol/socket/client-frames.ts'
 import { type Cluster, ClusterError, reads } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
@@ -39,7 +41,7 @@ import { HouseTime } from './jobs/house-time.ts'
 import { WatcherCounts } from './jobs/watcher-counts.ts'
 import { Prover } from './ledger/prover.ts'
 import { Backlog } from './limits/backlog.ts'
-import type { Holder } from './limits/budget.ts'
+import { clientOf, type Holder } from './limits/budget.ts'
 import { ExportPace } from './limits/export-pace.ts'
 import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
@@ -106,11 +108,13 @@ class Server<O extends Office> {
   readonly #catalogues: Catalogues
   readonly #topics: Topics
   readonly #books: BookFanOut
+  readonly #scheduler: Scheduler
   readonly #readQueue: ReadQueue
   /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
+  readonly #routes: ReadonlyMap<OperationId, Route>
   readonly #groups: readonly GroupDuties[]
   /** The clock for the times that are reported to clients. */
   readonly #houseTime: HouseTime
@@ -151,7 +155,8 @@ class Server<O extends Office> {
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
     this.#bids = new Tally(clock)
-    this.#backlog = new Backlog(clock)
+    this.#scheduler = findScheduler({ clock })
+    this.#backlog = new Backlog(clock, this.#scheduler.bids)
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
     this.#exportPace = new ExportPace(clock)
     this.#houseTime = new HouseTime(clock)
@@ -173,10 +178,10 @@ class Server<O extends Office> {
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
-    this.#readQueue = new ReadQueue(cluster, clock)
+    this.#readQueue = new ReadQueue(cluster, clock, this.#scheduler.openQueue())
     this.#clusterOfClients = this.#readQueue.clusterOf()
-    const sweeps = new TaskScheduler(this.#faults.deliverLater)
-    const clusterFor = ({ key, network }: Holder) => ({ read: this.#readQueue.readOf(network ?? key) })
+    const sweeps = this.#newSweeps()
+    const clusterFor = (holder: Holder) => ({ read: this.#readQueue.readOf(clientOf(holder)) })
     this.#fanOut = this.#newFanOut(clusterFor)
     this.#corrections = new Corrections(cluster, this.#fanOut, this.#faults.report)
     const { topics } = this.#fanOut
@@ -207,6 +212,7 @@ class Server<O extends Office> {
       page,
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
+    this.#routes = new Map(this.#http.routes.map((route) => [route.id, route]))
     this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
     this.#gateway = this.#newGateway()
   }
@@ -292,6 +298,11 @@ class Server<O extends Office> {
     })
   }
 
+  #newSweeps(): TaskScheduler {
+    const queue = this.#scheduler.openQueue()
+    return new TaskScheduler((task) => queue.add('sweeps', () => this.#faults.deliver(task)))
+  }
+
   #newBooks(sweeps: TaskScheduler): BookFanOut {
     const { clock } = this.#options
     return new BookFanOut({
@@ -310,7 +321,7 @@ class Server<O extends Office> {
     return new Topics({
       sets,
       clock: this.#options.clock,
-      routes: new Map(this.#http.routes.map((route) => [route.id, route])),
+      routes: this.#routes,
       clusterFor: (client) => this.#readQueue.clusterOf(client),
       get buildPayUrl() {
         return office.buildPayUrl
@@ -351,6 +362,7 @@ class Server<O extends Office> {
       ...shared,
       config,
       tokens: this.#tokens,
+      scheduler: this.#scheduler,
       readStatus: () => ({
         ...(this.#cutOff.isCutOff && { cutOff: true }),
         otherUrls: listOtherUrls(this.#readServerUrls(), config.serverId),
@@ -359,6 +371,7 @@ class Server<O extends Office> {
         ...shared,
         cluster,
         commands,
+        http: this.#http,
         arrivals: this.#arrivals,
         following: this.#following,
         sessionCount: () => this.#gateway.sessionCount,
@@ -433,6 +446,7 @@ class Server<O extends Office> {
       metrics: this.#metrics,
       released: this.#released.signal,
       readUrl: () => this.url,
+      findRoute: (id) => this.#routes.get(id) as Route,
       readAuctionTime: () => this.#houseTime.nowMs(),
       isDraining: () => this.#isDraining,
       revoked: () => this.#revocations.look(),
@@ -456,7 +470,8 @@ class Server<O extends Office> {
       admission: this.#admission,
       metrics: this.#metrics,
       following: this.#following,
-      clusterFor: ({ key, network }) => this.#readQueue.clusterOf(network ?? key),
+      scheduler: this.#scheduler,
+      clusterFor: (holder) => this.#readQueue.clusterOf(clientOf(holder)),
       get buildPayUrl() {
         return office.buildPayUrl
       },
