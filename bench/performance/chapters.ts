@@ -90,7 +90,7 @@ function compare<Sample extends { readonly name: string }>(
   }
 }
 
-const phase = z.object({ ms: count, cpuMs: count, requests: z.record(z.string(), count) })
+const phase = z.object({ ms: count, cpuMs: count, requests: z.record(z.string(), count), socketReads: count })
 const costs: z.ZodType<Costs> = z.object({
   arrivalCpuMs: count,
   biddingCpuMs: count,
@@ -116,7 +116,8 @@ const evening = z.object({
 })
 type Evening = z.infer<typeof evening>
 
-const countRequests = ({ requests }: z.infer<typeof phase>): number => sum(Object.values(requests))
+const formatRequests = ({ requests, socketReads }: z.infer<typeof phase>, guests: number): string =>
+  `${format(sum(Object.values(requests)) / guests)} + ${format(socketReads / guests)}`
 
 function describeGenerator(build: string, { generator }: Evening): string {
   const load = `For ${build}, the load generator used up to ${format(100 * generator.share)}% of a core and was ${formatTime(generator.lateP99Ms)} late at p99.`
@@ -172,8 +173,8 @@ ${describePhone(now)}`,
         heads: ['Measurement', 'This version', `Release ${baseline}`, 'Ratio'],
         rows: [
           compareCost('Arrival: CPU for each guest', 'arrivalCpuMs', formatPerGuest),
-          showBoth('Arrival: requests for each guest', ({ phases }) =>
-            format(countRequests(phases.arrival) / guests),
+          showBoth('Arrival: HTTP requests + reads over the socket, for each guest', ({ phases }) =>
+            formatRequests(phases.arrival, guests),
           ),
           compareCost('Bidding: CPU', 'biddingCpuMs'),
           compareCost('Bidding: p99 of a bid', 'bidP99Ms'),
@@ -183,8 +184,8 @@ ${describePhone(now)}`,
           showBoth('Restart: p99 of opening a lot and bidding', ({ phases }) =>
             formatTime(phases.restart.recovery.visits.p99Ms),
           ),
-          showBoth('Restart: requests, including the bidding', ({ phases }) =>
-            format(countRequests(phases.restart)),
+          showBoth('Restart and bidding: HTTP requests + reads over the socket, for each guest', ({ phases }) =>
+            formatRequests(phases.restart, guests),
           ),
           showBoth('Close and invoice: CPU for each guest', ({ phases }) =>
             formatPerGuest(phases.close.cpuMs + phases.invoices.cpuMs),

@@ -36,7 +36,7 @@ const watched = {
 }
 const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 5, waits }
 
-const phase = { ms: 1_000, cpuMs: 300, requests: { '/bids': 150 } }
+const phase = { ms: 1_000, cpuMs: 300, requests: { '/bids': 150 }, socketReads: 100 }
 const costs: Costs = {
   arrivalCpuMs: 300,
   biddingCpuMs: 300,
@@ -282,6 +282,7 @@ it('every benchmark gets its figures, its command and its machine', () => {
   expect(leftOut).toEqual([])
   for (const name of names) expect(markdown).toContain(`\`${name}\`, Node 20.20.2`)
   expect(markdown).toContain('commit abc1234 on 2 × Some processor with 16 GiB')
+  expect(markdown, 'reads over a socket count too').toContain('for each guest | 3 + 2 |')
   expect(markdown).toContain('| etcd | 777 (1, 2) |')
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 (–, –) |')
   expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
