@@ -7,7 +7,7 @@
  * event (RARE1) occurred.
  */
 import { missedTargets } from './commit-targets.ts'
-import { type Contender, findPeers, type Peer } from './contender.ts'
+import { type Contender, findPeers, type Peer, readPeerVersion } from './contender.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { etcd } from './peers/etcd.ts'
 import { openPrototype } from './prototype/prototype.ts'
@@ -27,6 +27,7 @@ export interface CommitFigures {
   readonly rounds: number
   readonly seconds: number
   readonly samples: readonly Figure[]
+  readonly peerVersions: readonly string[]
   readonly leftOut: readonly string[]
   readonly rare: Rare
   readonly missed: readonly string[]
@@ -47,7 +48,8 @@ export async function commit(options: BenchOptions): Promise<CommitFigures> {
     const samples = await inTurn(contenders, { inFlightCounts, rounds, seconds, say })
     const rare = roseFrom(before, await house.rare())
     const missed = [...missedZeros(rare), ...missedTargets(samples)]
-    return { passed: missed.length === 0, rounds, seconds, samples, leftOut, rare, missed }
+    const peerVersions = installed.map(readPeerVersion)
+    return { passed: missed.length === 0, rounds, seconds, samples, peerVersions, leftOut, rare, missed }
   } finally {
     for (const contender of contenders) await contender.close()
     await house.close()

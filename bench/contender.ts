@@ -36,6 +36,12 @@ export interface Peer {
 export const isMissing = (program: string): boolean =>
   spawnSync(program, ['--version'], { stdio: 'ignore' }).error !== undefined
 
+/** The peer's name and installed version, such as `etcd 3.7.5`. */
+export function readPeerVersion({ name, programs: [program = name] }: Peer): string {
+  const { stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' })
+  return `${name} ${/\d+(\.\d+)+/.exec(stdout)?.[0] ?? 'of an unknown version'}`
+}
+
 /** The chosen peers that can run here, and a message for each of the others. */
 export function findPeers(
   peers: readonly Peer[],

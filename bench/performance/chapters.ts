@@ -184,8 +184,9 @@ ${describePhone(now)}`,
           showBoth('Restart: p99 of opening a lot and bidding', ({ phases }) =>
             formatTime(phases.restart.recovery.visits.p99Ms),
           ),
-          showBoth('Restart and bidding: HTTP requests + reads over the socket, for each guest', ({ phases }) =>
-            formatRequests(phases.restart, guests),
+          showBoth(
+            'Restart and bidding: HTTP requests + reads over the socket, for each guest',
+            ({ phases }) => formatRequests(phases.restart, guests),
           ),
           showBoth('Close and invoice: CPU for each guest', ({ phases }) =>
             formatPerGuest(phases.close.cpuMs + phases.invoices.cpuMs),
@@ -213,13 +214,14 @@ ${describePhone(now)}`,
 const commit = defineChapter(
   z.object({
     ...rounds,
+    peerVersions: z.array(z.string()).default([]),
     samples: z.array(
       z.object({ name: z.string(), inFlight: count, perSecond: count, p50Ms: count, p99Ms: count }),
     ),
   }),
   (run) => ({
     title: 'Durable bids',
-    text: `Bids arrive over WebSockets and are synced to three disks. The prototype is the same path without auction rules, elections or state.
+    text: `Bids arrive over WebSockets and are synced to three disks. The prototype is the same path without auction rules, elections or state.${run.peerVersions.map((peer) => ` The peer is ${peer}.`).join('')}
 Each cell gives bids per second, then the median and p99 response time in ms. ${formatRounds(run)}`,
     comparison: compare(
       run.samples.map((one) => ({
@@ -428,7 +430,7 @@ const failover = defineChapter(
   }),
   ({ baseline, bidders, lotsEach, now, ratios, rounds: times }) => ({
     title: 'A server dies',
-    text: `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}: ${ratios.bid} and ${ratios.current} times as long as with the servers of release ${baseline}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. Medians of ${times} rounds.`,
+    text: `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}: ${ratios.bid} and ${ratios.current} times as long as with the servers of release ${baseline}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. ${times === 1 ? 'One round' : `Medians of ${times} rounds`}.`,
   }),
   [
     [/current ratio: .* at most (\S+)/, "lots current in $1 of the earlier release's time"],

@@ -92,6 +92,7 @@ const figures = {
   },
   commit: {
     ...good,
+    peerVersions: ['etcd 3.7.5'],
     rounds: 5,
     seconds: 4,
     samples: [
@@ -283,6 +284,7 @@ it('every benchmark gets its figures, its command and its machine', () => {
   for (const name of names) expect(markdown).toContain(`\`${name}\`, Node 20.20.2`)
   expect(markdown).toContain('commit abc1234 on 2 × Some processor with 16 GiB')
   expect(markdown, 'reads over a socket count too').toContain('for each guest | 3 + 2 |')
+  expect(markdown).toContain('etcd 3.7.5')
   expect(markdown).toContain('| etcd | 777 (1, 2) |')
   expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 (–, –) |')
   expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
