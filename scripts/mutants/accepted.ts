@@ -49,6 +49,14 @@ const marksAlone = (line: string): Accepted => ({
   reason: 'marks of entries that are gone take memory, and never decide where the log is cut',
 })
 
+const fastPath = (condition: string): Accepted => ({
+  file: pending,
+  line: `if (${condition}) return`,
+  before: condition,
+  after: 'false',
+  reason: 'speed alone: the rest of the function would change nothing',
+})
+
 export const accepted: readonly Accepted[] = [
   anyOrder('writes.push({ key, value: encodeEntry(key, entry, commit) })'),
   anyOrder('writes.push({ key, value: encodeHardState(key, hardState) })'),
@@ -93,4 +101,7 @@ export const accepted: readonly Accepted[] = [
     after: 'first.term > term',
     reason: 'speed alone: none of the batches is of an earlier term, so none is rejected',
   },
+  fastPath('!this.#queued.some(isOfLane)'),
+  fastPath('first === undefined || first.term >= term'),
+  fastPath('meant.length === 0'),
 ]

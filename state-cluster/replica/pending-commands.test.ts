@@ -58,6 +58,40 @@ describe('pending commands', () => {
     expect([fate.answer, pending.unknownCount, pending.bytesLeft]).toEqual(['unknown', 3, 100])
   })
 
+  it('ENTRY6: counts each command of a cut batch as unknown once, if its rest is in flight', () => {
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
+    add(pending, 3, 1, 3)
+    pending.proposed(1, 5, 1)
+    pending.applied(5, 1, [1], true)
+    pending.proposed(1, 6, 1)
+    pending.expire(1)
+    expect(pending.unknownCount).toBe(3)
+  })
+
+  it('ENTRY6: a batch that was cut before its first command is known not to have run', () => {
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
+    const fate = add(pending, 3, 1, 3)
+    pending.proposed(1, 5, 1)
+    pending.applied(5, 1, [], true)
+    pending.expire(1)
+    expect(fate.answer).toBe('unavailable')
+  })
+
+  it.each([
+    [0, [1, 3, 0, 2]],
+    [1, [0, 2, 1, 3]],
+    [2, [0, 1, 2, 3]],
+  ])('puts the batches of lane %i first, and keeps the order within each lane', (lane, order) => {
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
+    const settled: number[] = []
+    for (const [at, place] of [{ lane: 1 }, {}, { lane: 1 }, { lane: 0 }].entries())
+      pending.add({ count: 1, byteLength: 1, untilTick: 10, settle: () => void settled.push(at), ...place })
+
+    pending.prefer(lane)
+    pending.dropQueued()
+    expect(settled).toEqual(order)
+  })
+
   it('ENTRY5: an entry that ran nothing, after a cut within a snapshot, was not proposed', () => {
     const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const fate = add(pending, 1)

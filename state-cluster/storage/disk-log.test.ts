@@ -481,3 +481,23 @@ describe('disk log', () => {
     }
   })
 })
+
+describe('rewriting an entry', () => {
+  it.each([1, 2, 3, 4, 5])('replaces entry %i of 5 on disk, and in a tail of three', async (index) => {
+    const entries = [1, 2, 3, 4, 5, 6].map((at) => entry(at, 1, 8))
+    const { log, reopen, store } = await makeLog(3 * entrySize(entry(1, 1, 8)))
+    await append(store, log, { entries: entries.slice(0, 5), commit: 5 })
+
+    const erased = { ...entry(index, 1), data: new Uint8Array(8) }
+    await log.rewrite(erased, (write) => store.commit([write]))
+
+    const expected = entries.with(index - 1, erased)
+    for (const one of [log, reopen()]) expect(one.entries(1, 6, 1_000)).toEqual(expected.slice(0, 5))
+
+    // The tail has kept its size: after one more entry, it can serve the last three without the disk, and no more.
+    await append(store, log, { entries: entries.slice(5), commit: 5 })
+    await store.commit(entries.map((one) => ({ key: entryKey(groupId, one.index), value: undefined })))
+    expect(log.entries(4, 7, 1_000)).toEqual(expected.slice(3))
+    expect(() => log.entries(3, 4, 1_000)).toThrow()
+  })
+})
