@@ -60,6 +60,21 @@ describe('LOAD5 one budget', () => {
     expect(await scene.iterate()).toHaveLength(1)
   })
 
+  test('lets a task take further steps for 4 ms, and nobody outside a task', async () => {
+    const { clock, queue } = new Scene()
+    const seen = [queue.mayContinue()]
+    queue.add('ann', () => seen.push(queue.mayContinue()))
+    await settle()
+    seen.push(queue.mayContinue())
+
+    await queue.waitForTurn('ann')
+    for (const ms of [3, 1]) {
+      clock.advance(ms)
+      seen.push(queue.mayContinue())
+    }
+    expect(seen).toEqual([false, true, false, true, false])
+  })
+
   test('gives clients equal time, not equal numbers of tasks', async () => {
     const scene = new Scene()
     scene.add('searcher', 100, 10)

@@ -23,6 +23,11 @@ const quietMsPerSliceMs = 10
 /** Bids or a pause may take this many times as long as a slice, which leaves other work a fifth of the time. */
 const bidMsPerSliceMs = 4
 const pauseMsMax = 100
+/**
+ * For this long, a task goes on with its own further steps, such as the reads of a replica in the same process. Queueing each
+ * step would cost more than the step, and a crowd's requests would all finish last, each with many writes to its socket.
+ */
+const taskMs = 4
 
 export interface SchedulerPorts {
   readonly clock: Clock
@@ -36,6 +41,8 @@ export interface WorkQueue {
   add(client: string, task: () => void): void
   /** Resolves in the client's turn. The code that follows counts as its task, until it waits for I/O or a timer. */
   waitForTurn(client: string): Promise<void>
+  /** Whether the caller is part of a task that has time for a further step, which then needs no turn of its own. */
+  mayContinue(): boolean
 }
 
 interface Kind {
@@ -63,6 +70,8 @@ export class Scheduler {
   /** The time that work has taken in this iteration. */
   #spentMs = 0
   #isRunning = false
+  /** Until when the running task may take further steps. */
+  #taskUntilMs = Number.NEGATIVE_INFINITY
   /** Set during a pause. */
   #cancelPause: CancelTimer | undefined
 
@@ -84,7 +93,11 @@ export class Scheduler {
       this.#kinds.add(kind)
       this.#wake()
     }
-    return { add, waitForTurn: (client) => new Promise((resolve) => add(client, resolve)) }
+    return {
+      add,
+      waitForTurn: (client) => new Promise((resolve) => add(client, resolve)),
+      mayContinue: () => this.#clock.monotonicMs() < this.#taskUntilMs,
+    }
   }
 
   /** Whether new work may skip its queue, because nothing waits and this iteration has time left. */
@@ -114,12 +127,14 @@ export class Scheduler {
     }
 
     const sinceMs = this.#clock.monotonicMs()
+    this.#taskUntilMs = sinceMs + taskMs
     afterMicrotasks(() => this.#endTask(kind, client, sinceMs))
     kind.tasks.take(client)?.()
   }
 
   #endTask(kind: Kind, client: string, sinceMs: number): void {
     const tookMs = this.#clock.monotonicMs() - sinceMs
+    this.#taskUntilMs = Number.NEGATIVE_INFINITY
     this.#spentMs += tookMs
     kind.clients.charge(client, tookMs)
     this.#kinds.charge(kind, tookMs)

@@ -86,7 +86,7 @@ export class ReadTurns {
   }
 
   async #inTurn<Answer>(kind: string, read: () => Answer | Promise<Answer>): Promise<Answer> {
-    if (!this.#scheduler.mayRunNow()) await this.#queue.waitForTurn(kind)
+    if (!this.#queue.mayContinue() && !this.#scheduler.mayRunNow()) await this.#queue.waitForTurn(kind)
     return read()
   }
 }

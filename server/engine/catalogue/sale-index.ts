@@ -32,6 +32,8 @@ interface Entry {
   readonly lowEstimate: number
   readonly hash: string
   prices: Prices
+  /** The text and the prices together, kept for the first lots. */
+  card?: AuctionView | undefined
   /** What the lot sold for, with all its units and second ones. */
   hammer: number
 }
@@ -63,7 +65,7 @@ function buildEntry(view: AuctionView, hammerTotal: number | undefined, known: E
     known.prices.version === view.version &&
     known.prices.relistedSeq === view.relistedSeq
   )
-    return Object.assign(known, { prices, hammer })
+    return Object.assign(known, { prices, hammer, card: undefined })
   const { estimate, images } = detailsOf(item)
   const brief = JSON.stringify({ estimate, images: images?.slice(0, 1) })
   return {
@@ -125,9 +127,10 @@ export class SaleIndex {
   /** The first lots of the catalogue, each with its text and its prices. */
   listFirstCards(count: number): AuctionView[] {
     const cards: AuctionView[] = []
-    for (const { prices, text } of this.#entries.values()) {
+    for (const entry of this.#entries.values()) {
       if (cards.length === count) break
-      cards.push({ ...prices, ...text })
+      entry.card ??= { ...entry.prices, ...entry.text }
+      cards.push(entry.card)
     }
     return cards
   }

@@ -113,7 +113,7 @@ export class ReadQueue {
           try {
             const found = await this.#cluster.read(read, args)
             this.#answeredMs = this.#clock.monotonicMs()
-            await this.#results.waitForTurn(asker)
+            if (!this.#results.mayContinue()) await this.#results.waitForTurn(asker)
             resolve(found)
           } catch (error) {
             await this.#results.waitForTurn(asker)
@@ -127,15 +127,19 @@ export class ReadQueue {
   }
 
   #add(asker: string, one: Queued): void {
-    if (this.#queued.add(asker, one)) this.#runQueued()
+    if (this.#queued.size === 0 && this.#hasSlots(asker)) void this.#run(asker, one)
+    else if (this.#queued.add(asker, one)) this.#runQueued()
     else one.reject(tooMany())
+  }
+
+  #hasSlots(asker: string): boolean {
+    return this.#slotsHeld.get(asker) < readSlotsMax - this.#slotsHeld.total
   }
 
   #runQueued(): void {
     for (const asker of this.#queued.keys()) {
-      const slotsFree = readSlotsMax - this.#slotsHeld.total
-      if (slotsFree <= 0) return
-      if (this.#slotsHeld.get(asker) >= slotsFree) continue
+      if (this.#slotsHeld.total >= readSlotsMax) return
+      if (!this.#hasSlots(asker)) continue
       this.#rejectExpired(asker)
       const next = this.#queued.take(asker, this.#queued.peek(asker)?.first)
       if (next !== undefined) void this.#run(asker, next)

@@ -1,7 +1,7 @@
 /**
  * Reads what resuming bidders have missed: their standing and their private events.
  *
- * A client resumes all its lots together, so the requests that a session makes in one event-loop iteration share one
+ * A client resumes all its lots together, so the requests that a session makes in one task share one
  * read for each group. A lot that the shared read cannot answer is read on its own.
  *
  * Source: docs/reference/spec.md FLOW12, SESSION13.
@@ -21,7 +21,6 @@ export interface OwnReadsContext {
   readonly cluster: Pick<Cluster, 'groupOf'>
   readonly clusterFor: (holder: Holder) => Pick<Cluster, 'read'>
   readonly clock: Clock
-  readonly afterTurn: (work: () => void) => void
 }
 
 interface Lot {
@@ -36,9 +35,9 @@ interface Batch {
 
 export class OwnReads {
   readonly #context: OwnReadsContext
-  /** The batches of this iteration, by group and bidder. */
+  /** The batches of this task, by group and bidder. */
   readonly #batches = new Map<string, Batch>()
-  #turnEnd: Promise<void> | undefined
+  #gathered: Promise<void> | undefined
   #unsupportedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(context: OwnReadsContext) {
@@ -67,12 +66,12 @@ export class OwnReads {
     holder: Holder,
     query: { readonly groupId: GroupId; readonly bidderId: SubjectId; readonly lots: readonly Lot[] },
   ): Promise<readonly (OwnSince | undefined)[]> {
-    const { afterTurn, clock, clusterFor } = this.#context
-    this.#turnEnd ??= new Promise<void>((resolve) => afterTurn(resolve)).then(() => {
-      this.#turnEnd = undefined
+    const { clock, clusterFor } = this.#context
+    this.#gathered ??= Promise.resolve().then(() => {
+      this.#gathered = undefined
       this.#batches.clear()
     })
-    await this.#turnEnd
+    await this.#gathered
     if (query.lots.length === 1 || clock.monotonicMs() < this.#unsupportedUntilMs) return []
     try {
       return await clusterFor(holder).read(reads.ownSinceEach, query)

@@ -23,6 +23,8 @@ export const waitingBytesMax = 128 * 1024 * 1024
 const fullMs = 1_000
 /** One task handles about this many bytes of a socket's frames, so that their responses share a system call. */
 const taskBytes = 1_024
+/** A larger frame, such as a batch, always becomes a task, so that it can finish its reads in one go. */
+const promptBytesMax = 256
 /** The smallest size that a frame counts as. */
 const frameBytesMin = 64
 
@@ -57,7 +59,7 @@ export class WaitingFrames<Frame> {
   /** Handles the frame now if the scheduler has time, and otherwise in its socket's turn. */
   take(session: SocketSession, frame: Frame, size: number): void {
     const ownCount = this.#waiting.countOf(session)
-    if (ownCount === 0 && this.#scheduler.mayRunNow()) {
+    if (ownCount === 0 && size <= promptBytesMax && this.#scheduler.mayRunNow()) {
       this.#handle(session, frame)
       return
     }
