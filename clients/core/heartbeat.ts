@@ -9,6 +9,8 @@ import type { Clock } from './ports.ts'
 import { TimeSync } from './time-sync.ts'
 
 const syncBurst = 4
+/** A sample is off by at most half of its round trip, which at this length no countdown shows. */
+const goodRoundTripMs = 200
 const syncEveryMsMin = 1_000
 const syncEveryMsMax = 15_000
 /** How often the server is checked. The next three limits count these intervals. */
@@ -100,9 +102,14 @@ export class Heartbeat {
   onTime(frame: ServerFrameOf<'time'>): void {
     this.spreadMs = frame.spreadMs
     if (this.#probe?.id !== frame.replyTo) return
-    this.#time.add(this.#probe.sentMs, this.#options.clock.monotonicMs(), frame.t1, frame.t2)
+    const { sentMs } = this.#probe
+    const receivedMs = this.#options.clock.monotonicMs()
+    this.#time.add(sentMs, receivedMs, frame.t1, frame.t2)
     this.#probe = undefined
-    this.#samplesLeft -= 1
+
+    // A server with a crowd is spared further samples once one is good enough.
+    const isEnough = this.spreadMs !== undefined && receivedMs - sentMs <= goodRoundTripMs
+    this.#samplesLeft = isEnough ? 0 : this.#samplesLeft - 1
     if (this.#samplesLeft > 0) this.#syncTime()
   }
 

@@ -6,7 +6,7 @@
  * age (`ageMs`). The session calls `resend` when a socket opens.
  */
 import type { ClientFrameOf } from '../../protocol/socket/client-frames.ts'
-import { isRetried } from '../../protocol/socket/frame-errors.ts'
+import { isRetried } from '../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import { ClientError, type ClientErrorCode } from './errors.ts'
 import type { Clock, Random } from './ports.ts'

@@ -39,7 +39,7 @@ function reconnect(canResume = true) {
     ...(canResume && { canResume }),
   })
   const listSingles = () => socket.sentOf('subscribe').map(({ auctionId }) => auctionId)
-  return { socket, current, listSingles, replyTo: socket.sentOf('resume')[0]?.id ?? 0 }
+  return { clock, socket, current, listSingles, replyTo: socket.sentOf('resume')[0]?.id ?? 0 }
 }
 
 it('ROOM6 one frame and one response make all watches current', () => {
@@ -62,4 +62,22 @@ it('subscribes one by one after a refusal, and at an older server', () => {
   socket.push({ type: 'error', replyTo, code: 'rate_limited', message: 'slow down' })
   expect(listSingles()).toEqual(['a1', 'a2'])
   expect(reconnect(false).listSingles()).toEqual(['a1', 'a2'])
+})
+
+it.each([
+  { roundTripMs: 200, crowd: { spreadMs: 1_000 }, probes: 1 },
+  { roundTripMs: 201, crowd: { spreadMs: 1_000 }, probes: 2 },
+  { roundTripMs: 10, crowd: {}, probes: 2 },
+])('one good time sample is enough in a crowd: %j', ({ crowd, probes, roundTripMs }) => {
+  const { clock, socket } = reconnect()
+  clock.advance(roundTripMs)
+  socket.push({
+    type: 'time',
+    replyTo: socket.sentOf('sync_time')[0]?.id ?? 0,
+    t0: 0,
+    t1: 1,
+    t2: 1,
+    ...crowd,
+  })
+  expect(socket.sentOf('sync_time')).toHaveLength(probes)
 })

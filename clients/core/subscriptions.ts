@@ -9,7 +9,7 @@
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedAuctionsMax } from '../../protocol/limits.ts'
-import { isRetried } from '../../protocol/socket/frame-errors.ts'
+import { isRetried } from '../../protocol/socket/retried-errors.ts'
 import type {
   PrivateEventFrame,
   PublicEventFrame,

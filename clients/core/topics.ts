@@ -1,5 +1,5 @@
 /** A session's topics: values that the server pushes when they change. Source: docs/reference/protocol.md, "Topics". */
-import { isRetried } from '../../protocol/socket/frame-errors.ts'
+import { isRetried } from '../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
 import { visitEach } from './listeners.ts'

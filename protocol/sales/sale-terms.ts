@@ -6,7 +6,20 @@
 
 import { z } from 'zod'
 import { imageFault } from '../auctions/lot-details.ts'
-import * as limits from '../limits.ts'
+import {
+  auctioneersMax,
+  closesEveryMsMin,
+  conditionsLengthMax,
+  endpointLengthMax,
+  imageSideMax,
+  privateFieldsMax,
+  privateHeadingLengthMax,
+  privateLengthMax,
+  reasonLengthMax,
+  saleDescriptionLengthMax,
+  softCloseMsMax,
+  titleLengthMax,
+} from '../limits.ts'
 import { eveningBodies } from '../office/evening.ts'
 import { timeZoneError } from '../office/organisation.ts'
 import {
@@ -42,7 +55,7 @@ function paragraphs(lengthMin: number, lengthMax: number) {
 }
 
 export const privateFields = z
-  .record(z.string(), paragraphs(0, limits.privateLengthMax), { error: 'must be an object of texts' })
+  .record(z.string(), paragraphs(0, privateLengthMax), { error: 'must be an object of texts' })
   .superRefine((fields, context) => {
     const fault = findPrivateFault(Object.entries(fields))
     if (fault !== undefined) context.addIssue({ code: 'custom', message: fault })
@@ -53,7 +66,6 @@ export const privateFields = z
 
 /** Returns what is wrong with a lot's private fields, or `undefined` if they are valid. It never repeats a value. */
 function findPrivateFault(fields: readonly (readonly [string, string])[]): string | undefined {
-  const { privateFieldsMax, privateHeadingLengthMax, privateLengthMax } = limits
   if (fields.length > privateFieldsMax) return `must have at most ${privateFieldsMax} headings`
   const isHeading = (heading: string): boolean =>
     heading.trim() !== '' && heading.length <= privateHeadingLengthMax && !visibleTextFault(heading)
@@ -66,20 +78,20 @@ function findPrivateFault(fields: readonly (readonly [string, string])[]): strin
 }
 
 const yesOrNo = z.boolean({ error: 'must be true or false' })
-const title = line(limits.titleLengthMax)
+const title = line(titleLengthMax)
 const needsApproval = yesOrNo.describe("Bidders need the seller's approval")
 const auctioneers = z
   .array(subjectId, { error: 'must be an array of subjects' })
-  .max(limits.auctioneersMax, { error: `must have at most ${limits.auctioneersMax} subjects` })
+  .max(auctioneersMax, { error: `must have at most ${auctioneersMax} subjects` })
   .describe('Subjects who may manage the lots as the seller can')
 
 export const coverPicture = z
   .object(
     {
       url: z.string({ error: 'must be text' }),
-      thumbnail: line(limits.endpointLengthMax).exactOptional(),
-      width: integer(1, limits.imageSideMax, 'pixels').exactOptional(),
-      height: integer(1, limits.imageSideMax, 'pixels').exactOptional(),
+      thumbnail: line(endpointLengthMax).exactOptional(),
+      width: integer(1, imageSideMax, 'pixels').exactOptional(),
+      height: integer(1, imageSideMax, 'pixels').exactOptional(),
       alt: title.exactOptional(),
     },
     { error: 'must be {url, thumbnail?, width?, height?, alt?}' },
@@ -91,7 +103,7 @@ export const coverPicture = z
   })
   .describe("A picture like those in a lot's `item.images`")
 
-const videoError = `must be an http or https address of up to ${limits.endpointLengthMax} characters, without a user name`
+const videoError = `must be an http or https address of up to ${endpointLengthMax} characters, without a user name`
 
 export const guestTerms = {
   selfPaddlesFrom: integer(1, selfPaddlesFromMax, '').describe(
@@ -120,9 +132,9 @@ const optionalTerms = {
   showsDonors: yesOrNo.describe(
     'Shows the name in the private field `donor` on the pages and table cards of lots',
   ),
-  place: line(limits.titleLengthMax),
-  description: paragraphs(1, limits.saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
-  conditions: paragraphs(1, limits.conditionsLengthMax).describe('The conditions of sale'),
+  place: line(titleLengthMax),
+  description: paragraphs(1, saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
+  conditions: paragraphs(1, conditionsLengthMax).describe('The conditions of sale'),
   charges,
   limit: amount.describe('Default limit on what a bidder may owe; it can be overridden per bidder'),
   deposit: z
@@ -130,7 +142,7 @@ const optionalTerms = {
     .describe(
       'Bidders who have deposited at least `least` may owe `multiple` times their deposit, up to `limit`',
     ),
-  closesEveryMs: integer(limits.closesEveryMsMin, limits.softCloseMsMax, 'milliseconds').describe(
+  closesEveryMs: integer(closesEveryMsMin, softCloseMsMax, 'milliseconds').describe(
     'The time between the closes of two lots. When a soft close extends a lot, later lots move too',
   ),
   timeZone: z
@@ -155,7 +167,7 @@ const optionalTerms = {
   coverPicture,
   videoUrl: z
     .string({ error: videoError })
-    .max(limits.endpointLengthMax, { error: videoError })
+    .max(endpointLengthMax, { error: videoError })
     .regex(
       /^https?:\/\/(?:[a-z\d][a-z\d.-]*|\[[\da-f:]+\])(?::\d{1,5})?(?:[/?][\w!$%&()*+,./:;=?@[\]~-]*)?$/i,
       { error: videoError },
@@ -180,7 +192,7 @@ const mayBeNull = mapOptionalTerms((schema) => schema.nullable().exactOptional()
 const version = integer(1, Number.MAX_SAFE_INTEGER, '')
   .exactOptional()
   .describe("The request is refused with `state_changed` unless this is the sale's current version")
-const reason = line(limits.reasonLengthMax).exactOptional()
+const reason = line(reasonLengthMax).exactOptional()
 
 export const saleBodies = {
   ...eveningBodies,
@@ -233,7 +245,7 @@ export const saleBodies = {
     endedWithinMs: durationMs.default(3_600_000).describe('Lots that ended longer ago stay closed'),
     section,
     version,
-    reason: line(limits.reasonLengthMax),
+    reason: line(reasonLengthMax),
   }),
   /** POST /sales/:id/publish */
   publishSale: z.object({ version, reason }),

@@ -45,20 +45,3 @@ export const frameErrors = {
 } as const satisfies Readonly<Record<string, FrameErrorMeaning>>
 
 export type FrameErrorCode = keyof typeof frameErrors
-
-type Retried = {
-  [Code in FrameErrorCode]: (typeof frameErrors)[Code]['retry'] extends true ? Code : never
-}[FrameErrorCode]
-
-/** The retryable codes, listed separately so that client bundles omit the table's titles. The type keeps both in sync. */
-const retried: Readonly<Record<Retried, true>> = {
-  rate_limited: true,
-  unavailable: true,
-  outcome_unknown: true,
-  overloaded: true,
-  draining: true,
-  internal: true,
-}
-
-/** Whether a frame that got this error code may be retried. False for a code that this version does not know. */
-export const isRetried = (code: string): boolean => Object.hasOwn(retried, code)

@@ -1,7 +1,13 @@
 /** Compares the lots of a file with those of a sale, without asking the server. */
 
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
-import * as limits from '../../../protocol/limits.ts'
+import {
+  imagesMax,
+  itemLengthMax,
+  lotsPerSaleMax,
+  privateFieldsMax,
+  privateLengthMax,
+} from '../../../protocol/limits.ts'
 import type { Charges } from '../../../protocol/sales/charges.ts'
 import { placeOfLot } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -149,7 +155,7 @@ export async function compareLots<File extends Photo>(
 }
 
 function checkCount(count: number): Problem[] {
-  const max = limits.lotsPerSaleMax
+  const max = lotsPerSaleMax
   const message = `${count} lots, but a sale can have at most ${max}: split the file into several sales`
   return count > max ? [{ code: 'too_many', message, detail: String(max) }] : []
 }
@@ -218,7 +224,6 @@ function checkTerms({ lot, row }: FileLot, terms: Partial<LotTerms>): Problem[] 
     const missing = missingColumn(terms.title === undefined ? 'title' : 'opening')
     return [{ ...missing, row, message: `row ${row}: lot ${lot} is new, but ${missing.message}` }]
   }
-  const { imagesMax, itemLengthMax, privateFieldsMax, privateLengthMax } = limits
   if (((readItem(terms.item)['images'] as ImportedImage[] | undefined)?.length ?? 0) > imagesMax)
     return fail('too_many', `would have more than ${imagesMax} pictures`, imagesMax)
   if (JSON.stringify(terms.item ?? null).length > itemLengthMax)

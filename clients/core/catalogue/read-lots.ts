@@ -3,7 +3,15 @@
 import { detailsFault, type LotImage } from '../../../protocol/auctions/lot-details.ts'
 import { parseFairValue } from '../../../protocol/auctions/lot-value.ts'
 import { isId } from '../../../protocol/ids.ts'
-import * as limits from '../../../protocol/limits.ts'
+import {
+  imagesMax,
+  privateHeadingLengthMax,
+  provenanceMax,
+  relatedMax,
+  tagLengthMax,
+  tagsPerAuctionMax,
+  titleLengthMax,
+} from '../../../protocol/limits.ts'
 import { type Amount, defaultIncrements, digitsOf, nextRung, rungAtOrBelow } from '../../../protocol/money.ts'
 import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
@@ -249,7 +257,7 @@ class RowReader {
     const { heading, isAlsoPublic, letter, target } = column
     const cell = cellAt(this.#row, column)
     const text = ((target !== 'lot' && cell.shown) || cell.text).replace(/\r\n?/g, '\n')
-    const name = withoutPrefix(heading).slice(0, limits.privateHeadingLengthMax).trim() || `Column ${letter}`
+    const name = withoutPrefix(heading).slice(0, privateHeadingLengthMax).trim() || `Column ${letter}`
     if (isAlsoPublic || target === 'public') draft.facts[name] = text
     switch (target) {
       case 'lot': {
@@ -296,7 +304,6 @@ class RowReader {
   /** A description that stands in for the title is also kept whole, if the title has only its beginning. */
   #readTitle(column: MappedColumn, draft: Draft, text: string): void {
     const { heading, language = '' } = column
-    const { titleLengthMax } = limits
     draft.title = text.replace(/\s*[\t\n]\s*/g, ' ')
     const isLong = draft.title.length > titleLengthMax
     if (isLong || language !== '') {
@@ -337,10 +344,10 @@ class RowReader {
         draft.tags = this.#readTags(column, draft.tags ?? [])
         return
       case 'provenance':
-        draft.provenance = this.#limit(column, splitList(text, /\n/), limits.provenanceMax)
+        draft.provenance = this.#limit(column, splitList(text, /\n/), provenanceMax)
         return
       case 'related':
-        draft.related = this.#limit(column, splitList(text, /[\s;|,]/), limits.relatedMax)
+        draft.related = this.#limit(column, splitList(text, /[\s;|,]/), relatedMax)
         if (!draft.related.every(isId)) this.#fail('account_invalid', column, 'is not a list of account ids')
         return
       case 'value':
@@ -427,14 +434,9 @@ class RowReader {
 
   #readTags(column: MappedColumn, earlier: readonly string[]): string[] {
     const tags = splitTags(cellAt(this.#row, column).text)
-    if (tags.some((tag) => tag.length > limits.tagLengthMax))
-      this.#fail(
-        'text_too_long',
-        column,
-        `has a tag of more than ${limits.tagLengthMax} characters`,
-        limits.tagLengthMax,
-      )
-    return this.#limit(column, [...new Set([...earlier, ...tags])], limits.tagsPerAuctionMax)
+    if (tags.some((tag) => tag.length > tagLengthMax))
+      this.#fail('text_too_long', column, `has a tag of more than ${tagLengthMax} characters`, tagLengthMax)
+    return this.#limit(column, [...new Set([...earlier, ...tags])], tagsPerAuctionMax)
   }
 
   #addPictures(column: MappedColumn, draft: Draft): void {
@@ -465,7 +467,7 @@ class RowReader {
       detailsFault({
         images: [isFileName(picture['url']) ? { ...picture, url: '/pictures/a.jpg' } : picture],
       }) === undefined
-    if (pictures.every(isValid)) return this.#limit(column, pictures as LotImage[], limits.imagesMax)
+    if (pictures.every(isValid)) return this.#limit(column, pictures as LotImage[], imagesMax)
     this.#fail('picture_invalid', column, 'is not a list of https addresses or file names')
     return []
   }
