@@ -15,6 +15,7 @@ import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import { findScheduler, type Scheduler } from '../../lib/runtime/scheduler.ts'
 import { passingTraces } from '../../lib/runtime/traces.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import type { OperationId } from '../../protocol/operations/index.ts'
 import type { FrameId } from '../../protocol/socket/client-frames.ts'
 import { type Cluster, ClusterError, reads } from '../../state-cluster/engine.ts'
 import { Arrivals } from './arrivals.ts'
@@ -113,6 +114,7 @@ class Server<O extends Office> {
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
+  readonly #routes: ReadonlyMap<OperationId, Route>
   readonly #groups: readonly GroupDuties[]
   /** The clock for the times that are reported to clients. */
   readonly #houseTime: HouseTime
@@ -210,6 +212,7 @@ class Server<O extends Office> {
       page,
       buildRoutes({ ...own.handlers, ...handlers }, [...own.policies, ...policies]),
     )
+    this.#routes = new Map(this.#http.routes.map((route) => [route.id, route]))
     this.#topics = this.#newTopics([...own.topics, ...this.office.topics], sweeps)
     this.#gateway = this.#newGateway()
   }
@@ -318,7 +321,7 @@ class Server<O extends Office> {
     return new Topics({
       sets,
       clock: this.#options.clock,
-      routes: new Map(this.#http.routes.map((route) => [route.id, route])),
+      routes: this.#routes,
       clusterFor: (client) => this.#readQueue.clusterOf(client),
       get buildPayUrl() {
         return office.buildPayUrl
@@ -368,6 +371,7 @@ class Server<O extends Office> {
         ...shared,
         cluster,
         commands,
+        http: this.#http,
         arrivals: this.#arrivals,
         following: this.#following,
         sessionCount: () => this.#gateway.sessionCount,
@@ -442,6 +446,7 @@ class Server<O extends Office> {
       metrics: this.#metrics,
       released: this.#released.signal,
       readUrl: () => this.url,
+      findRoute: (id) => this.#routes.get(id) as Route,
       readAuctionTime: () => this.#houseTime.nowMs(),
       isDraining: () => this.#isDraining,
       revoked: () => this.#revocations.look(),

@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
-import { exportJWK, exportSPKI, generateKeyPair, type JWK, SignJWT } from 'jose'
+import { exportJWK, exportSPKI, generateKeyPair, type JWK, jwtVerify, SignJWT } from 'jose'
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { silentLogger } from '../../../lib/runtime/logger.ts'
@@ -156,7 +156,9 @@ describe('tokens of the house', () => {
 
   test('AUTH16 tokens of the other key count until its moment and no longer; new ones are signed by the first', async () => {
     const own = new ManualClock()
-    const [first, second, third] = [randomBytes(32), randomBytes(32), randomBytes(32)] as const
+    const first = randomBytes(32)
+    const second = randomBytes(32)
+    const third = randomBytes(32)
     const untilMs = own.nowMs() + 3_600_000
     const before = tokensWith({ secret: first, other: { secret: second, untilMs }, clock: own })
     const after = tokensWith({ secret: second, other: { secret: first, untilMs }, clock: own })
@@ -571,4 +573,14 @@ describe('tokens with the header that the server writes', () => {
     ])
       expect(await tokensWith().verify(token)).toEqual(definite)
   })
+})
+
+test('a standard JWT library verifies an issued token', async () => {
+  const { token } = await tokensWith().issue('ann' as SubjectId, ['bidder'], 60)
+  const { payload, protectedHeader } = await jwtVerify(token, secret, {
+    currentDate: new Date(clock.nowMs()),
+  })
+
+  expect(protectedHeader).toEqual({ alg: 'HS256', typ: 'JWT' })
+  expect(payload).toMatchObject({ sub: 'ann', aud: 'martillo', iss: 'martillo', roles: ['bidder'] })
 })

@@ -20,6 +20,7 @@ import type {
   FrameRead,
   FrameRefused,
 } from '../../../protocol/socket/client-frames.ts'
+import { readClientFrame } from '../../../protocol/socket/client-frames.ts'
 import type { CloseCode } from '../../../protocol/socket/close-codes.ts'
 import { decodeClientBinary, decodeClientText } from '../../../protocol/socket/decode.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
@@ -326,6 +327,7 @@ export class Gateway {
         heartbeatMs: config.heartbeatMs,
         canResume: true,
         canRefresh: true,
+        canBatch: true,
         ...(identity === undefined ? {} : { you: { id: identity.subject, roles: [...identity.roles] } }),
         ...(cutOff && { cutOff }),
         ...(otherUrls.length > 0 && { otherUrls }),
@@ -452,6 +454,19 @@ export class Gateway {
 
     if (ignoredFields !== undefined) session.noteIgnoredFields(frame.id, ignoredFields)
     this.#handle(session, frame)
+    if (frame.type === 'batch')
+      for (const entry of frame.frames) this.#actOnEntry(session, readClientFrame(entry))
+  }
+
+  /** A frame in a batch counts against the rate limit as if it had come alone. */
+  #actOnEntry(session: SocketSession, read: FrameRead): void {
+    if (!session.isOpen) return
+    const nowMs = this.#context.clock.monotonicMs()
+    const waitMs = hasRole(session.identity, 'operator') ? 0 : session.frames.take(nowMs)
+
+    if (waitMs === 0) this.#act(session, read)
+    else if (session.strikes.take(nowMs) > 0) session.close(4429)
+    else this.#holdBack(session, read, waitMs)
   }
 
   /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
