@@ -471,7 +471,7 @@ class Server<O extends Office> {
       metrics: this.#metrics,
       following: this.#following,
       scheduler: this.#scheduler,
-      clusterFor: (holder) => this.#readQueue.clusterOf(clientOf(holder)),
+      clusterFor: (holder, isAbandoned) => this.#readQueue.clusterOf(clientOf(holder), isAbandoned),
       get buildPayUrl() {
         return office.buildPayUrl
       },

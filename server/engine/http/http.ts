@@ -37,7 +37,7 @@ export interface HttpContext {
   readonly metrics: ServerMetrics
   readonly routes: readonly Route[]
   readonly following: Following
-  readonly clusterFor: (holder: Holder) => Call['cluster']
+  readonly clusterFor: (holder: Holder, isAbandoned?: () => boolean) => Call['cluster']
   readonly buildPayUrl?: Call['buildPayUrl']
   /** A page of the web client, or `undefined` when there is none at this path. */
   readonly page: (request: HttpRequest, ownOrigins: readonly string[]) => HttpAnswer | undefined
@@ -83,6 +83,8 @@ export class Http {
     readonly { readonly route: Route; readonly parts: readonly string[] }[]
   >
   readonly #pending: Tally
+  /** The requests whose handlers have not finished. */
+  readonly #unanswered = new Map<HttpRequest, HttpExchange>()
   readonly #waiting: WaitingRequests
   /** While the server drains, each connection is closed after its response. */
   isDraining = false
@@ -106,9 +108,15 @@ export class Http {
     const outcome = this.#schedule(exchange, sinceMs)
     if (!(outcome instanceof Promise)) return this.#finish(exchange.request, outcome, sinceMs)
     this.#pending.add()
+    this.#unanswered.set(exchange.request, exchange)
     return outcome
-      .then((answer) => this.#finish(exchange.request, answer, sinceMs))
+      .then((answer) => {
+        // A read that was dropped because its client left does not count as a failure of the server.
+        const isDropped = answer.status === 503 && exchange.isGone === true
+        return this.#finish(exchange.request, isDropped ? problemAnswer('request_timeout') : answer, sinceMs)
+      })
       .finally(() => {
+        this.#unanswered.delete(exchange.request)
         this.#pending.remove()
       })
   }
@@ -349,7 +357,10 @@ export class Http {
         detail: 'Idempotency-Age must be a whole number of milliseconds',
       })
     const query = new URLSearchParams(request.query)
-    const cluster = this.#context.clusterFor(admission.holder(identity, address))
+    // Writes and audited reads must not stop halfway.
+    const mayStop = identity === undefined && route.operation.method === 'GET'
+    const isAbandoned = (): boolean => mayStop && this.#unanswered.get(request)?.isGone === true
+    const cluster = this.#context.clusterFor(admission.holder(identity, address), isAbandoned)
     const { buildPayUrl } = this.#context
     const first = { request, params, query, identity, address, requestId, cluster, buildPayUrl }
     const call = ageMs === 0 ? first : { ...first, ageMs }

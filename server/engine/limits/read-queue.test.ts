@@ -91,6 +91,20 @@ describe('LOAD6 reads of clients', () => {
     expect(done.slice(256)).toEqual([256, 257, 258])
   })
 
+  test('waiting pages are not read for a client that has left', async () => {
+    const bench = new Bench()
+    let hasLeft = false
+    const cluster = bench.queue.clusterOf('ann', () => hasLeft)
+    const pages = Promise.allSettled(
+      Array.from({ length: 20 }, () => cluster.read(reads.auctions, { limit: 1_000 })),
+    )
+
+    hasLeft = true
+    await bench.end(4)
+    expect((await pages).filter(({ status }) => status === 'rejected')).toHaveLength(16)
+    expect(bench.asked).toHaveLength(4)
+  })
+
   test('a full queue refuses the asker that filled it, and not another one', async () => {
     const bench = new Bench()
     const flood = bench.ask('flood', ownSlots + queuedReadsMax + 1)

@@ -75,9 +75,9 @@ export class ReadQueue {
 
   /**
    * A cluster whose reads are queued in order for one client. Without a client, each kind of read queues
-   * apart.
+   * apart. Once `isAbandoned` returns true, reads of pages are refused instead of sent.
    */
-  clusterOf(client?: string): Cluster {
+  clusterOf(client?: string, isAbandoned?: () => boolean): Cluster {
     const cluster = this.#cluster
     const { groups, presence, probe, survey } = cluster
     return {
@@ -87,7 +87,7 @@ export class ReadQueue {
       ...(survey && { survey }),
       ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
       ...(cluster.confirmReads && { confirmReads: (only) => this.#confirmReads(client, only) }),
-      read: this.#reading('oldest', client && `requests ${client}`),
+      read: this.#reading('oldest', client && `requests ${client}`, isAbandoned),
       groupOf: (auctionId) => cluster.groupOf(auctionId),
       add: (groupId, command, followers, lane) => cluster.add(groupId, command, followers, lane),
       propose: (groupId, command) => cluster.propose(groupId, command),
@@ -105,12 +105,13 @@ export class ReadQueue {
     return isConfirmed === true
   }
 
-  #reading(first: Queued['first'], client: string | undefined): Cluster['read'] {
+  #reading(first: Queued['first'], client: string | undefined, isAbandoned?: () => boolean): Cluster['read'] {
     return (read, args) =>
       new Promise((resolve, reject) => {
         const asker = client ?? `read ${read.code}`
         const run = async (): Promise<void> => {
           try {
+            if (isOfPage(args) && isAbandoned?.()) throw new ClusterError('overloaded', 'the client has left')
             const found = await this.#cluster.read(read, args)
             this.#answeredMs = this.#clock.monotonicMs()
             if (!this.#results.mayContinue()) await this.#results.waitForTurn(asker)
