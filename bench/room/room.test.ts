@@ -8,6 +8,7 @@ const minute = {
   ownBytes: 2 ** 28,
   bytes: 1_000,
   requests: {},
+  socketReads: 0,
   failedReads: 0,
   failedSteps: 0,
   failures: {},
