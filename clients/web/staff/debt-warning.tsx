@@ -2,7 +2,6 @@
 
 import type { JSX } from 'preact'
 import type { OtherDebts } from '../../../protocol/office/billing/other-debts.ts'
-import { measureUnmet } from '../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
@@ -54,7 +53,7 @@ export function AccountWarning({ personId }: { readonly personId: string }): JSX
     try {
       const { balances, positions } = await apiOf(http).showCustomerAccount({ id: personId })
       const amounts = balances
-        .map((one) => ({ currency: one.currency, amount: measureUnmet({ ...one, amount: one.owed }) }))
+        .map(({ currency, unmet }) => ({ currency, amount: unmet }))
         .filter(({ amount }) => amount > 0)
       const writtenOff = positions.flatMap(({ currency, writtenOff: amount }) =>
         amount > 0 ? { currency, amount } : [],

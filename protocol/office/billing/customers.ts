@@ -57,6 +57,7 @@ const balanceBody = z.strictObject({
   owed: amount.describe('The sum of the debts'),
   credit: amount.describe('Overpayments, and proceeds that are not paid out'),
   balance: signed.describe('owed − credit'),
+  unmet: amount.describe('The part of `owed` that needs a payment or a set-off: owed − waiting − carried'),
   waiting: amount.exactOptional().describe('The part of `owed` that waits for staff, and is not asked for'),
   carried: amount
     .exactOptional()
@@ -64,6 +65,24 @@ const balanceBody = z.strictObject({
   capped: z.literal(true).exactOptional().describe('A sum has stopped at the largest amount'),
 })
 export type CustomerBalance = z.infer<typeof balanceBody>
+
+const suggestion = z.strictObject({
+  currency,
+  payment: amount.describe('The payment that settles these debts'),
+  sales: list(z.strictObject({ bookId: inBook.bookId, title: text, payment: amount })).describe(
+    'The same for each sale, oldest first',
+  ),
+  setOff: z
+    .strictObject({
+      amount,
+      credit: amount.describe('The credit that no purchase in its own sale needs'),
+      owedAfter: amount.describe('What is left of `payment`'),
+      creditAfter: amount.describe('What is left of `credit`'),
+    })
+    .exactOptional()
+    .describe('The effect of a set-off without an amount. Absent if there is no credit to use'),
+})
+export type TransferSuggestion = z.infer<typeof suggestion>
 
 export const customerAccountBody = z.strictObject({
   ...customer,
@@ -73,6 +92,9 @@ export const customerAccountBody = z.strictObject({
     'Over all sales: one for each currency in which anything is open or written off',
   ),
   items: list(openItem).describe('Oldest first'),
+  suggestions: list(suggestion).describe(
+    'One for each currency with debts for which the caller may record money',
+  ),
   pending: z
     .literal(true)
     .exactOptional()

@@ -54,7 +54,3 @@ export function sumNextInvoice(lines: readonly { readonly total: number }[]): Am
   for (const line of lines) if (line.total < 0 && -line.total <= total) total += line.total
   return total
 }
-
-/** The part of a debt on a customer's account that needs money: it neither waits for staff, nor will credit in its own sale pay it. */
-export const measureUnmet = (debt: { amount: number; waiting?: Amount; carried?: Amount }): Amount =>
-  Math.max(0, debt.amount - (debt.waiting ?? 0) - (debt.carried ?? 0))

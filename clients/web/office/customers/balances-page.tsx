@@ -4,7 +4,6 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import type { DebtorsBody } from '../../../../protocol/office/billing/customers.ts'
-import { measureUnmet } from '../../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -36,9 +35,9 @@ const showName = ({ name, personId }: Customer): JSX.Element => (
 const showContact = ({ email, phone }: Customer): JSX.Element | undefined =>
   email || phone ? <Contact email={email} phone={phone} /> : undefined
 
-const showOwed = ({ carried = 0, currency, owed, waiting = 0 }: Debtor): JSX.Element => (
+const showOwed = ({ currency, unmet, waiting = 0 }: Debtor): JSX.Element => (
   <div>
-    <strong>{money(measureUnmet({ amount: owed, carried, waiting }), currency)}</strong>
+    <strong>{money(unmet, currency)}</strong>
     {waiting > 0 && <p class="hint">{`${t`Under review`}: ${money(waiting, currency)}`}</p>}
   </div>
 )

@@ -8,8 +8,8 @@ import type {
   CustomerBalance,
   CustomerEntry,
   OpenItem,
+  TransferSuggestion,
 } from '../../../../protocol/office/billing/customers.ts'
-import { measureUnmet } from '../../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/http.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
@@ -57,6 +57,8 @@ export function hasItemsElsewhere({ load }: Account, saleId: string): boolean {
   return load.data?.items.some(({ bookId, kind }) => bookId !== saleId || kind === 'statement') === true
 }
 
+type Debt = TransferSuggestion & Pick<CustomerBalance, 'owed'>
+
 interface AccountProps {
   readonly from: Account
   readonly onChanged: () => Promise<void>
@@ -65,7 +67,7 @@ interface AccountProps {
 export function AccountPanels({ from: { entries, load }, onChanged }: AccountProps): JSX.Element {
   const { identity } = useApp()
   const isOperator = useIsOperator()
-  const paying = useSignal<CustomerBalance | undefined>(undefined)
+  const paying = useSignal<Debt | undefined>(undefined)
 
   function closePayment(): void {
     paying.value = undefined
@@ -96,8 +98,8 @@ export function AccountPanels({ from: { entries, load }, onChanged }: AccountPro
                 account={account}
                 balance={balance}
                 onChanged={onChanged}
-                onPay={async () => {
-                  paying.value = balance
+                onPay={async (debt) => {
+                  paying.value = debt
                 }}
               />
             ))}
@@ -107,8 +109,7 @@ export function AccountPanels({ from: { entries, load }, onChanged }: AccountPro
             {paying.value && (
               <PaymentDialog
                 personId={account.personId}
-                balance={paying.value}
-                items={account.items}
+                debt={paying.value}
                 entries={entries}
                 onClose={closePayment}
               />
@@ -155,25 +156,20 @@ interface BalanceProps {
   readonly account: CustomerAccountBody
   readonly balance: CustomerBalance
   readonly onChanged: () => Promise<void>
-  readonly onPay: () => Promise<void>
+  readonly onPay: (debt: Debt) => Promise<void>
 }
 
-function BalancePanel({
-  account,
-  balance: { carried = 0, credit: allCredit, currency, owed, waiting = 0 },
-  onChanged,
-  onPay,
-}: BalanceProps): JSX.Element {
+function BalancePanel({ account, balance: { currency, owed }, onChanged, onPay }: BalanceProps): JSX.Element {
   const app = useApp()
   const isOperator = useIsOperator()
   const sendOnce = useSendOnce()
   const position = account.positions.find((one) => one.currency === currency)
-  const asked = measureUnmet({ amount: owed, carried, waiting })
-  const credit = allCredit - carried
-  const amount = Math.min(asked, credit)
-  const label = t`Set off ${money(amount, currency)}`
-  async function confirmSetOff(): Promise<void> {
-    const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(asked - amount, currency)}, and you will owe ${money(credit - amount, currency)}.`
+  const suggestion = account.suggestions.find((one) => one.currency === currency)
+  const setOff = suggestion?.setOff
+  const label = t`Set off ${money(setOff?.amount ?? 0, currency)}`
+
+  async function confirmSetOff({ creditAfter, owedAfter }: NonNullable<typeof setOff>): Promise<void> {
+    const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(owedAfter, currency)}, and you will owe ${money(creditAfter, currency)}.`
     const request = { currency, owed }
     const warning = await warnOfUnpaidLots(app.http, account, currency)
     if (await app.ask(`${question} ${warning}`.trim(), label))
@@ -181,15 +177,16 @@ function BalancePanel({
         apiOf(app.http).setOff({ id: account.personId, body: request, idempotencyKey: key }),
       ).finally(onChanged)
   }
+
   return (
     <Panel title={t`Balance in ${currency}`}>
       <p class="hint">{isOperator ? t`Across all sales` : t`Across your sales`}</p>
       {position && <Balance position={position} currency={currency} />}
-      {amount > 0 && (
+      {setOff && (
         <Figures
           figures={[
-            [t`Owes you`, money(asked, currency)],
-            [t`You owe`, money(credit, currency)],
+            [t`Owes you`, money(suggestion.payment, currency)],
+            [t`You owe`, money(setOff.credit, currency)],
           ]}
         />
       )}
@@ -209,10 +206,10 @@ function BalancePanel({
           [t`Amount`, (item) => formatSigned(item.amount, currency), 'figure'],
         ]}
       />
-      {maySell(app.identity) && asked > 0 && (
+      {suggestion && (
         <div class="actions">
-          {amount > 0 && <ActionButton label={label} onPress={confirmSetOff} />}
-          <ActionButton label={t`Enter a payment`} onPress={onPay} />
+          {setOff && <ActionButton label={label} onPress={() => confirmSetOff(setOff)} />}
+          <ActionButton label={t`Enter a payment`} onPress={() => onPay({ ...suggestion, owed })} />
         </div>
       )}
     </Panel>
@@ -222,27 +219,23 @@ function BalancePanel({
 interface PaymentProps {
   readonly personId: string
   /** As it was when the dialog opened, so that a payment at another desk is noticed. */
-  readonly balance: CustomerBalance
-  readonly items: readonly OpenItem[]
+  readonly debt: Debt
   readonly entries: readonly CustomerEntry[]
   readonly onClose: () => void
 }
 
 function PaymentDialog({
   personId,
-  balance: { currency, owed },
-  items,
+  debt: { currency, owed, payment, sales },
   entries,
   onClose,
 }: PaymentProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
   const saleId = useSignal('')
-  // Like the balance, these stay as they were when the dialog opened.
-  const debts = useSignal(items.filter((item) => item.currency === currency && item.amount > 0)).value
-  const sales = new Map(debts.map(({ bookId, title }) => [bookId, title]))
-  const chosen = debts.filter(({ bookId }) => saleId.value === '' || bookId === saleId.value)
-  const due = chosen.reduce((sum, item) => sum + measureUnmet(item), 0)
+  const options = sales.map(({ bookId, title }) => [bookId, title] as const)
+  const due = sales.find(({ bookId }) => bookId === saleId.value)?.payment ?? payment
+
   async function pay(tender: Tender, change: number): Promise<void> {
     const request = {
       ...tender,
@@ -259,8 +252,13 @@ function PaymentDialog({
   }
   return (
     <Dialog title={t`Enter a payment`} onClose={onClose}>
-      {sales.size > 1 && (
-        <SelectField label={t`Sale`} name="saleId" value={saleId} options={[['', t`All sales`], ...sales]} />
+      {sales.length > 1 && (
+        <SelectField
+          label={t`Sale`}
+          name="saleId"
+          value={saleId}
+          options={[['', t`All sales`], ...options]}
+        />
       )}
       <MoneyForm
         kind="payment"

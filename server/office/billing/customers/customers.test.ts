@@ -105,6 +105,51 @@ test('CUSTOMER4, CUSTOMER6: an old transfer pays two sales with too much, counts
   expect((await readHistory(id)).at(-1)).toMatchObject({ balance: 900 })
 })
 
+test('CUSTOMER5: an account suggests only what its reader may record', async () => {
+  const { bought, id } = await consignAndBuy('Sue')
+  const later = await office.holdSale([[id, 700]], { isInvoiced: false })
+  await office.send(`${later.path}/staff/till`, { jobs: ['cashier'] }, { method: 'PUT' })
+  const readSuggestions = async (token?: string) => (await office.readAccount(id, token)).suggestions
+
+  expect(await readSuggestions()).toMatchObject([
+    {
+      payment: 1_100,
+      sales: [
+        { bookId: bought.id, payment: 400 },
+        { bookId: later.id, payment: 700 },
+      ],
+      setOff: { amount: 900, credit: 900, owedAfter: 200, creditAfter: 0 },
+    },
+  ])
+  expect(await readSuggestions(await office.house.tokenFor('till', 'seller'))).toEqual([
+    { currency: 'USD', payment: 700, sales: [expect.objectContaining({ bookId: later.id })] },
+  ])
+  expect(await readSuggestions(await office.house.tokenFor(id, 'bidder'))).toEqual([])
+})
+
+test.each([
+  [1_200, { amount: 1_000, owedAfter: 350, creditAfter: 0 }],
+  [400, { amount: 450, owedAfter: 0, creditAfter: 450 }],
+])(
+  'CUSTOMER5: beside a debt of %i and credit that its own sale needs, a set-off does what was suggested',
+  async (debt, effect) => {
+    const name = `Owes ${debt}`
+    const id = await office.addCustomer(name)
+    await office.holdSale([[dealer, 1_000, name]])
+    await office.holdSale([[id, debt]])
+    const { invoices, path } = await office.holdSale([[id, 300]])
+    await office.send(`/invoices/${invoices[0]?.id}/payments`, { amount: 300, method: 'cash' })
+    await office.send(`/invoices/${invoices[0]?.id}/credit-notes`, { amount: 100, reason: 'Chipped' })
+    await office.send(`${path}/invoice-lines`, { bidderId: id, kind: 'shipping', amount: 150 })
+
+    expect((await office.readAccount(id)).suggestions).toMatchObject([{ payment: debt + 50, setOff: effect }])
+    expect(await setOff(id)).toMatchObject({
+      amount: effect.amount,
+      balances: [{ unmet: effect.owedAfter, credit: effect.creditAfter }],
+    })
+  },
+)
+
 test('CUSTOMER5, CUSTOMER9: a consignor who also buys gets the difference, from the till', async () => {
   const { bought, id, sold } = await consignAndBuy('Cleo')
   const statement = `${sold.path}/statements/${id}`

@@ -1,12 +1,14 @@
-/** Divides a payment or a set-off into legs, or says why it is impossible. Source: docs/reference/spec.md CUSTOMER4, CUSTOMER5. */
+/** Suggests a payment or a set-off, and divides it into legs or says why it is impossible. Source: docs/reference/spec.md CUSTOMER4, CUSTOMER5. */
 
+import { uniqBy } from 'es-toolkit'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import type { TransferSuggestion } from '../../../../protocol/office/billing/customers.ts'
 import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import type { Principal } from '../../../engine/access/policy.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { mayChange, refuseTransfer } from '../policy.ts'
-import { type Item, isDebt, omitWaiting, sumAmounts } from './positions.ts'
+import { type Item, isDebt, omitWaiting, splitByCurrency, sumAmounts, sumBalance } from './positions.ts'
 import type { Leg, Tender } from './transfer.ts'
 
 /** Keeps the state of a transfer within the size of an intent. */
@@ -105,4 +107,44 @@ export function planTransfer(who: Principal, visible: readonly Item[], wanted: W
       detail: `one transfer covers at most ${legsMax} sales: record it in parts`,
     })
   return { amount, currency, legs, paid: [...paid.keys()] }
+}
+
+function previewSetOff(
+  who: Principal,
+  currency: string,
+  items: readonly Item[],
+): TransferSuggestion['setOff'] {
+  const balance = sumBalance([currency, items])
+  const credit = balance.credit - (balance.carried ?? 0)
+  const settled = Math.min(balance.unmet, credit)
+  if (settled <= 0) return undefined
+
+  const plan = planTransfer(who, items, { currency, method: 'set_off' })
+  if ('status' in plan) return undefined
+
+  // The purchases that it reaches are invoiced first, and take the credit of their own sale without a set-off.
+  const { carried = 0 } = sumBalance([currency, plan.paid])
+  return {
+    amount: plan.amount - carried,
+    credit,
+    owedAfter: balance.unmet - settled,
+    creditAfter: credit - settled,
+  }
+}
+
+/** The amounts for the buttons of an account. Like a transfer, they leave out the items that the caller may only read. */
+export function suggestTransfers(who: Principal, visible: readonly Item[]): TransferSuggestion[] {
+  const allowed = visible.filter((item) => mayChange(who, item))
+
+  return splitByCurrency(allowed).flatMap(([currency, items]) => {
+    const payment = sumBalance([currency, items]).unmet
+    if (payment === 0) return []
+
+    const sales = uniqBy(items.filter(isDebt), ({ book }) => book.id).map(({ book: { id, title } }) => {
+      const inSale = items.filter(({ book }) => book.id === id)
+      return { bookId: id, title, payment: sumBalance([currency, inSale]).unmet }
+    })
+    const setOff = previewSetOff(who, currency, items)
+    return { currency, payment, sales: sales.filter((sale) => sale.payment > 0), ...(setOff && { setOff }) }
+  })
 }

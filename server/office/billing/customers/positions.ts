@@ -127,6 +127,7 @@ export function sumBalance([currency, items]: readonly [string, readonly Item[]]
     owed,
     credit,
     balance: owed - credit,
+    unmet: Math.max(0, owed - waiting - carried),
     ...(waiting > 0 && { waiting }),
     ...(carried > 0 && { carried }),
     ...markCapped({ owed, credit }),

@@ -24,7 +24,7 @@ import { refuseUndo } from '../policy.ts'
 import { type Customer, readEntries, readHistory, withAccounts, withCustomer } from './account.ts'
 import { readDebtors } from './debtors.ts'
 import { listLegs } from './origins.ts'
-import { planTransfer, type Wanted } from './plan.ts'
+import { planTransfer, suggestTransfers, type Wanted } from './plan.ts'
 import {
   createAgeCounter,
   hasDueDate,
@@ -102,6 +102,7 @@ async function describeAccount(visit: Visit, items: readonly Item[]): Promise<Cu
       return { currency, ...sumPosition(items.filter(isIn), customer.writeOffs.filter(isIn)) }
     }),
     items: items.map(describe),
+    suggestions: suggestTransfers(identityOf(call), items),
     ...((await listPending(visit)).length > 0 && { pending: true as const }),
   }
 }
