@@ -16,6 +16,9 @@ export const doorGuestBody = personAddedBody.extend({
   arrivedAt: instantMs.exactOptional(),
   insteadOf: text.exactOptional().describe('The name of the guest whose seat this substitute has taken'),
   replacedBy: text.exactOptional().describe("The name of the substitute who has taken this guest's seat"),
+  seatReturnedTo: subjectId
+    .exactOptional()
+    .describe("Only when a substitute's check-in is undone: the guest who has the seat again"),
 })
 export type DoorGuestBody = z.infer<typeof doorGuestBody>
 

@@ -106,6 +106,31 @@ test('ROOM8 a guest learns that a substitute has taken their number', async () =
   await expect.poll(paddles, slowly).toBeGreaterThan(0)
 })
 
+test('ROOM8 a guest and their substitute learn that the number has gone back', async () => {
+  const saleId = String((await post('/sales', { title: 'Gala' }))['id'])
+  const guestId = String((await post('/people', { name: 'Fay Absent', saleId }))['id'])
+  const arrivals = `/sales/${saleId}/arrivals`
+  const { id } = await post(arrivals, { bidderId: guestId, substitute: true, name: 'Tom Instead' })
+  await post(`/sales/${saleId}/paddle`, {}, await findToken(String(id)))
+  const guest = await listen('paddles', guestId)
+  const substitute = await listen('paddles', String(id))
+
+  const undone = await house.ask(`${arrivals}/${id}`, { token: house.operatorToken, method: 'DELETE' })
+
+  expect(undone.body).toMatchObject({ id, seatReturnedTo: guestId })
+  await expect.poll(guest, slowly).toBeGreaterThan(0)
+  await expect.poll(substitute, slowly).toBeGreaterThan(0)
+})
+
+test('ROOM8 the holder of a joined paddle learns of a swap', async () => {
+  const saleId = await sellLot('gus', 'gil', 'guy')
+  await post(`/sales/${saleId}/paddles/merge`, { from: 2, into: 1, reason: 'Registered twice' })
+  const paddles = await listen('paddles', 'gil')
+
+  await post(`/sales/${saleId}/paddles/swap`, { paddle: 1, withPaddle: 3 })
+  await expect.poll(paddles, slowly).toBeGreaterThan(0)
+})
+
 test('ROOM8 with state nodes that cannot say whom an event concerns, a collected lot still reaches its buyer', async () => {
   const read = house.cluster.read.bind(house.cluster)
   const spy = vi

@@ -1,10 +1,10 @@
 /** The topics of sales, their catalogues and their paddles, and the events that change them. */
 
-import type { SaleId } from '../../../protocol/ids.ts'
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { listingActs, paddleActs } from '../../../protocol/operations/history-lines.ts'
 import type { CatalogueIndex } from '../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { type ActFacts, reads } from '../../../state-cluster/office.ts'
+import { type ActFacts, type PaddleView, reads } from '../../../state-cluster/office.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import {
   countOwnChanges,
@@ -28,17 +28,29 @@ function reportAct({ act, home, object, person }: ActFacts, watch: Watch): void 
   if (listingActs.has(act)) changed(listingsKey)
   if (home !== undefined) changed(actKey(home))
   if (person !== undefined) changed(personKey(person))
-  if (person !== undefined && paddleActs.has(act)) changed(paddlesKey(person))
   if (object === undefined) return
+
+  if (person !== undefined && paddleActs.has(act))
+    reportPaddleOf(object as SaleId, person, watch).catch(failed)
 
   const [, saleId, number] = paddleName.exec(object) ?? []
   changed(actKey(saleId ?? findHomeId(object)))
   if (saleId !== undefined) reportHolders(saleId as SaleId, Number(number), watch).catch(failed)
 }
 
-async function reportHolders(saleId: SaleId, paddle: number, { changed, cluster }: Watch): Promise<void> {
-  const holders = await cluster.read(reads.paddles, { saleId, after: paddle - 1, limit: 1 })
-  for (const { bidderId } of holders ?? []) changed(paddlesKey(bidderId))
+/** The holder of a joined paddle is in no list of paddles, but has their own account and shows the same number. */
+function reportParty({ bidderId, partnerIds = [] }: PaddleView, { changed }: Watch): void {
+  for (const personId of [bidderId, ...partnerIds]) changed(paddlesKey(personId))
+}
+
+async function reportHolders(saleId: SaleId, number: number, watch: Watch): Promise<void> {
+  const [paddle] = (await watch.cluster.read(reads.paddles, { saleId, after: number - 1, limit: 1 })) ?? []
+  if (paddle !== undefined) reportParty(paddle, watch)
+}
+
+async function reportPaddleOf(saleId: SaleId, bidderId: SubjectId, watch: Watch): Promise<void> {
+  const paddle = await watch.cluster.read(reads.paddle, { saleId, bidderId })
+  if (paddle !== undefined) reportParty(paddle, watch)
 }
 
 export const salesTopics = {

@@ -295,7 +295,11 @@ async function undoCheckIn(context: Context, call: Call, sale: SaleView): Promis
   const undo = { guestId, hasArrived: false, approves: false, again: false }
   const reply = await sendToBook(call, sale, 'check_in', { ...undo })
   if (!reply.ok) return explain(reply)
-  const answer = await showGuest(call, sale, guestId)
-  if (absentId !== undefined) await removeUnusedSubstitute(call, sale, guestId)
-  return answer
+  if (absentId === undefined) return await showGuest(call, sale, guestId)
+
+  const substitute = await findGuest(call, sale, guestId)
+  await removeUnusedSubstitute(call, sale, guestId)
+  return substitute === undefined
+    ? noSuchGuest()
+    : jsonAnswer(200, { ...substitute, seatReturnedTo: absentId } satisfies DoorGuestBody)
 }

@@ -26,7 +26,7 @@ type CheckIn = CommandOf<'check_in'>
 export const arrivalRecorded = bookEvent('arrival_recorded', 576, {
   ...arrival,
   by: id<SubjectId>(),
-}).concerns({ people: ['guestId'] })
+}).concerns({ people: ['guestId'], changesPaddles: true })
 
 declare module '../../../core/domain.ts' {
   interface BookEventTypes {
