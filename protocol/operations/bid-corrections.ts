@@ -23,6 +23,7 @@ export const bidCorrectionOperations = {
     summary: "Removes one person's bids for good. The auction then stands as the other bids leave it",
     permission: 'lots.manage',
     body: 'removeBids',
+    personFields: ['bidderId'],
     audit: byCommand({ remove_bids: 'Removed bids' }, plain),
   },
   removeSaleBids: {
@@ -32,6 +33,7 @@ export const bidCorrectionOperations = {
     resource: 'sale',
     permission: 'lots.manage',
     body: 'removeSaleBids',
+    personFields: ['bidderId'],
     answer: bidsRemovedBody,
     refusals: [...decided, 'sale_not_found', 'not_the_seller', 'not_admitted'],
     audit: byCommand({ remove_sale_bids: 'Removed bids' }, plain),

@@ -83,6 +83,7 @@ export const cardOperations = {
     link: 'path.id',
     audit: 'none',
     body: 'checkSavedCard',
+    personFields: ['bidderId'],
     answer: cardCheckBody,
   },
   showPayPage: {

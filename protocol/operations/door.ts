@@ -42,6 +42,7 @@ export const doorOperations = {
     path: '/sales/:id/arrivals',
     summary: 'Marks a guest or their substitute as arrived, with their paddle number and corrected details',
     body: 'checkIn',
+    personFields: ['bidderId'],
     refusals: [...changes, 'bidder_blocked', 'paddle_taken'],
     audit: byDispatcher('Checked a guest in', {
       ...plain,
@@ -56,7 +57,11 @@ export const doorOperations = {
     summary:
       "Takes back a guest's arrival, with its sign-in code, that code's session and the details that the door changed. Bids stay, and a substitute gives the seat back",
     refusals: changes,
-    audit: byDispatcher('Undid a check-in', { ...plain, concerns: ['path.subject'], changesPaddle: true }),
+    audit: byDispatcher('Undid a check-in', {
+      ...plain,
+      concerns: ['response.seatReturnedTo', 'path.subject'],
+      changesPaddle: true,
+    }),
   },
   previewAct: {
     ...atDoor,

@@ -158,6 +158,7 @@ export const givingOperations = {
       amounts: 'new-record',
     }),
     body: 'donate',
+    personFields: ['bidderId'],
   },
   listDonations: {
     ...list,
@@ -194,6 +195,7 @@ export const givingOperations = {
       amounts: 'new-record',
     }),
     body: 'orderItem',
+    personFields: ['bidderId'],
   },
   listItemOrders: {
     ...list,

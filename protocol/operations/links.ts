@@ -19,6 +19,7 @@ export const linkOperations = {
     path: '/sales/:id/links',
     summary: 'Links two people, who then share a paddle number and a bill, and never bid each other up',
     body: 'linkPeople',
+    personFields: ['bidderId', 'withId'],
     answer: linkBody,
     refusals: [...refusals, 'own_auction', 'bidder_blocked', 'related_account', 'over_limit'],
     audit: byCommand(

@@ -245,6 +245,7 @@ export const saleOperations = {
       { ...plain, concerns: ['body.bidderId'], amounts: 'paddle', voids: 'exempted-purchases' },
     ),
     body: 'admitBidder',
+    personFields: ['bidderId'],
     status: 200,
     answer: paddleBody,
     refusals: [...decided, ...held, 'own_auction', 'not_admitted', 'bidder_blocked', 'paddle_taken'],
@@ -274,6 +275,7 @@ export const saleOperations = {
       { ...plain, concerns: ['body.bidderId'], amounts: 'paddle' },
     ),
     body: 'recordDeposit',
+    personFields: ['bidderId'],
     status: 200,
     answer: paddleBody,
     refusals: [
@@ -353,6 +355,7 @@ export const saleOperations = {
     permission: 'people.manage',
     audit: byCommand(outsideSales, plain),
     body: 'blockBidder',
+    personFields: ['bidderId'],
     status: 200,
     answer: blockBody,
     refusals: decided,

@@ -5,7 +5,7 @@
  * on the request or on the record. A feature supplies its own in a `Policy`. Source: docs/reference/spec.md PERMIT1.
  */
 
-import type { AuctionId } from '../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { Effects } from '../../../protocol/operations/effects.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
 import { readStreamName } from '../../../protocol/socket/streams.ts'
@@ -32,6 +32,9 @@ export type Rules = {
   readonly [Id in OperationId]?: (...request: Parameters<Handlers[Id]>) => Verdict | Promise<Verdict>
 }
 
+/** Finds the id under which a person is known in the sale or auction `homeId`, or else in the whole deployment. */
+export type ResolvePerson = (call: Call, id: SubjectId, homeId: string | undefined) => Promise<SubjectId>
+
 export interface Policy {
   readonly guards?: Partial<Guards>
   /** A rule may prepare what its operation needs, such as a seller's entry in a register, and refuse if that fails. */
@@ -40,6 +43,8 @@ export interface Policy {
   readonly ruleOfEffects?: (effects: Effects) => AnyRule | undefined
   readonly meters?: Partial<Meters>
   readonly owedMeter?: OwedMeter
+  /** For the `personFields` of every operation. */
+  readonly resolvePerson?: ResolvePerson
 }
 
 /** Refuses a caller whose position in a sale does not allow the request. */

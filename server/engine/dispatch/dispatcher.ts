@@ -1,11 +1,12 @@
 /**
  * Runs an operation as its entry in `protocol/operations` declares:
  *
- *   read barrier ──► link scope ──► guard (loads the resource) ──► rules ──► handler ──► audit event
+ *   read barrier ──► link scope ──► guard (loads the resource) ──► merged ids ──► rules ──► handler ──► audit event
  *
  * An operation without a resource, such as a bid, costs no read here.
  */
 import { assert } from '../../../lib/runtime/assert.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import { type OperationId, operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Admitted, Guard, Guards } from '../access/guards.ts'
@@ -34,7 +35,7 @@ function buildRoute(
   auditLog: AuditLog,
 ): Route {
   const operation: Operation = operations[id]
-  const { audit, resource: kind } = operation
+  const { audit, personFields = [], resource: kind } = operation
   const guard: Guard<unknown> | undefined = policies
     .map(({ guards }) => guards?.[kind as keyof Guards])
     .find(Boolean)
@@ -45,6 +46,7 @@ function buildRoute(
   const amounts = audit === 'none' ? 'none' : audit.amounts
   const meter = amounts === 'none' ? undefined : policies.map(({ meters }) => meters?.[amounts]).find(Boolean)
   const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)
+  const resolvePerson = policies.map((policy) => policy.resolvePerson).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
     if (audit === 'none') return handler(call, body, admitted.resource)
@@ -58,8 +60,18 @@ function buildRoute(
     }
     return handle(call, body, admitted)
   }
+  async function resolvePeople(call: Call, body: unknown, { homeId }: Admitted): Promise<unknown> {
+    const resolved = { ...(body as Record<string, SubjectId | undefined>) }
+    for (const field of personFields) {
+      const named = resolved[field]
+      if (named !== undefined) resolved[field] = (await resolvePerson?.(call, named, homeId)) ?? named
+    }
+    return resolved
+  }
   function proceed(call: Call, body: unknown, decision: Admitted | HttpAnswer): Outcome {
     if ('status' in decision) return decision
+    if (personFields.length > 0 && decision.isGranted)
+      return resolvePeople(call, body, decision).then((resolved) => applyRules(call, resolved, decision))
     return rules.length === 0 ? handle(call, body, decision) : applyRules(call, body, decision)
   }
   const dispatch = (call: Call, body: unknown): Outcome => {

@@ -2,6 +2,7 @@
 
 import type { Policy } from '../../engine/access/rules.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
+import { resolvePerson } from '../directory/aliases.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import { blockHandlers } from './buyers/block-routes.ts'
 import { endpointHandlers } from './buyers/endpoint-routes.ts'
@@ -35,6 +36,7 @@ export const people = {
   ],
   policy: (engine: Engine): Policy => ({
     rules: { ...peoplePolicy.rules, issueToken: (call, body) => registerNamedUser(engine, call, body) },
+    resolvePerson,
   }),
   jobs: (context: Engine & Pick<DebtSources, 'orderDesk'> & { readonly emailSignIn: EmailSignIn }): Job[] => [
     new ErasureSweeper({ ...context, cluster: context.directCluster, fault: context.faults.report }),

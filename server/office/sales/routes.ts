@@ -39,7 +39,6 @@ import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { addOtherDebts } from '../billing/customers/debtors.ts'
 import { withTaxExemption } from '../billing/resale-routes.ts'
-import { readFamily } from '../directory/aliases.ts'
 import {
   findErasedHolders,
   pickContact,
@@ -230,14 +229,11 @@ async function admitBidder(
   config: SaleContext['config'],
 ): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
-  const { limit, number, reason } = body
+  const { bidderId, limit, number, reason } = body
   if (status === undefined && (taxExempt === undefined || (limit ?? number) !== undefined))
     return problemAnswer('field_invalid', { detail: `status must be one of ${paddleStatuses.join(', ')}` })
 
-  // An id that was merged away must not get a paddle beside the person's own.
-  const [bidderId = body.bidderId] = await readFamily(call.cluster, body.bidderId)
-  const admit = async () =>
-    status && (await proposeAdmission(call, { ...body, bidderId, saleId, status }, config))
+  const admit = async () => status && (await proposeAdmission(call, { ...body, saleId, status }, config))
   const show = () => showPaddleToStaff(sources, call, saleId, bidderId)
   if (taxExempt === undefined) return (await admit()) ?? show()
   return withTaxExemption(

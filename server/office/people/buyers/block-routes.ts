@@ -17,6 +17,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http
 import { identityOf, invalid, propose, requestOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
+import { readFamily } from '../../directory/aliases.ts'
 import { pickContact, readPeople } from '../../directory/contacts.ts'
 import { previewBlock } from './block-preview.ts'
 
@@ -54,8 +55,32 @@ async function blockBidder(
     ...(reason !== undefined && { reason }),
   })
   if (!reply.ok) return rejectionAnswer(reply)
-  const refusal = await followFirst(cluster, subject, bidderId)
+  const refusal =
+    (await followFirst(cluster, subject, bidderId)) ??
+    (blocked ? undefined : await unblockAliases(cluster, subject, bidderId))
   return refusal ?? jsonAnswer(200, { bidderId, blocked })
+}
+
+/** Release 0.6.0 could store a block under an id that was merged away. */
+async function unblockAliases(
+  cluster: Cluster,
+  subject: SubjectId,
+  personId: SubjectId,
+): Promise<HttpAnswer | undefined> {
+  const [, ...aliases] = await readFamily(cluster, personId)
+  for (const bidderId of aliases) {
+    const reply = await propose(cluster, cluster.groups[0] ?? 0, {
+      type: 'block_bidder',
+      subject,
+      requestId: randomUUID() as RequestId,
+      bidderId,
+      isBlocked: false,
+      isAct: false,
+    })
+    const refusal = reply.ok ? await followFirst(cluster, subject, bidderId) : rejectionAnswer(reply)
+    if (refusal !== undefined) return refusal
+  }
+  return undefined
 }
 
 /**

@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PeopleImportedBody } from '../../../../protocol/office/guests.ts'
 import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
 import type { EmailSignedInBody, SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { ClusterError, reads } from '../../../../state-cluster/index.ts'
+import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import { type Gala, Venue } from './testing/venue.ts'
 
 const venue = new Venue()
@@ -188,6 +190,52 @@ test('PERSON4 a paddle for an id that was merged away goes to the person', async
     status: 'approved',
   })
   expect(paddle).toMatchObject({ bidderId: kept.id, status: 'approved' })
+})
+
+test.each(['bidderId', 'withId'])(
+  'PERSON4 a link whose %s was merged away links the person',
+  async (field) => {
+    const kept = await venue.register(ann, sale)
+    const duplicate = await venue.register(ann)
+    const partner = await venue.register({ name: 'Pat Partner' }, sale)
+    await merge(kept.id, duplicate.id)
+
+    await venue.operate(`/sales/${sale.id}/links`, {
+      bidderId: partner.id,
+      withId: partner.id,
+      [field]: duplicate.id,
+    })
+    expect(await venue.must(kept.token, `/sales/${sale.id}/paddle`)).toMatchObject({
+      linkedWith: [partner.id],
+    })
+  },
+)
+
+test('PERSON4 a block of an id that was merged away applies to the person immediately', async () => {
+  const kept = await venue.register(ann, sale)
+  const duplicate = await venue.register(ann)
+  await merge(kept.id, duplicate.id)
+
+  for (const blocked of [true, false]) {
+    const body = { bidderId: duplicate.id, blocked }
+    expect(await venue.operate('/blocks', body)).toEqual({ bidderId: kept.id, blocked })
+    expect((await venue.operate(`/people?saleId=${sale.id}`))['people']).toMatchObject([{ blocked }])
+  }
+})
+
+test('PERSON4 unblocking a person also lifts a block that is stored under an alias', async () => {
+  const kept = await venue.register(ann)
+  const duplicate = await venue.register(ann)
+  await merge(kept.id, duplicate.id)
+  const { cluster } = venue.house
+  const bidderId = duplicate.id as SubjectId
+  const block = { type: 'block_bidder', subject: bidderId, bidderId, isBlocked: true, isAct: false } as const
+  for (const groupId of cluster.groups)
+    await cluster.propose(groupId, { ...block, requestId: newRequestId() })
+
+  await venue.operate('/blocks', { bidderId, blocked: false })
+  for (const groupId of cluster.groups)
+    expect(await cluster.read(reads.block, { groupId, bidderId })).toBeUndefined()
 })
 
 test('PERSON4 a record with a bid outside sales keeps its id, and two of those stay apart', async () => {
