@@ -40,6 +40,13 @@ async function payByCard(invoice: string): Promise<string> {
   return fake.all('payment_intent').at(-1)?.['id']
 }
 
+/** The balances on a guest's own bills. */
+async function readBalances(id: string): Promise<number[]> {
+  const token = await office.house.tokenFor(id, 'bidder')
+  const { bills } = await office.send<Json>(`/buyers/${id}/bills`, undefined, { token })
+  return bills.map(({ balance }: Json) => balance)
+}
+
 let guests = 0
 
 /** A live sale with one guest, who has paddle 1. Invoices are named by their paths. */
@@ -300,4 +307,46 @@ test('INVOICE22 a sale’s totals do not set one payer’s refund against anothe
     outstanding: 0,
     unsettled: { toAsk: 3_000, toRefund: 3_000, waiting: 0 },
   })
+})
+
+test.each([
+  ['a merge', 'approved', { kept: [50_000], old: [50_000] }],
+  ['a move of purchases', 'blocked', { kept: [20_000], old: [30_000] }],
+])(
+  'GUEST6: after %s, a bill asks for what was refunded twice to the old paddle',
+  async (_, status, asked) => {
+    const sale = await openSale()
+    const cancelled = await sale.sell(30_000)
+    const invoice = await sale.issue()
+    const paymentIntent = await payByCard(invoice)
+    await send(`${cancelled}/void`, { reason })
+    await send(`${invoice}/refunds`, { amount: 30_000, method: 'cash', reason })
+    fake.refund({ payment_intent: paymentIntent, amount: 30_000 })
+    await deliverLatest()
+    await sale.resolve('dismiss')
+    await sale.sell(20_000)
+
+    // A blocked paddle cannot be merged, so only its purchases move.
+    const keptId = await office.addCustomer(`Beside ${status}`)
+    await send(`${sale.path}/paddles`, { bidderId: keptId, status: 'approved', number: 2 })
+    await send(`${sale.path}/paddles`, { bidderId: sale.personId, status })
+    await send(`${sale.path}/paddles/merge`, { from: 1, into: 2, reason })
+
+    expect({ kept: await readBalances(keptId), old: await readBalances(sale.personId) }).toEqual(asked)
+  },
+)
+
+test('COUPLE6: whoever leaves a shared bill is asked for the rest of an invoice of their merged record', async () => {
+  const sale = await openSale()
+  await sale.sell(30_000)
+  await send(`${await sale.issue()}/payments`, { amount: 10_000, method: 'cash' })
+  const keptId = await office.addCustomer('Kept Record')
+  const partnerId = await office.addCustomer('Paying Partner')
+  for (const bidderId of [keptId, partnerId])
+    await send(`${sale.path}/paddles`, { bidderId, status: 'approved' })
+  await send(`${sale.path}/links`, { bidderId: keptId, withId: partnerId })
+  await send(`/buyers/${keptId}/merge`, { duplicateId: sale.personId })
+
+  await send(`${sale.path}/links/${keptId}`, undefined, 'DELETE')
+  expect(await readBalances(keptId)).toEqual([20_000])
 })

@@ -27,7 +27,7 @@ import type { Book } from '../billing/book.ts'
 import { declareBookCommand, withStaffBook } from '../billing/book-commands.ts'
 import { isBarredConsignor } from '../billing/consignors/own-lots.ts'
 import { moveDeposit, refuseDepositMove } from '../billing/deposits/record-deposit.ts'
-import { mergeAccounts } from '../billing/invoices/carry.ts'
+import { mergeAccounts, poolAccounts } from '../billing/invoices/carry.ts'
 import { refuseField } from '../billing/resale/admission.ts'
 import { billShared } from '../billing/shared-bills.ts'
 import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges, movesWithLink } from './move-charges.ts'
@@ -226,6 +226,13 @@ const linkPaddlesCommand = declareBookCommand('link_paddles', 544, {
   },
 })
 
+/** A merge moves no money while a partner holds the bill. Once the person has their own, it must cover all their invoices. */
+function poolMergedAccounts(context: ApplyContext, book: Book, paddle: Paddle, by: SubjectId): void {
+  if (!context.state.group.has('one_answer')) return
+  for (const { bidderId: payerId } of paddle.party.filter((one) => one !== paddle))
+    poolAccounts(context, book, { payerId, intoId: paddle.bidderId, by })
+}
+
 const unlinkPaddleCommand = declareBookCommand('unlink_paddle', 545, {
   bidderId: id<SubjectId>(),
   reason: optional(text(2_000)),
@@ -245,6 +252,7 @@ const unlinkPaddleCommand = declareBookCommand('unlink_paddle', 545, {
       gather(context, book, paddle, leaving)
       sale.setLink(paddle, { main: paddle.place, left: main.place })
       if (paddle.ownNumber === 0) sale.renumber(paddle, takeNextNumber(state, sale))
+      poolMergedAccounts(context, book, paddle, by)
       regroupLots(context, party, command)
       tellParty(context, 'PADDLE_UNSHARED', party)
       publishStaffAct(context, command, `${sale.id}/${paddle.number}`)

@@ -111,12 +111,11 @@ export function carryDiscount(context: ApplyContext, book: Book, old: Purchase, 
   })
 }
 
-/** Moves the uninvoiced extra lines of a person's second account, and lets what either has overpaid settle the other's invoices. */
-export function mergeAccounts(
-  context: ApplyContext,
-  book: Book,
-  { by, intoId, payerId }: Readonly<Record<'payerId' | 'intoId' | 'by', SubjectId>>,
-): void {
+type AccountMerge = Readonly<Record<'payerId' | 'intoId' | 'by', SubjectId>>
+
+/** Moves the uninvoiced extra lines of a person's second account, and pools the two. */
+export function mergeAccounts(context: ApplyContext, book: Book, merge: AccountMerge): void {
+  const { by, intoId, payerId } = merge
   const account = invoicesOf(book).byPayer.get(payerId)
   if (account === undefined) return
   for (const line of [...account.lines.values()]) {
@@ -127,6 +126,14 @@ export function mergeAccounts(
       payerId: intoId,
     })
   }
+  poolAccounts(context, book, merge)
+}
+
+/** Lets what either of a person's accounts has overpaid settle the other's invoices. */
+export function poolAccounts(context: ApplyContext, book: Book, { by, intoId, payerId }: AccountMerge): void {
+  const account = invoicesOf(book).byPayer.get(payerId)
+  if (account === undefined) return
+
   if (account.invoices.length > 0 && !account.family.some((one) => one.payerId === intoId))
     book.write(context, accountsMerged, { payerId, intoId, by })
   settleAccount(context, book, intoId)
