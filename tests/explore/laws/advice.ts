@@ -1,5 +1,5 @@
 /** Law 6 for suggested actions: whoever does what a screen says settles the matter, and creates no new debt. */
-import { findBill, formatRange, isWithin } from './bills.ts'
+import { findBill, formatRange, isWithin, sumElsewhere } from './bills.ts'
 import type { Breach, Scene } from './episode.ts'
 
 function* checkProblems({ after, unexplained }: Scene): Generator<Breach> {
@@ -69,10 +69,13 @@ function* checkPayment(scene: Scene): Generator<Breach> {
     saleId,
     payerId: act.name === 'payAtDesk' ? bidderId : after.findPayer(saleId, bidderId),
   })
-  const due = bill && unexplained.findDue(bill)
+  if (bill === undefined) return
+
+  const due = unexplained.findDue(bill)
+  const elsewhere = sumElsewhere(after, bill, after.findBillHolder(saleId, bidderId))
   // The checkout list has a row for each of two merged records.
-  const isWholeBill = act.name === 'payOwnBill' || bill?.family.length === 1
-  if (due !== undefined && isWholeBill && !isWithin(0, due))
+  const isWholeBill = act.name === 'payOwnBill' || bill.family.length === 1
+  if (isWholeBill && !isWithin(elsewhere.balance, due))
     yield [
       'paying the amount shown settles the bill',
       `${bidderId} paid ${amount}, and owes ${formatRange(due)}`,

@@ -12,6 +12,7 @@ import {
   nameBill,
   type Range,
   sumCredit,
+  sumElsewhere,
   sumInvoice,
   sumTotals,
 } from './bills.ts'
@@ -92,20 +93,28 @@ async function* checkPages(scene: Scene, bill: Bill): AsyncGenerator<Breach> {
     yield* checkInvoices(scene, bill, 'pages', [...balances.values()])
 
   // A linked guest sees the shared bill, and no longer their own.
-  const [payerId = '', ...others] = uniq(family.map((id) => after.findPayer(saleId, id)))
-  if (others.length > 0 || !family.includes(payerId)) return
+  const holderIds = uniq(family.map((id) => after.findBillHolder(saleId, id)))
+  if (holderIds.every((id) => family.includes(id)))
+    for (const holderId of holderIds) yield* await checkMyBids(scene, bill, holderId)
+}
+
+function checkMyBids(scene: Scene, bill: Bill, holderId: string): Promise<Breach[]> {
+  const { saleId } = bill
   // A write-off releases nobody, so the payer still reads the debt.
   const due = scene.unexplained.findDue({ ...bill, writtenOff: 0 })
-  yield* await visitAs(scene, payerId, 'bids', function* (page) {
+  const { balance, writtenOff } = sumElsewhere(scene.after, bill, holderId)
+  const elsewhere = balance + writtenOff
+
+  return visitAs(scene, holderId, 'bids', function* (page) {
     const [panel] = page.findAll(
       (node) =>
         node.getAttribute('aria-label')?.startsWith('Your bill') === true && linksTo(node, 'sale', saleId),
     )
     const shown = findBalance(panel?.text ?? '') ?? 0
-    if (!isWithin(shown, due))
+    if (!isWithin(shown + elsewhere, due))
       yield [
         '"My bids" shows what is owed',
-        `${nameBill(bill)} reads ${shown}, and owes ${formatRange(due)}: ${panel?.text}`,
+        `${nameBill(bill)} reads ${shown} here and ${elsewhere} elsewhere, and owes ${formatRange(due)}: ${panel?.text}`,
       ]
   })
 }

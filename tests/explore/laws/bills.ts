@@ -76,6 +76,21 @@ export function findBill(
   }
 }
 
+/** The part of a bill that is not on the page of `holderId`. The checkout list, whose sum is checked, says how it divides. */
+export function sumElsewhere(
+  view: View,
+  { family, invoices, saleId }: Bill,
+  holderId: string,
+): { readonly balance: number; readonly writtenOff: number } {
+  const isElsewhere = ({ bidderId }: Json): boolean =>
+    family.includes(bidderId) && view.findBillHolder(saleId, bidderId) !== holderId
+  const rows = view.findSale(saleId)?.buyers.filter(isElsewhere) ?? []
+  return {
+    balance: sumBy(rows, ({ balance }) => balance),
+    writtenOff: sumBy(invoices.filter(isElsewhere), ({ writtenOff = 0 }) => writtenOff),
+  }
+}
+
 export function listBills(view: View): Bill[] {
   const bills = view.realSales.flatMap(({ buyers, id: saleId, invoices }) =>
     [...buyers, ...invoices].flatMap(({ bidderId }) => findBill(view, { saleId, payerId: bidderId }) ?? []),

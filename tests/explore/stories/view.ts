@@ -198,6 +198,19 @@ export class View {
     return paddle?.linkedTo ?? paddle?.bidderId ?? id
   }
 
+  /** The person whose page asks for this record's invoices. A paddle that only lost its purchases stays listed, and keeps them. */
+  findBillHolder(saleId: string, id: string): string {
+    const paddles = this.findSale(saleId)?.paddles ?? []
+    // The loop also visits the records that it adds.
+    const chain = new Set([id])
+    for (const member of chain) {
+      const listed = paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(member))
+      if (listed !== undefined) return listed.linkedTo ?? listed.bidderId
+      chain.add(this.#joinedPaddles.get(`${saleId} ${this.resolve(member)}`) ?? member)
+    }
+    return id
+  }
+
   isApproved(saleId: string, id: string): boolean {
     const paddles = this.findSale(saleId)?.paddles ?? []
     return paddles.some(
