@@ -2384,6 +2384,7 @@ _ListDebtorsResponse_debtors = TypedDict("_ListDebtorsResponse_debtors", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "unmet": "int",
     "waiting": "NotRequired[int]",
     "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
@@ -2400,6 +2401,7 @@ _ListDebtorsResponse_totals = TypedDict("_ListDebtorsResponse_totals", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "unmet": "int",
     "waiting": "NotRequired[int]",
     "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
@@ -2411,6 +2413,7 @@ _ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "unmet": "int",
     "waiting": "NotRequired[int]",
     "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
@@ -2431,6 +2434,7 @@ _ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_
     "owed": "int",
     "credit": "int",
     "balance": "int",
+    "unmet": "int",
     "waiting": "NotRequired[int]",
     "carried": "NotRequired[int]",
     "capped": "NotRequired[Literal[True]]",
@@ -2458,6 +2462,26 @@ _ShowCustomerAccountResponse_items = TypedDict("_ShowCustomerAccountResponse_ite
     "carried": "NotRequired[int]",
 })
 
+_ShowCustomerAccountResponse_suggestions_sales = TypedDict("_ShowCustomerAccountResponse_suggestions_sales", {
+    "bookId": "str",
+    "title": "str",
+    "payment": "int",
+})
+
+_ShowCustomerAccountResponse_suggestions_setOff = TypedDict("_ShowCustomerAccountResponse_suggestions_setOff", {
+    "amount": "int",
+    "credit": "int",
+    "owedAfter": "int",
+    "creditAfter": "int",
+})
+
+_ShowCustomerAccountResponse_suggestions = TypedDict("_ShowCustomerAccountResponse_suggestions", {
+    "currency": "str",
+    "payment": "int",
+    "sales": "list[_ShowCustomerAccountResponse_suggestions_sales]",
+    "setOff": "NotRequired[_ShowCustomerAccountResponse_suggestions_setOff]",
+})
+
 ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
     "personId": "str",
     "name": "NotRequired[str]",
@@ -2467,6 +2491,7 @@ ShowCustomerAccountResponse = TypedDict("ShowCustomerAccountResponse", {
     "balances": "list[_ShowCustomerAccountResponse_balances]",
     "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
+    "suggestions": "list[_ShowCustomerAccountResponse_suggestions]",
     "pending": "NotRequired[Literal[True]]",
 })
 
@@ -2510,6 +2535,7 @@ PayCustomerAccountResponse = TypedDict("PayCustomerAccountResponse", {
     "balances": "list[_ShowCustomerAccountResponse_balances]",
     "positions": "list[_ShowCustomerAccountResponse_positions]",
     "items": "list[_ShowCustomerAccountResponse_items]",
+    "suggestions": "list[_ShowCustomerAccountResponse_suggestions]",
     "pending": "NotRequired[Literal[True]]",
     "transferId": "str",
     "amount": "int",
@@ -2750,6 +2776,7 @@ CheckInResponse = TypedDict("CheckInResponse", {
     "arrivedAt": "NotRequired[int]",
     "insteadOf": "NotRequired[str]",
     "replacedBy": "NotRequired[str]",
+    "seatReturnedTo": "NotRequired[str]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
