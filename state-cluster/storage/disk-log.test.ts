@@ -501,3 +501,10 @@ describe('rewriting an entry', () => {
     expect(() => log.entries(3, 4, 1_000)).toThrow()
   })
 })
+
+it.each([2, 3])('names entry %i of 3 if it is missing from the disk', async (index) => {
+  const { log, store } = await makeLog(0)
+  await append(store, log, { entries: [entry(1, 1), entry(2, 1), entry(3, 1)], commit: 3 })
+  await store.commit([{ key: entryKey(groupId, index), value: undefined }])
+  expect(() => log.entries(1, 4, 1_000)).toThrow(`entry ${index}`)
+})

@@ -90,7 +90,8 @@ export class WaitingFrames<Frame> {
   }
 
   #schedule(session: SocketSession): void {
-    this.#queue.add(clientOf(session.holder), () => {
+    // In a promise callback, immediate responses are flushed together with those that need an in-process read.
+    void this.#queue.waitForTurn(clientOf(session.holder)).then(() => {
       for (let bytes = 0; bytes < taskBytes; ) {
         const next = this.#waiting.take(session)
         if (next === undefined) return
