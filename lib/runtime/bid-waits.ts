@@ -12,6 +12,8 @@ const toleranceMs = 20
 const periodMs = 10_000
 /** Bids without any response for this long are waiting for a leader, and a free CPU would not help them. */
 const outageMs = 1_000
+/** Bidding counts as going on for this long after the last bid. */
+const biddingMs = 1_000
 
 /** All times are monotonic ms. Bids are assumed to end in the order in which they began. */
 export class BidWaits {
@@ -55,6 +57,10 @@ export class BidWaits {
   /** For how long no bid has waited. */
   get quietMs(): number {
     return this.#beganMs.length > 0 ? 0 : this.#clock.monotonicMs() - this.#answeredMs
+  }
+
+  get isBidding(): boolean {
+    return this.quietMs < biddingMs
   }
 
   get isLate(): boolean {

@@ -15,8 +15,6 @@ import { archiveNeeded } from '../replica/applied-state.ts'
 
 /** The pause after an archive read, as a multiple of its duration. */
 const pauseFactors = { quiet: 1, bidding: 4 }
-/** Bidding counts as going on for this long after the last bid. */
-const biddingMs = 1_000
 /**
  * The longest archive queue. Anyone can fill it, so it is well below a link's in-flight limit and never
  * blocks commands.
@@ -65,7 +63,7 @@ export class ReadTurns {
 
   #ofArchive<Answer>(read: () => Answer): Promise<Answer> {
     const clock = this.#clock
-    const pauseFactor = this.#scheduler.bids.quietMs < biddingMs ? pauseFactors.bidding : pauseFactors.quiet
+    const pauseFactor = this.#scheduler.bids.isBidding ? pauseFactors.bidding : pauseFactors.quiet
     const waitMs = this.#archiveReads * (1 + pauseFactor) * this.#averageMs
     if (this.#archiveReads >= archiveReadsMax || waitMs > archiveWaitMsMax / 2) throw tooBusy()
     this.#archiveReads += 1

@@ -3,20 +3,26 @@ import { describe, expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import type { SocketSession } from './socket-session.ts'
-import { ownWaitingFramesMax, WaitingFrames, waitingBytesMax, waitingFramesMax } from './waiting-frames.ts'
+import {
+  ownWaitingFramesMax,
+  WaitingFrames,
+  waitingBytesMax,
+  waitingFramesBesideBidsMax,
+  waitingFramesMax,
+} from './waiting-frames.ts'
 
 class Scene {
   readonly clock = new ManualClock()
   readonly handled: { readonly name: string; readonly id: number; readonly receivedAtMs: number }[] = []
   readonly closed: string[] = []
-  readonly #scheduler = new Scheduler({ clock: this.clock })
-  readonly #frames = new WaitingFrames<number>(this.#scheduler, this.clock, (session, id) =>
+  readonly scheduler = new Scheduler({ clock: this.clock })
+  readonly #frames = new WaitingFrames<number>(this.scheduler, this.clock, (session, id) =>
     this.handled.push({ name: session.id, id, receivedAtMs: session.receivedAtMs }),
   )
 
   constructor() {
     // Other work is waiting, so frames must wait too.
-    this.#scheduler.openQueue().add('other', () => undefined)
+    this.scheduler.openQueue().add('other', () => undefined)
   }
 
   /** A socket that sends so many frames at once, numbered from 0. Each arrives at its number. */
@@ -56,6 +62,15 @@ describe('LOAD7 waiting frames', () => {
 
     expect(scene.closed).toEqual(['flood 1013', 'eve 1013'])
     await expect.poll(() => scene.handled.length).toBe(ownWaitingFramesMax + 1_000)
+  })
+
+  test('close a flood sooner during bidding, but no socket with few frames', () => {
+    const scene = new Scene()
+    scene.scheduler.bids.begin()
+    scene.flood('first', waitingFramesBesideBidsMax)
+    scene.flood('ann', ownWaitingFramesMax)
+    scene.flood('eve', ownWaitingFramesMax + 1)
+    expect(scene.closed).toEqual(['eve 1013'])
   })
 
   test('are limited in bytes too', () => {

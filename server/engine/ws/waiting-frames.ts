@@ -15,6 +15,11 @@ import type { SocketSession } from './socket-session.ts'
 
 /** Frames that wait on all sockets. Beyond it, a socket with `ownWaitingFramesMax` waiting closes with 1013. */
 export const waitingFramesMax = 50_000
+/**
+ * Replaces `waitingFramesMax` during bidding, because bids wait while a flood is received. One socket can still send all
+ * its subscriptions at once.
+ */
+export const waitingFramesBesideBidsMax = 12_000
 /** Frames that one socket may still queue when the shared limit, `waitingFramesMax`, has been reached. */
 export const ownWaitingFramesMax = 64
 /** Bytes of the frames that wait on all sockets. Beyond it, a socket that queues a second frame closes with 1013. */
@@ -85,7 +90,8 @@ export class WaitingFrames<Frame> {
     if (ownCount < ownWaitingFramesMax) return true
 
     const nowMs = this.#clock.monotonicMs()
-    if (this.#waiting.size >= waitingFramesMax) this.#fullUntilMs = nowMs + fullMs
+    const limit = this.#scheduler.bids.isBidding ? waitingFramesBesideBidsMax : waitingFramesMax
+    if (this.#waiting.size >= limit) this.#fullUntilMs = nowMs + fullMs
     return nowMs >= this.#fullUntilMs
   }
 
