@@ -13,10 +13,9 @@ import { Tally } from './tally.ts'
 /** One for each theme. */
 const stories = 11
 
-/** Ann's two records share a bill, which the second one holds. Her payment must get one receipt, not one for each. */
-const paymentAfterMerges = ['win', 'mergePaddles', 'mergePeople', 'payOwnBill'].map(
-  (name, at): Move => ({
-    name,
+/** Unless a move says otherwise, Olga acts on Ann in the gala, and Cy is the second person. */
+const writeStory = (moves: readonly (Pick<Move, 'name'> & Partial<Move>)[]): Move[] =>
+  moves.map((move, at) => ({
     staff: 'olga',
     colleague: 'vera',
     guest: 'ann',
@@ -24,15 +23,33 @@ const paymentAfterMerges = ['win', 'mergePaddles', 'mergePeople', 'payOwnBill'].
     sale: 'gala',
     seed: 10 ** 9 + at,
     fixed: {},
-  }),
-)
+    ...move,
+  }))
+
+/** Ann's two records share a bill, which the second one holds. Her payment must get one receipt, not one for each. */
+const paymentAfterMerges = writeStory([
+  { name: 'win' },
+  { name: 'mergePaddles' },
+  { name: 'mergePeople' },
+  { name: 'payOwnBill' },
+])
+
+/** Only the lot leaves Ann's blocked paddle. Her page must still ask for the shipping, and Cy's for the rest. */
+const debtLeftByJoin = writeStory([
+  { name: 'win' },
+  { name: 'addInvoiceLine', fixed: { kind: 'shipping', amount: 700 } },
+  { name: 'issueInvoices' },
+  { name: 'admitBidder', fixed: { status: 'blocked' } },
+  { name: 'mergePaddles' },
+  { name: 'payOwnBill', guest: 'cy' },
+])
 
 test('stories break no law', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()
   const reports: Report[] = []
   await Theatre.use({}, coverage, async (theatre) => {
     for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true)))
-    reports.push(...(await theatre.replay(paymentAfterMerges)))
+    for (const moves of [paymentAfterMerges, debtLeftByJoin]) reports.push(...(await theatre.replay(moves)))
   })
   expect(
     reports.map(formatReport).join('\n'),

@@ -173,7 +173,15 @@ export class View {
       paddles.find(({ bidderId }) => bidderId === id) ??
       paddles.find(({ bidderId }) => this.resolve(bidderId) === this.resolve(id))
     const isJoined = joinedTo !== undefined && !seen.includes(joinedTo)
-    return isJoined && own?.status !== 'approved' ? this.findPaddle(saleId, joinedTo, [...seen, id]) : own
+    if (isJoined && own?.status !== 'approved') return this.findPaddle(saleId, joinedTo, [...seen, id])
+    return own ?? this.#findFamilyPaddle(saleId, id)
+  }
+
+  /** A merge of records can follow a join of paddles, and then lists the paddle under any of the family. */
+  #findFamilyPaddle(saleId: string, id: string): Json {
+    const family = this.listFamily(saleId, id)
+    const listed = this.findSale(saleId)?.paddles.filter(({ bidderId }) => family.includes(bidderId)) ?? []
+    return listed.find(({ status }) => status === 'approved') ?? listed[0]
   }
 
   /** The records whose money is one in a sale, because they or their paddles were merged. The record itself is among them. */
@@ -208,7 +216,7 @@ export class View {
       if (listed !== undefined) return listed.linkedTo ?? listed.bidderId
       chain.add(this.#joinedPaddles.get(`${saleId} ${this.resolve(member)}`) ?? member)
     }
-    return id
+    return this.findPayer(saleId, id)
   }
 
   isApproved(saleId: string, id: string): boolean {
