@@ -243,6 +243,22 @@ test('INVOICE22: no refund is suggested while the payment is disputed', async ()
   expect(await sale.readProblems()).toMatchObject([{ kind: 'overpaid', amount: 5_000 }])
 })
 
+test('INVOICE22: a refund that failed during a dispute is offered again only after it', async () => {
+  const sale = await openSale()
+  await sale.sell(30_000)
+  const invoice = await sale.issue()
+  const dispute = fake.dispute(await payByCard(invoice))
+  await deliverLatest()
+  await sale.resolve('dismiss')
+
+  await office.ask(`${invoice}/refunds`, { amount: 5_000, method: 'card' })
+  expect(await sale.readProblems()).toEqual([])
+
+  fake.closeDispute(dispute['id'], 'won')
+  await deliverLatest()
+  expect(await sale.readProblems()).toMatchObject([{ kind: 'refund_failed', amount: 5_000 }])
+})
+
 test('GIVE7: a write-off falls on the pledge first, and is not raised until it is paid after all', async () => {
   const sale = await openSale()
   await sale.sell(10_000)

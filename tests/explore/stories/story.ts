@@ -194,11 +194,18 @@ export class Story {
     }
   }
 
-  /** A payment issues any missing invoice first, and can then still be refused. */
+  /** A payment issues any missing invoice first, and can then still be refused. A refund that Stripe refuses leaves a problem. */
   async #hasChangedAnyway(saleId: string, refusals: readonly Refusal[]): Promise<boolean> {
     if (refusals.every(({ status }) => status <= 404)) return false
-    const { body, status } = await this.#stage.deployment.read(`/sales/${saleId}/totals`)
-    return status === 200 && !isEqual(body, this.#view.findSale(saleId)?.totals)
+
+    const { deployment } = this.#stage
+    const known = this.#view.findSale(saleId)
+    const totals = await deployment.read(`/sales/${saleId}/totals`)
+    if (totals.status !== 200) return false
+
+    const { problems = [] } = (await deployment.read(`/sales/${saleId}/payment-problems`)).body
+    const listIds = (list: readonly Json[] = []): string[] => list.map(({ id }) => id)
+    return !isEqual(totals.body, known?.totals) || !isEqual(listIds(problems), listIds(known?.problems))
   }
 
   /** Resolves with the kind of the move's fault, if it struck. */

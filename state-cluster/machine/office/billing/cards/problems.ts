@@ -190,7 +190,7 @@ function findOfReturn(book: Book, returned: Return): Problem[] {
           act.atMs > last.atMs,
       ),
     )
-  const amount = wasRetried ? 0 : measureStillDue(book, returned)
+  const amount = wasRetried || isDisputed(book, payment) ? 0 : measureStillDue(book, returned)
   return amount === 0 ? [] : [{ ...about, amount, kind: 'refund_failed', actions: returning(payment) }]
 }
 
