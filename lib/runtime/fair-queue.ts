@@ -28,6 +28,11 @@ export class FairQueue<Key, Item> {
     return this.#size
   }
 
+  /** The number of keys that have items. */
+  get keyCount(): number {
+    return this.#lanes.size
+  }
+
   countOf(key: Key): number {
     return lengthOf(this.#lanes.get(key))
   }

@@ -75,6 +75,19 @@ describe('LOAD5 one budget', () => {
     expect(seen).toEqual([false, true, false, true, false])
   })
 
+  test('gives a kind that is held back a small share, but does not stop it', async () => {
+    const scene = new Scene()
+    scene.add(
+      'new',
+      100,
+      1,
+      scene.scheduler.openQueue(() => true),
+    )
+    scene.add('started', 100)
+    const first = (await scene.iterate(20)).slice(0, 66)
+    expect([countOf(first, 'new'), countOf(first, 'started')]).toEqual([2, 64])
+  })
+
   test('gives clients equal time, not equal numbers of tasks', async () => {
     const scene = new Scene()
     scene.add('searcher', 100, 10)

@@ -28,6 +28,8 @@ const pauseMsMax = 100
  * step would cost more than the step, and a crowd's requests would all finish last, each with many writes to its socket.
  */
 const taskMs = 4
+/** The time of a kind that is held back counts this many times. Starting a request costs far less than finishing it. */
+const heldBackFactor = 32
 
 export interface SchedulerPorts {
   readonly clock: Clock
@@ -46,6 +48,7 @@ export interface WorkQueue {
 }
 
 interface Kind {
+  readonly isHeldBack: (() => boolean) | undefined
   readonly clients: TimeShares<string>
   readonly tasks: FairQueue<string, () => void>
 }
@@ -83,9 +86,12 @@ export class Scheduler {
     })
   }
 
-  /** Opens the queue for a kind of work. */
-  openQueue(): WorkQueue {
-    const kind: Kind = { clients: new TimeShares(), tasks: new FairQueue() }
+  /**
+   * Opens the queue for a kind of work. While `isHeldBack` returns true, the kind gets a much smaller share. Use it for work
+   * that starts further work, which would otherwise pile up until it times out.
+   */
+  openQueue(isHeldBack?: () => boolean): WorkQueue {
+    const kind: Kind = { isHeldBack, clients: new TimeShares(), tasks: new FairQueue() }
 
     const add = (client: string, task: () => void): void => {
       kind.tasks.add(client, task)
@@ -137,7 +143,7 @@ export class Scheduler {
     this.#taskUntilMs = Number.NEGATIVE_INFINITY
     this.#spentMs += tookMs
     kind.clients.charge(client, tookMs)
-    this.#kinds.charge(kind, tookMs)
+    this.#kinds.charge(kind, kind.isHeldBack?.() ? heldBackFactor * tookMs : tookMs)
 
     if (kind.tasks.peek(client) === undefined) kind.clients.delete(client)
     if (kind.clients.isEmpty) this.#kinds.delete(kind)

@@ -361,6 +361,7 @@ class Server<O extends Office> {
     return new Gateway({
       ...shared,
       config,
+      isCrowded: this.#readQueue.isCrowded,
       tokens: this.#tokens,
       scheduler: this.#scheduler,
       readStatus: () => ({
@@ -465,6 +466,7 @@ class Server<O extends Office> {
     const { office } = this
     return new Http({
       config,
+      isCrowded: this.#readQueue.isCrowded,
       clock,
       tokens: this.#tokens,
       admission: this.#admission,

@@ -34,6 +34,8 @@ export interface HttpContext {
   readonly tokens: Tokens
   readonly admission: Admission
   readonly scheduler: Scheduler
+  /** Whether the reads of many clients are waiting. */
+  readonly isCrowded: () => boolean
   readonly metrics: ServerMetrics
   readonly routes: readonly Route[]
   readonly following: Following
@@ -92,7 +94,7 @@ export class Http {
   constructor(context: HttpContext) {
     this.#context = context
     this.#pending = new Tally(context.clock)
-    this.#waiting = new WaitingRequests(context.scheduler)
+    this.#waiting = new WaitingRequests(context.scheduler, context.isCrowded)
     const split = context.routes.map((route) => ({ route, parts: route.operation.path.split('/').slice(1) }))
     this.#routes = new Map(Object.entries(groupBy(split, ({ parts: [first = ''] }) => first)))
   }

@@ -31,9 +31,9 @@ export class WaitingRequests {
   readonly #started = new KeyedCounts()
   readonly #unstarted = new FairQueue<string, () => void>()
 
-  constructor(scheduler: Scheduler) {
+  constructor(scheduler: Scheduler, isCrowded?: () => boolean) {
     this.#scheduler = scheduler
-    this.#reads = scheduler.openQueue()
+    this.#reads = scheduler.openQueue(isCrowded)
     this.#writes = scheduler.openQueue()
   }
 

@@ -38,6 +38,9 @@ export const queuedReadMsMax = 30_000
 /** How long a read may wait in the queue while the cluster answers no read at all (`overloaded`). */
 export const stalledReadMsMax = 5_000
 
+/** One client's flood queues under a few keys, so it never counts as a crowd. */
+const crowdKeys = 8
+
 interface Queued {
   /** When the read was queued, in monotonic ms. */
   readonly sinceMs: number
@@ -64,6 +67,9 @@ export class ReadQueue {
     this.#cluster = cluster
     this.#clock = clock
   }
+
+  /** Whether the reads of many clients are waiting. The server should then finish their requests before it starts others. */
+  readonly isCrowded = (): boolean => this.#queued.keyCount > crowdKeys
 
   /**
    * A queued `Cluster.read` for a client's sockets. The newest read goes first, so that the client's

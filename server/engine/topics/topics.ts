@@ -183,7 +183,11 @@ export class Topics {
     const cluster = clusterFor(first?.holder.network ?? first?.holder.key ?? '')
     const value = await source.read({ buildPayUrl, changes, cluster, id, identity, routes })
     const frame = encodeServerFrame({ type: 'pushed', topic: name, value })
-    if (frame.json() === topic.frame?.json()) return 0
+
+    // Each new listener wakes the topic, so an arriving crowd would have it read twice a second.
+    if (frame.json() === topic.frame?.json())
+      return Math.min(source.everyMs ?? 0, listeners.size * msPerFrame)
+
     const isFirst = topic.frame === undefined
     topic.frame = frame
     sweeps.add(sendLatest(topic))

@@ -56,6 +56,8 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly tokens: Tokens
   readonly admission: Admission
   readonly scheduler: Scheduler
+  /** Whether the reads of many clients are waiting. */
+  readonly isCrowded: () => boolean
   readonly fanOut: FanOut
   readonly streams: StreamReaders
   readonly topics?: { leave(session: SocketSession): void }
@@ -150,7 +152,7 @@ export class Gateway {
       this.#guard(session, 'message', () => this.#act(session, incoming))
     this.#newTokens = scheduler.openQueue()
     this.#departures = scheduler.openQueue()
-    this.#frames = new WaitingFrames(scheduler, clock, act)
+    this.#frames = new WaitingFrames(scheduler, clock, act, context.isCrowded)
     this.#timeRequests = new WaitingFrames(scheduler, clock, act)
     this.#heartbeats = new TokenBucket(heartbeatRate, clock.monotonicMs())
   }

@@ -50,10 +50,15 @@ export class WaitingFrames<Frame> {
   #fullUntilMs = Number.NEGATIVE_INFINITY
 
   /** `handle` does not throw. */
-  constructor(scheduler: Scheduler, clock: Clock, handle: (session: SocketSession, frame: Frame) => void) {
+  constructor(
+    scheduler: Scheduler,
+    clock: Clock,
+    handle: (session: SocketSession, frame: Frame) => void,
+    isCrowded?: () => boolean,
+  ) {
     this.#scheduler = scheduler
     this.#clock = clock
-    this.#queue = scheduler.openQueue()
+    this.#queue = scheduler.openQueue(isCrowded)
     this.#handle = handle
   }
 
