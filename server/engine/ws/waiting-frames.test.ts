@@ -16,9 +16,12 @@ class Scene {
   readonly handled: { readonly name: string; readonly id: number; readonly receivedAtMs: number }[] = []
   readonly closed: string[] = []
   readonly scheduler = new Scheduler({ clock: this.clock })
-  readonly #frames = new WaitingFrames<number>(this.scheduler, this.clock, (session, id) =>
-    this.handled.push({ name: session.id, id, receivedAtMs: session.receivedAtMs }),
-  )
+  readonly #frames = new WaitingFrames<number>(this.scheduler, this.clock, (session, id) => {
+    this.handled.push({ name: session.id, id, receivedAtMs: session.receivedAtMs })
+    this.clock.advance(this.frameMs)
+  })
+  /** How long it takes to handle a frame. */
+  frameMs = 0
 
   constructor() {
     // Other work is waiting, so frames must wait too.
@@ -50,6 +53,16 @@ describe('LOAD7 waiting frames', () => {
     expect(scene.handled.filter(({ name }) => name === 'flood')).toEqual(
       Array.from({ length: 1_000 }, (_, id) => ({ name: 'flood', id, receivedAtMs: id })),
     )
+  })
+
+  test('of a socket that has had a turn do not wait for a crowd of new sockets', async () => {
+    const scene = new Scene()
+    scene.frameMs = 1
+    scene.flood('ann', 2, 2_000)
+    for (let guest = 0; guest < 100; guest++) scene.flood(`guest-${guest}`, 1, 2_000)
+
+    await expect.poll(() => scene.handled.length).toBe(102)
+    expect(scene.handled.findLastIndex(({ name }) => name === 'ann')).toBeLessThan(3)
   })
 
   test('close a flood at the limit, which makes no room for the next flood within a second', async () => {

@@ -43,6 +43,9 @@ export class WaitingFrames<Frame> {
   readonly #scheduler: Scheduler
   readonly #clock: Clock
   readonly #queue: WorkQueue
+  /** A socket's first task waits here, so that a guest who is back does not queue behind a reconnecting crowd again. */
+  readonly #newcomers: WorkQueue
+  readonly #scheduledBefore = new WeakSet<SocketSession>()
   readonly #handle: (session: SocketSession, frame: Frame) => void
   readonly #waiting = new FairQueue<SocketSession, Waiting<Frame>>()
   #bytes = 0
@@ -59,6 +62,7 @@ export class WaitingFrames<Frame> {
     this.#scheduler = scheduler
     this.#clock = clock
     this.#queue = scheduler.openQueue(isCrowded)
+    this.#newcomers = scheduler.openQueue(isCrowded)
     this.#handle = handle
   }
 
@@ -101,8 +105,11 @@ export class WaitingFrames<Frame> {
   }
 
   #schedule(session: SocketSession): void {
+    const queue = this.#scheduledBefore.has(session) ? this.#queue : this.#newcomers
+    this.#scheduledBefore.add(session)
+
     // In a promise callback, immediate responses are flushed together with those that need an in-process read.
-    void this.#queue.waitForTurn(clientOf(session.holder)).then(() => {
+    void queue.waitForTurn(clientOf(session.holder)).then(() => {
       for (let bytes = 0; bytes < taskBytes; ) {
         const next = this.#waiting.take(session)
         if (next === undefined) return
