@@ -6,7 +6,7 @@
  */
 import type { bookDepths, Side } from '../../protocol/exchange/exchange.ts'
 import { checksumOf, LevelBook } from '../../protocol/exchange/order-book.ts'
-import { type FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
+import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
 import { isRetried } from '../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'

@@ -8,7 +8,7 @@
  * skips the events that it has had.
  * Source: docs/reference/protocol.md, "Streams"; spec CLIENT24.
  */
-import { type FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
+import type { FrameErrorCode } from '../../protocol/socket/frame-errors.ts'
 import { isRetried } from '../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf, StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import type { Channel } from './channel.ts'
