@@ -194,6 +194,22 @@ it('tells each winner of a lot of several units their own number and total', asy
   expect((await ana.next(/^You won Cider$/)).text).toContain('Units won: 13\nTotal for these units: $520.00')
 })
 
+it('does not call the total of two purchases of one lot a winning bid', async () => {
+  const ana = await addPerson()
+  const { id } = await operate('/sales', { title: 'Gala', closesAt: Date.now() + 3_600_000 })
+  await operate(`/sales/${id}/lots`, { lot: '1', title: 'Dinner', openingBid: 10_000 })
+  await operate(`/sales/${id}/paddles`, { bidderId: ana.id, status: 'approved' })
+  await operate(`/auctions/${id}:1/floor-bid`, { paddle: 1, amount: 10_000 })
+  await operate(`/auctions/${id}:1/close`, {})
+  await ana.next(/^You won Dinner$/)
+
+  await operate(`/sales/${id}/paddles`, { bidderId: (await addPerson()).id, status: 'approved' })
+  await operate(`/auctions/${id}:1/second`, { paddle: 2, accepted: true })
+  const purchases = (await operate(`/sales/${id}/purchases`))['purchases'] as { id: string }[]
+  await operate(`/sales/${id}/paddles/swap`, { paddle: 1, withPaddle: 2, move: [purchases.at(-1)?.id] })
+  expect((await ana.next(/Dinner$/)).text).toContain('Units won: 2\nTotal for these units: $200.00')
+})
+
 it('COPY3: real outbid and closing messages leave out the lots of a practice sale', async () => {
   const ana = await addPerson()
   const rival = await addPerson({ mailOptOut: true, email: '' })

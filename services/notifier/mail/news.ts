@@ -27,7 +27,7 @@ export type News =
       readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'
       readonly lot: Lot
       readonly price: number
-      /** Present for a lot of several units. `price` is for all of them. */
+      /** Present for a lot of several units, or one that the reader bought twice. `price` is for all of them. */
       readonly quantity?: number
       readonly hasCharges: boolean
     }
@@ -61,7 +61,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     const won = outcome?.type === 'won' ? outcome : undefined
     // Until the feature `one_answer` is on, only the notice has the price of one of several buyers.
     const price = won?.total ?? notice.price ?? 0
-    const units = won && lot.allocations && { quantity: won.quantity }
+    const units = won && (lot.allocations !== undefined || won.quantity > 1) && { quantity: won.quantity }
     // One message covers all of a section's lots, when the last of them has ended.
     if (kind === 'WON_AUCTION' && lot.section !== undefined) return undefined
     return { news: { kind, lot, price, ...units, hasCharges: await addsCharges(source, lot, price, notice) } }

@@ -29,7 +29,8 @@ function* readLotClaims({ subject, text }: ReceivedMail, then: View): Generator<
   if (price !== undefined)
     yield claim(lotId, 'somebody who was told that they won has won, at that price', (view, ids) => {
       const prices = view.listWins(lotId, ids).map((win) => win.price)
-      return prices.includes(parseDollars(price))
+      const isTotal = text.includes('Total for these units') && sum(prices) === parseDollars(price)
+      return isTotal || prices.includes(parseDollars(price))
         ? undefined
         : `their purchase of ${lotId} is ${prices[0] ?? 'gone'}`
     })
