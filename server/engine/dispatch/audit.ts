@@ -10,6 +10,7 @@
 import { hash } from 'node:crypto'
 import { snakeCase } from 'es-toolkit'
 import { LRUCache } from 'lru-cache'
+import { KeyedCounts } from '../../../lib/runtime/keyed-counts.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import { type Audit, isDryRun, isLaterPage } from '../../../protocol/operations/effects.ts'
 import { amountsAct } from '../../../protocol/operations/history-lines.ts'
@@ -67,9 +68,26 @@ function identify(
 export class AuditLog {
   /** A retry that reaches this server again writes no second event. On another server it does, with the same `request`. */
   readonly #written = new LRUCache<string, true>({ max: 10_000, ttl: 3_600_000 })
+  /** The acts in flight, by their actor. */
+  readonly #running = new KeyedCounts()
+  /** The actors who have had several acts in flight since they last had none. */
+  readonly #overlapping = new Set<string>()
 
   /** Runs the handler. Returns its response once the events are committed, and otherwise a problem that asks for a retry. */
   async record(act: Act, handle: () => Outcome): Promise<HttpAnswer> {
+    const actor = act.call.identity?.subject ?? ''
+    this.#running.add(actor, 1)
+    if (this.#running.get(actor) > 1) this.#overlapping.add(actor)
+
+    try {
+      return await this.#record(act, handle)
+    } finally {
+      this.#running.add(actor, -1)
+      if (this.#running.get(actor) === 0) this.#overlapping.delete(actor)
+    }
+  }
+
+  async #record(act: Act, handle: () => Outcome): Promise<HttpAnswer> {
     const { admitted, audit, body, call, meter, operation } = act
     const isWhole = audit.by === 'dispatcher'
     const role = roles.find((one) => hasRole(call.identity, one))
@@ -91,7 +109,9 @@ export class AuditLog {
     const response = operation.method === 'GET' ? {} : readResponse(answer)
     try {
       const [first = { amounts: [] }, ...others] = (await readParts?.(response)) ?? []
-      for (const part of [addOwed(first, (await readOwed?.()) ?? []), ...others]) {
+      const owed = (await readOwed?.()) ?? []
+      const isOverlapped = this.#overlapping.has(identityOf(call).subject)
+      for (const part of [addOwed(first, owed, isOverlapped), ...others]) {
         if (!isWhole && part.amounts.length === 0) continue
         const { details, facts } = describe(act, response, part)
         const note: Note = { type: 'note_act', role, ...facts, ...(hasDetails && details) }
@@ -116,9 +136,13 @@ function findHome({ admitted, audit, body, call }: Act): string | undefined {
   return homeId && findHomeId(homeId)
 }
 
-/** An act whose own amounts already show the same change of a balance does not show it twice. */
-function addOwed(part: ActPart, owed: ActPart['amounts']): ActPart {
+/**
+ * An act whose own amounts already show the same change of a balance does not show it twice. `owed` covers all that the
+ * actor did meanwhile, so if acts overlapped, the act's own balance is the better figure.
+ */
+function addOwed(part: ActPart, owed: ActPart['amounts'], isOverlapped: boolean): ActPart {
   const balance = part.amounts.find(({ name }) => name === 'balance')
+  if (isOverlapped && balance !== undefined) return part
   const isShown = owed.every(({ after, before }) => before === balance?.before && after === balance?.after)
   return isShown ? part : { ...part, amounts: [...part.amounts, ...owed].slice(0, amountsMax) }
 }
