@@ -98,7 +98,7 @@ test.runIf(here)(
     lost = 'place_bid'
     await findLink(page, 'Next lot').click()
     await bidAndReload()
-    await waitForText(page, 'Your bid is still being sent')
+    await waitForText(page, 'Your bid may not have arrived')
     await page.clock.fastForward(61_000)
     await waitForText(page, 'Your bid was not placed')
     await page.close()

@@ -1,4 +1,4 @@
-/** Shows each slow or failed bid as sending, accepted or not placed. */
+/** Shows each slow or failed bid as sending, unconfirmed, accepted or not placed. */
 import type { JSX } from 'preact'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -7,6 +7,7 @@ import type { SentBids } from './sent-bids.ts'
 
 const looks = {
   sending: { kind: undefined, words: t`Your bid is still being sent` },
+  unconfirmed: { kind: 'outbid', words: t`Your bid may not have arrived. Check the lot and bid again.` },
   accepted: { kind: 'won', words: t`Your bid was accepted` },
   not_placed: { kind: 'outbid', words: t`Your bid was not placed` },
 }

@@ -23,7 +23,7 @@ export interface SentBid {
   /** The amount or the commitment. Absent for a purchase at a set price. */
   readonly offer: number | string | undefined
   readonly atMs: number
-  readonly status: 'sending' | 'accepted' | 'not_placed'
+  readonly status: 'sending' | 'unconfirmed' | 'accepted' | 'not_placed'
   readonly reason?: string
 }
 
@@ -115,7 +115,7 @@ export class SentBids {
 
   async #lookUp(bid: SentBid): Promise<void> {
     const { http, session } = this.#app
-    if (this.#isLatest(bid)) this.#show(bid)
+    if (this.#isLatest(bid)) this.#show({ ...bid, status: 'unconfirmed' })
     while (this.#isLatest(bid)) {
       const isLate = Date.now() - bid.atMs > inTransitMs
       const mayBeStale = watchForStaleReads()

@@ -1,6 +1,8 @@
 /** The Spanish texts of the notices. */
 export const spanish: Readonly<Record<string, string>> = {
   'Your bid is still being sent': 'Tu puja aún se está enviando',
+  'Your bid may not have arrived. Check the lot and bid again.':
+    'Puede que tu puja no haya llegado. Revisa el lote y vuelve a pujar.',
   'Your bid was accepted': 'Tu puja fue aceptada',
   'Your bid was not placed': 'Tu puja no se realizó',
   'A lot was corrected after you bid': 'Se corrigió un lote después de tu puja',
