@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Scheduler } from '../../../lib/runtime/scheduler.ts'
 import { TestHouse } from '../../testing/test-server.ts'
+import { promptTokenRate } from '../auth/socket-tokens.ts'
 
 let house: TestHouse
 /** While this is set, the scheduler has no time, and its tasks collect here. */
@@ -73,12 +74,15 @@ test('LOAD10 a bid and a probe overtake waiting requests', async () => {
   expect((await write).status).toBe(201)
 })
 
-test('AUTH19 new tokens wait for their turn, as far as their address has room for them', async () => {
+test('AUTH19 the first new tokens need no turn, and the others wait as far as their address has room for them', async () => {
   await house.close()
   house = await TestHouse.open({ settings: { heldBytesPerAddressMax: 64 * 1024 } })
   const token = await house.tokenFor('ann', 'bidder')
 
   held = []
+  for (let at = 0; at < promptTokenRate.burst; at++)
+    expect(await house.socket({ token: `${token}${at}` }).closed()).toBe(4401)
+
   const sockets = Array.from({ length: 128 }, () => house.socket({ token }))
   expect(await Promise.race(sockets.map((socket) => socket.closed()))).toBe(1013)
   expect(sockets.flatMap(({ frames }) => frames)).toEqual([])

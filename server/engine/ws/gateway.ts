@@ -30,11 +30,12 @@ import { protocolVersion, type ServerFrameOf } from '../../../protocol/socket/se
 import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../../protocol/socket/subprotocols.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../auth/auth.ts'
+import { SocketTokens } from '../auth/socket-tokens.ts'
 import type { ServerConfig } from '../config.ts'
 import { rejectedFrame } from '../frames/frames.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import type { Backlog } from '../limits/backlog.ts'
-import { clientOf, type Holder } from '../limits/budget.ts'
+import { clientOf } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { BookFanOut } from './books.ts'
@@ -88,8 +89,6 @@ const cutOffGraceMs = 1000
 const earlyBytesMax = 128 * 1024
 /** The memory overhead charged for each frame that is buffered during token verification. */
 const earlyFrameBytes = 256
-/** The memory of a socket whose token waits to be verified, excluding the token. */
-const waitingSocketBytes = 512
 
 /** The time requests of all sockets that need no turn. Clients use them as heartbeats. */
 const heartbeatRate = { perSecond: 5_000, burst: 500 }
@@ -123,7 +122,7 @@ export class Gateway {
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
   readonly #shedder: LoadShedder
-  readonly #newTokens: WorkQueue
+  readonly #newTokens: SocketTokens
   readonly #departures: WorkQueue
   readonly #frames: WaitingFrames<Incoming>
   /** Time requests beyond `heartbeatRate`. They do not wait behind their socket's other frames. */
@@ -150,7 +149,7 @@ export class Gateway {
     const { clock, scheduler } = context
     const act = (session: SocketSession, incoming: Incoming): void =>
       this.#guard(session, 'message', () => this.#act(session, incoming))
-    this.#newTokens = scheduler.openQueue()
+    this.#newTokens = new SocketTokens(context)
     this.#departures = scheduler.openQueue()
     this.#frames = new WaitingFrames(scheduler, clock, act, context.isCrowded)
     this.#timeRequests = new WaitingFrames(scheduler, clock, act)
@@ -204,7 +203,7 @@ export class Gateway {
     const isNew = token !== undefined && cached === undefined
     const asksAuthority = isNew && tokens.asksAuthority(token)
     let check = cached
-    if (isNew) check = asksAuthority ? tokens.verify(token) : this.#verifyInTurn(token, holder)
+    if (isNew) check = asksAuthority ? tokens.verify(token) : this.#newTokens.verify(token, holder)
 
     const session = new SocketSession(
       {
@@ -221,18 +220,6 @@ export class Gateway {
       this.#sessionContext,
     )
     return { accept: true, subprotocol: subprotocol ?? '', session }
-  }
-
-  /** When a server dies, all its bidders arrive with tokens that this server has not cached. */
-  async #verifyInTurn(token: string, holder: Holder): Promise<TokenCheck> {
-    const { admission, tokens } = this.#context
-    const bytes = token.length + waitingSocketBytes
-    if (!admission.heldBytes.hold(holder, bytes))
-      return { ok: false, message: 'too many tokens are waiting to be verified', retryAfterMs: 1_000 }
-
-    await this.#newTokens.waitForTurn(clientOf(holder))
-    admission.heldBytes.release(holder, bytes)
-    return await tokens.verify(token)
   }
 
   /** The socket is open; the session begins as soon as its token is verified. */

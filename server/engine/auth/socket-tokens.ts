@@ -1,0 +1,49 @@
+/**
+ * Verifies the uncached tokens of new sockets. When a server dies, all its bidders arrive with such tokens.
+ *
+ * Clients with a bid to send reconnect first, and the others spread out. So the first tokens are verified immediately,
+ * and only the crowd behind them waits for the scheduler. Source: docs/reference/spec.md AUTH19.
+ */
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'
+import { TokenBucket } from '../../../lib/runtime/token-bucket.ts'
+import { clientOf, type Holder } from '../limits/budget.ts'
+import type { Admission } from './admission.ts'
+import type { TokenCheck, Tokens } from './auth.ts'
+
+/** The tokens of all new sockets that need no turn. */
+export const promptTokenRate = { perSecond: 500, burst: 200 }
+/** The memory of a socket whose token waits to be verified, excluding the token. */
+const waitingSocketBytes = 512
+
+interface SocketTokensContext {
+  readonly admission: Admission
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly tokens: Tokens
+}
+
+export class SocketTokens {
+  readonly #context: SocketTokensContext
+  readonly #queue: WorkQueue
+  readonly #prompt: TokenBucket
+
+  constructor(context: SocketTokensContext) {
+    this.#context = context
+    this.#queue = context.scheduler.openQueue()
+    this.#prompt = new TokenBucket(promptTokenRate, context.clock.monotonicMs())
+  }
+
+  async verify(token: string, holder: Holder): Promise<TokenCheck> {
+    const { admission, clock, tokens } = this.#context
+    if (this.#prompt.take(clock.monotonicMs()) === 0) return await tokens.verify(token)
+
+    const bytes = token.length + waitingSocketBytes
+    if (!admission.heldBytes.hold(holder, bytes))
+      return { ok: false, message: 'too many tokens are waiting to be verified', retryAfterMs: 1_000 }
+
+    await this.#queue.waitForTurn(clientOf(holder))
+    admission.heldBytes.release(holder, bytes)
+    return await tokens.verify(token)
+  }
+}
