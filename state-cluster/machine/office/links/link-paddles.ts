@@ -31,7 +31,8 @@ import { mergeAccounts, poolAccounts } from '../billing/invoices/carry.ts'
 import { refuseField } from '../billing/resale/admission.ts'
 import { billShared } from '../billing/shared-bills.ts'
 import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges, movesWithLink } from './move-charges.ts'
-import { tellParty, tellRegainedWins } from './notices.ts'
+import { tellParty } from './notices.ts'
+import { tellRegainedWins } from '../billing/resale/notices.ts'
 import { regroupBids } from './regroup-bids.ts'
 
 type UnlinkPaddle = CommandOf<'unlink_paddle'>
@@ -147,7 +148,10 @@ function unite(context: ApplyContext, book: Book, from: Paddle, into: Paddle, co
   const members = [...new Set([...into.party, ...from.party])]
   const { main: old, sale } = from
   const main = chooseMain(from, into, command.isMerge === true)
-  if (command.isMerge && old !== into.main) tellRegainedWins(context, book, from, into)
+  if (command.isMerge && old !== into.main) {
+    tellRegainedWins(context, book, from.bidderId, into.bidderId)
+    tellRegainedWins(context, book, into.bidderId, from.bidderId)
+  }
   if (command.isMerge) absorb(context, from, into)
   else if (from.ownNumber === 0) join(context.state, from)
   if (main !== into.main) Object.assign(main, { status: old.status, limit: old.limit })

@@ -31,6 +31,7 @@ import { findPayerId } from '../shared-bills.ts'
 import { exemptRates } from '../tax/classes.ts'
 import { findBuyer, hasPayerConsent, refuseBuyer, refuseField, refuseOverLimit } from './admission.ts'
 import { buyer, reason } from './commands.ts'
+import { tellRegainedWins } from './notices.ts'
 import { isTaxExempt, taxExemptionSet } from './offers.ts'
 import { resell, withdrawOvertaken } from './resell.ts'
 
@@ -203,6 +204,9 @@ const mergePaddlesCommand = declareBookCommand('merge_paddles', 278, {
       if ('ok' in charges) return charges
       changes.push({ old, bidderId, price: old.price, charges })
     }
+
+    // The purchases that move get their own notices, so a later step of a long merge must not announce them again.
+    if (from.status !== 'refused') tellRegainedWins(context, book, from.bidderId, bidderId)
     if (from.status !== 'blocked') from.status = 'refused'
     state.changes.touch(from)
     const { reason, subject: by } = command

@@ -4,7 +4,7 @@ import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, OutboxKind } from '../../../core/domain.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { listPeopleOf } from '../../../engine/auctions/sales/party.ts'
-import type { Book, BookPart, Purchase } from '../book.ts'
+import { type Book, type BookPart, isLive, type Purchase } from '../book.ts'
 import { bookEvent } from '../events.ts'
 
 /** Staff hold back the notice of a win, or release it. Needs the feature `outside_checks`. */
@@ -77,4 +77,21 @@ export function correctWinNotice(
   // Everybody who shares the paddle was told of the win.
   const told = group.has('own_records') ? listPeopleOf(context.state, auction, bidderId) : [bidderId]
   for (const recipient of told) queueNotice(context, kind, auction, recipient, { price })
+}
+
+/** A merge makes a lot that went from one of a person's records to the other their own again. Call this before the purchases move. */
+export function tellRegainedWins(
+  context: ApplyContext,
+  book: Book,
+  loserId: SubjectId,
+  holderId: SubjectId,
+): void {
+  if (!book.hasPositions) return
+  const lostLots = new Set(book.purchasesOf(loserId).flatMap((one) => (isLive(one) ? [] : [one.auctionId])))
+
+  for (const purchase of book.purchasesOf(holderId)) {
+    if (!isLive(purchase) || !lostLots.has(purchase.auctionId)) continue
+    const auction = context.state.auctions.get(purchase.auctionId)
+    if (auction !== undefined && !isWinHeld(book, purchase)) sendWinNotice(context, book, auction, purchase)
+  }
 }
