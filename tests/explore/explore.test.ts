@@ -44,12 +44,21 @@ const debtLeftByJoin = writeStory([
   { name: 'payOwnBill', guest: 'cy' },
 ])
 
+/** Ann is told that the lot went to Cy. Once they turn out to be one person, the win must be announced again. */
+const lotRegainedByJoin = writeStory([
+  { name: 'importResults', seed: 60_496_298, fixed: { premiumBasisPoints: 500 } },
+  { name: 'mixUpPaddles', seed: 1_121_832_694 },
+  { name: 'blockBidder', seed: 3_400_902_659 },
+  { name: 'mergePaddles', seed: 537_000_953 },
+])
+
 test('stories break no law', { timeout: 900_000 }, async () => {
   const coverage = new Coverage()
   const reports: Report[] = []
   await Theatre.use({}, coverage, async (theatre) => {
     for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true)))
-    for (const moves of [paymentAfterMerges, debtLeftByJoin]) reports.push(...(await theatre.replay(moves)))
+    for (const moves of [paymentAfterMerges, debtLeftByJoin, lotRegainedByJoin])
+      reports.push(...(await theatre.replay(moves)))
   })
   expect(
     reports.map(formatReport).join('\n'),

@@ -29,10 +29,10 @@ import { isBarredConsignor } from '../billing/consignors/own-lots.ts'
 import { moveDeposit, refuseDepositMove } from '../billing/deposits/record-deposit.ts'
 import { mergeAccounts, poolAccounts } from '../billing/invoices/carry.ts'
 import { refuseField } from '../billing/resale/admission.ts'
+import { tellRegainedWins } from '../billing/resale/notices.ts'
 import { billShared } from '../billing/shared-bills.ts'
 import { comesFrom, isInvoiced, isSettling, listCharges, moveCharges, movesWithLink } from './move-charges.ts'
 import { tellParty } from './notices.ts'
-import { tellRegainedWins } from '../billing/resale/notices.ts'
 import { regroupBids } from './regroup-bids.ts'
 
 type UnlinkPaddle = CommandOf<'unlink_paddle'>
