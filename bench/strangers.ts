@@ -108,7 +108,7 @@ async function beside(folder: string, seconds: number, chosen: RegExp): Promise<
     await bidding.connect({ urls, operatorToken, bidders })
     await bidding.bid({ auctionIds: ids.slice(0, 2), ms: 9_000, pace: { perSecond: 2_000 } })
     await house.openMarket(2)
-    // Cold code would make bids slow beside nobody, and the target easy.
+    // Warm up first. Otherwise the baseline without a crowd would be slow, and every ratio to it too good.
     await Promise.all([
       bidding.bid({ auctionIds: ids.slice(0, 1), ms: warmUpMs, pace: { perSecond: bidsPerSecond } }),
       house.load.trade({ ms: warmUpMs, perSecond: 2 * ordersPerSecond }),

@@ -11,7 +11,7 @@ export interface Traffic {
   readonly bytes: number
   /** By kind of request. */
   readonly requests: Readonly<Record<string, number>>
-  /** `read` frames, which most often travel in a batch. Their failures count like those of requests. */
+  /** The number of `read` frames sent. One that fails counts in `failedReads`, like an HTTP request. */
   readonly socketReads: number
   readonly failedReads: number
   /** The failed reads, by status or error code and kind of request. */

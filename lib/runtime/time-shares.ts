@@ -4,7 +4,7 @@
  * The algorithm is deficit round-robin, with the cost charged afterwards because it is not known in advance.
  */
 
-/** A member keeps its turn for this long. After a longer task, it misses rounds until the others have caught up. */
+/** The length of a turn. A client or kind of work that overruns it skips turns until the others have caught up. */
 const quantumMs = 0.25
 
 export class TimeShares<Member> {
