@@ -19,6 +19,10 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
       episode.acts.some(({ body, name }) => name === 'checkIn' && body.bidderId === id),
   )
   if (arrival === undefined || after.people[id]?.id !== id) return
+  // Whoever has signed in with the new address owns the record, and the old address must not get it back (GUEST13).
+  const { email, emailStatus } = before.people[id] ?? {}
+  if (emailStatus === 'verified' && email !== arrival.before.people[id]?.email) return
+
   for (const detail of details) {
     const [first, typed, last, now] = [arrival.before, arrival.after, before, after].map(
       (view) => view.people[id]?.[detail],
