@@ -198,8 +198,10 @@ export class Auditor {
   #followsStandings = false
   #correctsBids = false
   #hasBooks = false
-  /** Books are derived from the history at the end of the entry that switches them on. */
-  #hadBooksBeforeEntry = false
+  #hasAccounts = false
+  #hasWriteOffs = false
+  /** A pass over the history runs at the end of the entry that switches its feature on. */
+  #passesBeforeEntry = 0
   #outboxCount = 0
   readonly #webhooks = new Set<string>()
   #outboxEntriesMade = 0
@@ -242,7 +244,7 @@ export class Auditor {
     )
     const silentMs = atMs - this.#atMs
     this.#atMs = atMs
-    this.#hadBooksBeforeEntry = this.#hasBooks
+    this.#passesBeforeEntry = this.#countPasses()
     this.#events = []
     this.#outboxCount = 0
     this.exchange.see(commands, events)
@@ -600,12 +602,21 @@ export class Auditor {
     this.#followsStandings ||= command.features.includes(featureNumbers.own_records)
     this.#correctsBids ||= command.features.includes(featureNumbers.corrections)
     this.#hasBooks ||= command.features.includes(featureNumbers.invoices)
+    this.#hasAccounts ||= command.features.includes(featureNumbers.customer_accounts)
+    this.#hasWriteOffs ||= command.features.includes(featureNumbers.one_answer)
     this.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
     this.#requests.hasCorrections ||= command.features.includes(featureNumbers.catalogue)
     this.#requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)
     this.#requests.hasFinalRefusals ||= command.features.includes(featureNumbers.final_refusals)
     this.#actOfOperator({ act: command.type }, command.by)
     return { ok: true, type: 'done' }
+  }
+
+  /** The office reads the history for its books, then for the open accounts, and then for their write-offs. */
+  #countPasses(): number {
+    if (!this.#hasBooks) return 0
+    if (!this.#hasAccounts) return 1
+    return this.#hasWriteOffs ? 3 : 2
   }
 
   #create(command: Extract<Command, { type: 'create_auction' }>): Reply {
@@ -1540,7 +1551,7 @@ export class Auditor {
       else lot.falling?.noteDue(this.#atMs)
     }
     this.#setPulseTimeout(server, gapMs)
-    const more = this.#hasBooks && !this.#hadBooksBeforeEntry
+    const more = this.#countPasses() > this.#passesBeforeEntry
     const isAwaited = this.recovery.awaitedOf(server) !== undefined
     const reply = {
       ok: true,

@@ -83,7 +83,8 @@ describe('the simulator', { timeout: 600_000 }, () => {
   it('SIM2: new seeds, and seeds that once broke a rule, break none', async () => {
     const random = new Random(codeSeed)
     // 1577069255 abandons a replacement after the first of two groups.
-    for (const seed of [1_577_069_255, random.below(2 ** 31), random.below(2 ** 31)]) {
+    // 1543171706 switches on an index of the office in the entry of a heartbeat.
+    for (const seed of [1_577_069_255, 1_543_171_706, random.below(2 ** 31), random.below(2 ** 31)]) {
       const result = await play({ seed, minutes: 0.7 })
       expect(result.violation, again(result)).toBeNull()
     }
