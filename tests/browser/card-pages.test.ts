@@ -200,14 +200,17 @@ describe.runIf(hasChromium())('card pages', () => {
     await inspect(office, 'code')
     const refund = stripe.all('refund').find(({ amount }) => amount === 2_500) ?? {}
     stripe.failRefund(refund['id'])
-    stripe.dispute(refund['payment_intent'])
+    const dispute = stripe.dispute(refund['payment_intent'])
     await waitForText(office.getByRole('dialog'), 'Disputed payment: $100.00')
     await findButton(office, 'Close').click()
     await waitForText(office, 'Refund failed · Card')
     await inspect(office, 'disputed')
     await openProblems()
-    await resolve('Refund failed: Ada', 'Record that it was returned in another way')
     await resolve('Disputed payment: Ada', 'Dismiss: take it off this list')
+    // The bank may yet return the whole payment, so the failed refund waits for its decision.
+    await waitForText(office, 'There are no payment problems.')
+    stripe.closeDispute(dispute['id'], 'won')
+    await resolve('Refund failed: Ada', 'Record that it was returned in another way')
     await waitForText(office, 'There are no payment problems.')
   })
 
