@@ -1,7 +1,7 @@
 /**
- * Runs WebSocket sessions: upgrade, token, rates, incoming frames, heartbeats, close.
+ * Runs WebSocket sessions: upgrade, token, heartbeats, close.
  *
- * `frame-handlers.ts` handles the frames, and `fan-out.ts` delivers events.
+ * `incoming-frames.ts` takes the frames of an admitted session to their handlers, and `fan-out.ts` delivers events.
  *
  * Invariant: every message is size-checked, counted and decoded before it is acted on. The server closes a
  * session only with a close code that the protocol defines.
@@ -9,68 +9,44 @@
  */
 import { randomBytes } from 'node:crypto'
 import { isEqual } from 'es-toolkit'
-import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { Scheduler, WorkQueue } from '../../../lib/runtime/scheduler.ts'
+import type { WorkQueue } from '../../../lib/runtime/scheduler.ts'
 import { type Rate, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { frameBytesMax } from '../../../protocol/limits.ts'
-import type {
-  ClientFrame,
-  ClientFrameHandlers,
-  FrameRead,
-  FrameRefused,
-} from '../../../protocol/socket/client-frames.ts'
-import { readClientFrame } from '../../../protocol/socket/client-frames.ts'
 import type { CloseCode } from '../../../protocol/socket/close-codes.ts'
-import { decodeClientBinary, decodeClientText } from '../../../protocol/socket/decode.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
 import { readMsgpack } from '../../../protocol/socket/msgpack.ts'
 import { protocolVersion, type ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../../protocol/socket/subprotocols.ts'
-import type { Admission } from '../auth/admission.ts'
-import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../auth/auth.ts'
+import { bearerToken, type TokenCheck, type Tokens } from '../auth/auth.ts'
 import { SocketTokens } from '../auth/socket-tokens.ts'
-import type { ServerConfig } from '../config.ts'
-import { rejectedFrame } from '../frames/frames.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
-import type { Backlog } from '../limits/backlog.ts'
 import { clientOf } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { BookFanOut } from './books.ts'
 import type { FanOut } from './fan-out.ts'
 import { spreadOf } from './frame-handlers.ts'
-import { LoadShedder } from './load-shedder.ts'
+import { type IncomingContext, IncomingFrames } from './incoming-frames.ts'
 import type { Orders } from './orders.ts'
-import { type FaultContext, refuse, refuseByFault } from './refuse.ts'
+import { refuse, runGuarded } from './refuse.ts'
 import type { Published } from './sections.ts'
 import { type SessionContext, SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
-import { WaitingFrames } from './waiting-frames.ts'
 
 type ServerStatus = Omit<ServerFrameOf<'server_status'>, 'type'>
 
-export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultContext {
-  readonly config: ServerConfig
-  readonly clock: Clock
+export interface GatewayContext extends Omit<SessionContext, 'closing'>, IncomingContext {
   readonly tokens: Tokens
-  readonly admission: Admission
-  readonly scheduler: Scheduler
-  /** Whether the reads of many clients are waiting. */
-  readonly isCrowded: () => boolean
   readonly fanOut: FanOut
   readonly streams: StreamReaders
   readonly topics?: { leave(session: SocketSession): void }
-  readonly backlog: Backlog
   readonly books: BookFanOut
   readonly orders: Orders
   /** Called when a client has connected. */
   readonly opened?: () => void
-  /** New bids are refused as `draining`. */
-  readonly isEnding: () => boolean
   readonly readStatus: () => ServerStatus
-  readonly handlers: ClientFrameHandlers<SocketSession, void | Promise<void>>
 }
 
 /**
@@ -90,28 +66,6 @@ const earlyBytesMax = 128 * 1024
 /** The memory overhead charged for each frame that is buffered during token verification. */
 const earlyFrameBytes = 256
 
-/** The time requests of all sockets that need no turn. Clients use them as heartbeats. */
-const heartbeatRate = { perSecond: 5_000, burst: 500 }
-
-/** Bids and orders need no turn, because backlog.ts limits them. Every other type of frame waits for the scheduler. */
-const bidTypes: ReadonlySet<string | undefined> = new Set<ClientFrame['type']>([
-  'place_bid',
-  'buy_now',
-  'withdraw_bid',
-  'commit_bid',
-  'reveal_bid',
-  'place_order',
-  'replace_order',
-  'cancel_order',
-  'cancel_orders',
-  'batch_orders',
-  'open_session',
-])
-
-/** A decoded frame, or JSON that is decoded in its turn. */
-type Incoming = FrameRead | string
-
-const leadingType = /^\{"type": ?"(\w+)"/
 const text = new TextDecoder()
 
 export class Gateway {
@@ -121,15 +75,9 @@ export class Gateway {
   /** Sessions whose token is being verified. */
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
-  readonly #shedder: LoadShedder
   readonly #newTokens: SocketTokens
   readonly #departures: WorkQueue
-  readonly #frames: WaitingFrames<Incoming>
-  /** Time requests beyond `heartbeatRate`. They do not wait behind their socket's other frames. */
-  readonly #timeRequests: WaitingFrames<Incoming>
-  readonly #heartbeats: TokenBucket
-  /** A `resume` is large, so each socket may send only one. */
-  readonly #resumed = new WeakSet<SocketSession>()
+  readonly #incoming: IncomingFrames
   readonly #frameRate: Rate
   #isDraining = false
   /** The status that all sessions have been told. */
@@ -143,17 +91,10 @@ export class Gateway {
     this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
     this.#open = new Tally(context.clock)
     this.#frameRate = { perSecond: context.config.framesPerSecond, burst: context.config.framesBurst }
-    this.#shedder = new LoadShedder(context.metrics, context.clock.monotonicMs())
     this.#tendedMs = context.clock.monotonicMs()
-
-    const { clock, scheduler } = context
-    const act = (session: SocketSession, incoming: Incoming): void =>
-      this.#guard(session, 'message', () => this.#act(session, incoming))
     this.#newTokens = new SocketTokens(context)
-    this.#departures = scheduler.openQueue()
-    this.#frames = new WaitingFrames(scheduler, clock, act, context.isCrowded)
-    this.#timeRequests = new WaitingFrames(scheduler, clock, act)
-    this.#heartbeats = new TokenBucket(heartbeatRate, clock.monotonicMs())
+    this.#departures = context.scheduler.openQueue()
+    this.#incoming = new IncomingFrames(context)
   }
 
   get sessionCount(): number {
@@ -367,156 +308,7 @@ export class Gateway {
       return
     }
 
-    const isOperator = hasRole(identity, 'operator')
-    const waitMs = isOperator ? 0 : this.#take(session, bytes.length, nowMs)
-    if (waitMs > 0 && session.strikes.take(nowMs) > 0) {
-      session.close(4429)
-      return
-    }
-
-    const { commandCount, refusalCount } = session
-    this.#answer(session, bytes, isBinary, waitMs)
-    if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
-    if (session.commandCount === commandCount) this.#context.scheduler.chargeSince(nowMs)
-  }
-
-  /** Handles or rejects a frame. `waitMs` is above 0 if the frame exceeds the rate limit. */
-  #answer(session: SocketSession, bytes: Uint8Array, isBinary: boolean, waitMs: number): void {
-    const { backlog, config, isEnding } = this.#context
-
-    // An overloaded server sheds a bid before decoding it, so that a refusal costs less than a bid.
-    const isFull =
-      backlog.isFullFor(session.holder.key) || session.commandCount >= config.commandsPerSocketMax
-    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
-
-    // A frame over the rate limit is decoded too, because its error response names the frame's id.
-    if (waitMs > 0) {
-      this.#holdBack(session, this.#decode(session, bytes, isBinary), waitMs)
-      return
-    }
-
-    const { incoming, type } = this.#classify(session, bytes, isBinary)
-    if (bidTypes.has(type) && session.identity !== undefined) this.#act(session, incoming)
-    else if (type !== 'sync_time') this.#frames.take(session, incoming, bytes.length)
-    else if (this.#isHeartbeat(session)) this.#act(session, incoming)
-    else this.#timeRequests.take(session, incoming, bytes.length)
-  }
-
-  /** Finds a frame's type. A frame that may have to wait is not decoded, if it begins with its type. */
-  #classify(
-    session: SocketSession,
-    bytes: Uint8Array,
-    isBinary: boolean,
-  ): { incoming: Incoming; type: string | undefined } {
-    const json = isBinary || session.subprotocol === msgpackSubprotocol ? undefined : text.decode(bytes)
-    if (json !== undefined) {
-      const type = leadingType.exec(json)?.[1]
-      // JSON may repeat a key, so only decoding can give a frame priority.
-      const mayGoFirst = type === 'sync_time' ? !this.#timeRequests.has(session) : bidTypes.has(type)
-      if (type !== undefined && !mayGoFirst) return { incoming: json, type }
-    }
-
-    const read = json === undefined ? this.#decode(session, bytes, isBinary) : decodeClientText(json)
-    return { incoming: read, type: read.ok ? read.frame.type : undefined }
-  }
-
-  #isHeartbeat(session: SocketSession): boolean {
-    return !this.#timeRequests.has(session) && this.#heartbeats.take(session.heardMs) === 0
-  }
-
-  /** Handles a frame whose turn has come, or refuses it. */
-  #act(session: SocketSession, incoming: Incoming): void {
-    const read = typeof incoming === 'string' ? decodeClientText(incoming) : incoming
-    if (!read.ok) {
-      this.#refuseFrame(session, read)
-      return
-    }
-
-    const { frame, ignoredFields } = read
-    if (frame.type === 'resume') {
-      if (this.#resumed.has(session)) {
-        refuse(session, frame.id, { code: 'limit_exceeded', message: 'a socket resumes once: use subscribe' })
-        return
-      }
-      this.#resumed.add(session)
-    }
-
-    if (ignoredFields !== undefined) session.noteIgnoredFields(frame.id, ignoredFields)
-    this.#handle(session, frame)
-    if (frame.type === 'batch')
-      for (const entry of frame.frames) this.#actOnEntry(session, readClientFrame(entry))
-  }
-
-  /** A frame in a batch counts against the rate limit as if it had come alone. */
-  #actOnEntry(session: SocketSession, read: FrameRead): void {
-    if (!session.isOpen) return
-    const nowMs = this.#context.clock.monotonicMs()
-    const waitMs = hasRole(session.identity, 'operator') ? 0 : session.frames.take(nowMs)
-
-    if (waitMs === 0) this.#act(session, read)
-    else if (session.strikes.take(nowMs) > 0) session.close(4429)
-    else this.#holdBack(session, read, waitMs)
-  }
-
-  /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
-  #take(session: SocketSession, bytes: number, nowMs: number): number {
-    const waitMs = session.frames.take(nowMs)
-    return waitMs > 0 ? waitMs : this.#context.admission.received(session.holder, bytes, nowMs)
-  }
-
-  #decode(session: SocketSession, bytes: Uint8Array, isBinary: boolean): FrameRead {
-    const takesBinary = session.subprotocol === msgpackSubprotocol
-    if (isBinary !== takesBinary) {
-      const message = `${session.subprotocol} takes ${takesBinary ? 'binary' : 'text'} frames`
-      return { ok: false, code: 'wrong_encoding', message }
-    }
-    return isBinary ? decodeClientBinary(bytes) : decodeClientText(text.decode(bytes))
-  }
-
-  #handle<Type extends ClientFrame['type']>(
-    session: SocketSession,
-    frame: Extract<ClientFrame, { type: Type }>,
-  ): void {
-    const { handlers } = this.#context
-    const handler = handlers[frame.type as Type] as (
-      session: SocketSession,
-      frame: Extract<ClientFrame, { type: Type }>,
-    ) => void | Promise<void>
-
-    try {
-      const outcome = handler(session, frame)
-      if (outcome instanceof Promise)
-        outcome.catch((error: unknown) => refuseByFault(this.#context, session, frame, error))
-    } catch (error) {
-      refuseByFault(this.#context, session, frame, error)
-    }
-  }
-
-  #refuseFrame(session: SocketSession, read: FrameRefused): void {
-    const { code, replyTo, message, bid } = read
-    if (code !== 'amount_invalid') {
-      this.#context.metrics.frameErrors.add(1, { code })
-      refuse(session, replyTo, { code, message })
-      return
-    }
-
-    if (bid === undefined || replyTo === undefined) {
-      refuse(session, replyTo, { code: 'field_invalid', message })
-      return
-    }
-
-    // A bid with an invalid amount is a rejected bid, as it would be in the state machine.
-    this.#context.metrics.bids.add(1, { outcome: code })
-    const frame = rejectedFrame(replyTo, bid.requestId, bid.auctionId, { ok: false, code })
-    session.send(encodeServerFrame(frame))
-  }
-
-  /** Refuses a frame that exceeds the rate limit. */
-  #holdBack(session: SocketSession, read: FrameRead, waitMs: number): void {
-    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
-    const replyTo = read.ok ? read.frame.id : read.replyTo
-    const message = 'too many frames; slow down'
-    refuse(session, replyTo, { code: 'rate_limited', message, retryAfterMs: waitMs })
+    this.#incoming.receive(session, bytes, isBinary, nowMs)
   }
 
   /** Receives a ping or a pong. Both count against the session's rate limit, as every frame does. */
@@ -526,9 +318,7 @@ export class Gateway {
     session.heardMs = nowMs
     session.isPinged = false
 
-    if (hasRole(session.identity, 'operator') || session.frames.take(nowMs) === 0) return
-    this.#context.metrics.rateLimited.add(1, { what: 'frame' })
-    if (session.strikes.take(nowMs) > 0) session.close(4429)
+    this.#incoming.chargeControl(session, nowMs)
   }
 
   // ── Backpressure and closing ─────────────────────────────────────────────────────────────────────────
@@ -566,8 +356,7 @@ export class Gateway {
   /** Removes all of the session's subscriptions, and cancels the orders that are tied to it. */
   #leave(session: SocketSession): void {
     const { books, fanOut, orders, scheduler, streams, topics } = this.#context
-    this.#frames.leave(session)
-    this.#timeRequests.leave(session)
+    this.#incoming.leave(session)
     orders.leave(session)
 
     // A crowd that leaves together may have a million subscriptions.
@@ -578,17 +367,10 @@ export class Gateway {
       books.leave(session)
     }
     if (scheduler.mayRunNow()) unsubscribe()
-    else this.#departures.add(clientOf(session.holder), () => this.#guard(session, 'close', unsubscribe))
-  }
-
-  /** Runs scheduled work, where an error would otherwise end the process. */
-  #guard(session: SocketSession, where: string, work: () => void): void {
-    try {
-      work()
-    } catch (error) {
-      session.close(1011)
-      this.#context.fault(error, where)
-    }
+    else
+      this.#departures.add(clientOf(session.holder), () =>
+        runGuarded(this.#context, session, 'close', unsubscribe),
+      )
   }
 
   // ── All sessions ─────────────────────────────────────────────────────────────────────────────────────

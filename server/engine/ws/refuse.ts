@@ -1,5 +1,5 @@
 /**
- * Answers a frame with an error; the socket stays open.
+ * Answers a frame with an error, which leaves the socket open. Only a fault outside a frame's handler closes it.
  *
  * Invariant: the answer repeats the id of the frame, where it has one. Source: docs/reference/websocket.md.
  */
@@ -39,4 +39,19 @@ export function refuseByFault(
   refuse(session, id, { code: 'internal', message: 'an internal error occurred while handling this frame' })
   metrics.frameErrors.add(1, { code: 'internal' })
   fault(error, type)
+}
+
+/** Runs a session's scheduled work. An error closes the session, where it would otherwise end the process. */
+export function runGuarded(
+  context: FaultContext,
+  session: SocketSession,
+  where: string,
+  work: () => void,
+): void {
+  try {
+    work()
+  } catch (error) {
+    session.close(1011)
+    context.fault(error, where)
+  }
 }
