@@ -85,7 +85,8 @@ test('GUEST9 a leading room bid goes to the other guest at the same price', asyn
 test('GUEST9 only the chosen entries move, and a refusal changes nothing', async () => {
   const { ann, ask, bid, bob, lots, pledge, preview, sale } = await openGala()
   const { id: own } = await venue.must<Json>(ann.token, `${sale}/donations`, { amount: 300 })
-  const [first] = [await pledge(12, 1_000), await pledge(12, 2_000)]
+  const first = await pledge(12, 1_000)
+  await pledge(12, 2_000)
   await bid(lots[0], 12, 5_000)
   await staff(`${sale}/paddles`, { bidderId: bob.id, status: 'approved', limit: 4_000 })
   const before = await preview()

@@ -139,7 +139,8 @@ test('LETTER1: the receipt of a payment on an account has every sale that it pai
 
 test('LETTER2: a customer whose credit covers the bill is neither reminded nor charged, and no card is no problem', async () => {
   const sale = await openCardSale((path, body, token) => office.ask(path, body, { token }), fake)
-  const [covered] = [await sale.sell({ card: '4242424242424242' }), await sale.sell()]
+  const covered = await sale.sell({ card: '4242424242424242' })
+  await sale.sell()
   const { id } = covered.buyer
   const [earlier] = (await office.holdSale([[id, 1_000]])).invoices
   await send(`${at(earlier)}/payments`, { amount: 9_000, method: 'cash', keepCredit: true })

@@ -109,7 +109,9 @@ test('SELLER7 a webhook gets the kinds that it asks for in order, and one that n
 
   const ada = await issue('shop:ada', 'Ada')
   const ben = await issue('shop:ben', 'Ben')
-  const [sold, passed, cancelled] = [await list(), await list(), await list()] as [string, string, string]
+  const sold = await list()
+  const passed = await list()
+  const cancelled = await list()
   await bid(ada, sold, 1_000)
   await bid(ben, sold, 2_000)
   for (const path of [`${sold}/close`, `${passed}/close`, `${cancelled}/cancel`])

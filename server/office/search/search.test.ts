@@ -7,7 +7,9 @@ import { CustomerHouse } from '../../testing/customer-house.ts'
 type Sale = Awaited<ReturnType<CustomerHouse['holdSale']>>
 
 const office = new CustomerHouse()
-let [first, second, third] = [] as Sale[] as [Sale, Sale, Sale]
+let first: Sale
+let second: Sale
+let third: Sale
 let seller = ''
 
 /** The three sales are in three groups, and each has a paddle 1, a lot 1 and an invoice 1. The second is the seller's. */

@@ -104,7 +104,10 @@ export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX
       {(file !== undefined || photos.value.length > 0) && (
         <LaterSteps
           key={turn}
-          {...{ sale, file, isBusy, onImported }}
+          sale={sale}
+          file={file}
+          isBusy={isBusy}
+          onImported={onImported}
           photos={photos.value}
           onFinished={finish}
         />

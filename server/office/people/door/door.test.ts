@@ -233,7 +233,9 @@ test('GUEST4 pledges that add up to a fortune wait, and count once when they are
   const pat = await join('Pat')
   expect((await pat.give(2 ** 50)).code).toBe('amount_invalid')
   expect((await pat.give(900_000)).status).toBe('pledged')
-  const [held, prank] = [await pat.give(800_000), await pat.give(10 ** 12), await pat.give(700_000)]
+  const held = await pat.give(800_000)
+  const prank = await pat.give(10 ** 12)
+  await pat.give(700_000)
   expect(await pat.give(800_000)).toMatchObject({ id: held.id, status: 'waiting', repeated: true })
   expect((await pat.give(600_000)).code).toBe('limit_exceeded')
   expect([await readDonations(), (await pat.readBill()).balance]).toEqual([900_000, 900_000])
