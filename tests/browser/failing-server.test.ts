@@ -309,4 +309,30 @@ describe.runIf(here)('with one server', () => {
       expect(await operator.auction(id)).toMatchObject({ bidCount })
     },
   )
+
+  // The long recovery would move the lots of any later test.
+  test('after a restart, the open sale page and the projector show the new closing time', async () => {
+    await operator.configureHouse({ recoveryMs: 4.5 * hourMs })
+    const sale = await operator.createSale({
+      title: 'A ball',
+      timeZone: 'UTC',
+      closesAt: Date.now() + hourMs,
+    })
+    const { id } = await operator.createLot(sale.id, { lot: '1', title: 'A cake', openingBid: 1_000 })
+    const phone = await signIn(house.url, await issueToken(operator, 'cy'))
+    const projector = await signIn(house.url, house.operatorToken(), { width: 1280, height: 800 })
+    await goTo(phone, `#/sale/${sale.id}`)
+    await goTo(projector, `#/projector/${sale.id}`)
+    for (const page of [phone, projector]) await waitForText(page, 'Bidding closes')
+
+    await house.stop('SIGKILL')
+    house = await start()
+
+    await waitForText(phone.locator('.sale-cover'), /^4:\d\d:\d\d left$/)
+    const { closesAt } = await operator.auction(id)
+    const time = new Date(closesAt).toLocaleTimeString('en-US', { timeZone: 'UTC', timeStyle: 'short' })
+    const words = new RegExp(`Bidding closes.*${time.replace(/\s/, '.')}`)
+    for (const page of [phone, projector]) await waitForText(page, words)
+    await keepScreenshot(phone, 'failing-6-sale')
+  })
 })

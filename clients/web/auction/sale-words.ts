@@ -22,6 +22,12 @@ export const describeKind = ({ mode, sections }: SaleBody): string | undefined =
     ? t`Silent and live auction`
     : mode && { silent: t`Silent auction`, live: t`Live auction` }[mode]
 
+/** A failure moves the lots, and leaves the sale's terms as they were announced. */
+export function findClosingTime(sale: SaleBody, first: AuctionView | undefined): number | undefined {
+  const hasMoved = first?.extendedByOutage === true && sale.closesAt !== undefined
+  return hasMoved ? first.closesAt : sale.closesAt
+}
+
 /** The one date that a guest needs, in the sale's time zone. `first` is the first lot, if it is known. */
 export function describeSchedule(
   sale: SaleBody,
@@ -29,9 +35,7 @@ export function describeSchedule(
   nowMs: number,
 ): string | undefined {
   const { closesEveryMs, mode, timeZone } = sale
-  // A failure moves the lots, and leaves the sale's terms as they were announced.
-  const hasMoved = first?.extendedByOutage === true && sale.closesAt !== undefined
-  const closesAt = hasMoved ? first.closesAt : sale.closesAt
+  const closesAt = findClosingTime(sale, first)
   const at = (ms: number): string => momentInWords(ms, timeZone)
   if (sale.pausedAt !== undefined) return t`Paused`
   // The lots of a live sale have no times of their own.

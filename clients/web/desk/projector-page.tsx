@@ -4,7 +4,10 @@ import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { ProgressBody } from '../../../protocol/office/billing/giving.ts'
+import { lotIdOf } from '../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { getPapers, getProgress } from '../../core/billing/giving.ts'
+import { findClosingTime } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -17,6 +20,7 @@ import { Money } from '../base/ui/money.tsx'
 import { QrCode } from '../base/ui/qr-code.tsx'
 import { usePushed, useReloaded } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
+import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { momentInWords } from '../base/words.ts'
 import { NextClose } from '../evening/section-list.tsx'
 import { GoalBar } from '../giving/goal-bar.tsx'
@@ -74,17 +78,21 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
             <QrCode text={url} label={t`Scan to bid or give`} />
             <strong>{t`Scan to bid or give`}</strong>
             {sale?.sections && <NextClose sale={sale} />}
-            {sale?.closesAt !== undefined && !sale.sections && (
-              <p>
-                {sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(sale.closesAt, sale.timeZone)}`}
-              </p>
-            )}
+            {sale?.closesAt !== undefined && !sale.sections && <SaleClose sale={sale} />}
           </div>
           <LotsWithoutBids progress={data} />
         </section>
       )}
     </Loaded>
   )
+}
+
+function SaleClose({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
+  const first = usePushed('catalogue', sale.id)?.first
+  const { auction } = useWatchedLot(first === undefined ? undefined : lotIdOf(sale.id, first))
+  const closesAt = findClosingTime(sale, auction)
+  if (closesAt === undefined) return null
+  return <p>{sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(closesAt, sale.timeZone)}`}</p>
 }
 
 function Totals({ progress }: { readonly progress: ProgressBody }): JSX.Element {

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { describeKind, describeSchedule, isSilent } from '../auction/sale-words.ts'
+import { describeKind, describeSchedule, findClosingTime, isSilent } from '../auction/sale-words.ts'
 import { money } from '../base/money-text.ts'
 import { plural, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -69,7 +69,7 @@ interface SaleCoverProps {
 
 export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JSX.Element {
   const nowMs = useApp().session.serverNowMs()
-  const { closesAt, coverPicture, currency, draft, mode, place, title } = sale
+  const { coverPicture, currency, draft, mode, place, title } = sale
   const { all, isComplete, totals } = lots
   const stage = stageOf(lots)
   const count = lots.ids.length
@@ -79,6 +79,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
     stage === 'over' && t`Sale ended`,
   ]
   const schedule = stage === 'over' || sale.sections ? undefined : describeSchedule(sale, all[0], nowMs)
+  const closesAt = findClosingTime(sale, all[0])
   const isCounting =
     stage === 'open' &&
     !draft &&

@@ -28,7 +28,7 @@ interface FoundLots {
 }
 
 export class ShownLots extends SaleLots {
-  /** Rises when cards arrive or lots change their status. */
+  /** Rises when cards arrive, lots change their status, or a failure moves the close. */
   readonly revision = signal(0)
   /** Undefined until the first cards have arrived. */
   summary: CatalogueSummary | undefined
@@ -72,6 +72,14 @@ export class ShownLots extends SaleLots {
       return known
     const next = this.get(lotIdOf(this.#saleId, this.summary?.front ?? ''))
     return next === undefined || isEnded(next) ? undefined : next
+  }
+
+  /** The sale's cover shows the first lot's closing time once a failure has moved it. */
+  override add(lots: readonly AuctionView[]): void {
+    const first = lots.find(({ id }) => id === this.ids[0])
+    const hasMoved = first?.extendedByOutage === true && first.closesAt !== this.get(first.id)?.closesAt
+    super.add(lots)
+    if (hasMoved) this.revise()
   }
 
   readonly revise = (): void => {
