@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
+import type { PurchaseRecord } from '../../../protocol/office/billing/purchases.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { NodeBench } from '../../../state-cluster/node/testing/nodes.ts'
 import * as features from '../../engine/access/features.ts'
@@ -330,4 +331,25 @@ test('PERMIT9: the history of a moved payment names the buyer of the invoice tha
   await expect
     .poll(async () => (await ask(`${sale.path}/history`)).body['entries'], { timeout: 20_000 })
     .toContainEqual(expect.objectContaining({ act: 'move_payment', invoice: number, person: 'ann' }))
+})
+
+test('RESALE5 a withdrawn offer is mailed as such, unless a newer one replaced it', async () => {
+  const { bill, path, sell } = await openSale()
+  await bill('hal', 10_000)
+  await sell('ivy', 1_000)
+  const [{ auctionId, id: replaces }] = (await must<{ purchases: [PurchaseRecord] }>('/buyers/hal/purchases'))
+    .purchases
+  const offer = (price: number) => must(`/auctions/${auctionId}/offers`, { bidderId: 'ivy', price, replaces })
+  const readMail = (about: string) =>
+    writeBillingMail(
+      { clock: systemClock, cluster, language: 'en' } as never,
+      { kind: 'OFFER', recipient: 'ivy', about, baseUrl: '' } as never,
+    )
+  const first = await offer(9_000)
+  const second = await offer(8_000)
+  expect(await readMail(first.id)).toBeUndefined()
+  expect((await readMail(second.id))?.subject).toMatch(/^An offer for you/)
+
+  await must(`${path}/payments`, { bidderId: 'hal', amount: 10_000, method: 'cash' })
+  expect((await readMail(second.id))?.subject).toMatch(/^Offer withdrawn/)
 })

@@ -32,7 +32,7 @@ export type Letter = Pick<MailDraft, 'subject' | 'heading' | 'blocks' | 'name'> 
 
 const linesListed = 50
 
-/** Returns `undefined` if there is nothing to send any more, as for a withdrawn offer. Rejects with `ClusterError`. */
+/** Returns `undefined` if there is nothing to send any more, as for an expired offer. Rejects with `ClusterError`. */
 export function writeDocumentMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
   if (notice.kind === 'INVOICE') return writeInvoice(parts, notice)
   return notice.kind === 'OFFER' ? writeOffer(parts, notice) : writeStatement(parts, notice)
@@ -152,11 +152,19 @@ async function writeOffer(
 ): Promise<Letter | undefined> {
   const bookId = bookIdOfRecord(offerId)
   if (bookId === undefined) return undefined
-  const wanted = { bookId, offerId, bidderId: recipient, nowMs: Math.floor(clock.nowMs()) }
-  const [offer] = await cluster.read(reads.bookOffers, wanted)
-  if (offer?.status !== 'open') return undefined
-  const { fee, premium, price, tax } = offer
   const words = wordsByLanguage[language]
+  const own = { bookId, bidderId: recipient, nowMs: Math.floor(clock.nowMs()) }
+  const [offer] = await cluster.read(reads.bookOffers, { ...own, offerId })
+
+  // An offer without an end time may yet come back, and a newer offer of the lot has its own message.
+  if (offer?.status === 'withdrawn' && offer.endedAtMs !== undefined) {
+    const [latest] = await cluster.read(reads.bookOffers, { ...own, auctionId: offer.auctionId })
+    if (latest?.offerId !== offerId) return undefined
+    return { subject: words.mail.offerWithdrawn(isolate(offer.title)), blocks: [words.mail.offerIsOver] }
+  }
+  if (offer?.status !== 'open') return undefined
+
+  const { fee, premium, price, tax } = offer
   const money = createAmountFormat(offer.currency, language, 'currency')
   const timeZone = await readTimeZone(cluster, bookId)
   const title =

@@ -181,8 +181,11 @@ const english = {
     secondChance: 'This lot is available again, and we offer it to you.',
     secondOne: 'A second one of this lot has become available, and we offer it to you.',
     afterSale: 'This lot is still available, and we offer it to you.',
-    expires: (time: string) => `The offer ends on ${time}. You owe nothing unless you accept it.`,
+    expires: (time: string) =>
+      `The offer ends on ${time}, or sooner if the lot is no longer available. You owe nothing unless you accept it.`,
     openOffer: 'Accept or decline',
+    offerWithdrawn: (title: string) => `Offer withdrawn: ${title}`,
+    offerIsOver: 'We have withdrawn our offer of this lot. You owe nothing for it.',
     statementLead: 'Your statement is attached. It replaces any earlier one for this sale.',
     proof: (file: string) =>
       `The second attachment proves that the statement matches the ledger. To check it offline, run: martillo verify ${file}`,
@@ -372,8 +375,11 @@ const spanish: Words = {
     secondChance: 'Este lote vuelve a estar disponible y te lo ofrecemos.',
     secondOne: 'Hay una segunda unidad de este lote y te la ofrecemos.',
     afterSale: 'Este lote sigue disponible y te lo ofrecemos.',
-    expires: (time) => `La oferta vence el ${time}. No debes nada si no la aceptas.`,
+    expires: (time) =>
+      `La oferta vence el ${time}, o antes si el lote deja de estar disponible. No debes nada si no la aceptas.`,
     openOffer: 'Aceptar o rechazar',
+    offerWithdrawn: (title) => `Oferta retirada: ${title}`,
+    offerIsOver: 'Hemos retirado nuestra oferta de este lote. No debes nada por ella.',
     statementLead: 'Adjuntamos tu liquidación. Sustituye a cualquier otra anterior de esta venta.',
     proof: (file) =>
       `El segundo adjunto prueba que la liquidación coincide con el registro. Para comprobarlo sin conexión, ejecuta: martillo verify ${file}`,

@@ -6,7 +6,7 @@ import { CardRoom } from '../../testing/cards.ts'
 import { consignor } from '../../testing/consignors.ts'
 import { lot, saleId } from '../../testing/room.ts'
 
-const billingKinds = ['INVOICE', 'RECEIPT', 'STATEMENT']
+const billingKinds = ['INVOICE', 'OFFER', 'RECEIPT', 'STATEMENT']
 const payout = { kind: 'payout', method: 'transfer', reference: '', overpays: true }
 
 /** Runs `act`, and lists the billing mail that it queues as kind, recipient and subject matter. */
@@ -175,5 +175,27 @@ it.each([
     room.returned('pi_1', 're_1', status, 300, { refundId })
   })
   expect(mail).toEqual(wanted)
+  room.check()
+})
+
+it('RESALE5: the recipient of an offer is told once when staff or the winner’s payment withdraw it', () => {
+  const room = new CardRoom()
+  const { id: replaces } = room.sell('1', 'ann')
+  const invoice = room.invoice('ann')
+  function offerTo(bidderId: string): string {
+    room.enter(bidderId)
+    const terms = { auctionId: lot('1'), bidderId, price: 800, expiresInMs: 3_600_000, replaces }
+    return (room.onBook('offer_lot', terms) as { offerId: string }).offerId
+  }
+  const toBob = offerTo('bob')
+  const toCy = offerTo('cy')
+
+  expect(listMail(() => must(room.onBook('withdraw_offer', { offerId: toCy })))).toEqual([`OFFER cy ${toCy}`])
+  expect(listMail(() => room.pay(invoice, invoice.total))).toEqual([
+    `OFFER bob ${toBob}`,
+    `RECEIPT ann ${saleId}`,
+  ])
+  room.group.restart()
+  expect(listMail(() => room.sell('2', 'dee'))).toEqual([])
   room.check()
 })

@@ -15,6 +15,7 @@ import { documentSent } from './invoices/events.ts'
 import { type Invoice, invoicesOf, listPooledInvoices, Standing } from './invoices/invoice.ts'
 import { findInvoicePosition } from './invoices/position.ts'
 import { listReceiptHolders } from './letters/send.ts'
+import { tellWithdrawals } from './resale/tell-withdrawals.ts'
 import {
   isWithPayer,
   listCorrectedInvoices,
@@ -45,6 +46,7 @@ export function tellChanges(context: ApplyContext): void {
     const book = books.getAny(bookId)
     tellPayers(context, book, written)
     tellConsignors(context, book, written)
+    tellWithdrawals(context, book, written)
   }
 }
 
