@@ -324,6 +324,10 @@ describe.runIf(hasChromium())('card pages', () => {
     await waitForText(findBill('Cars'), '$200.00 of the deposit was not needed')
     await inspect(page, 'own-bills')
 
+    await office.goto(`${house.url}/#/office/person/${bidderId}`)
+    await waitForText(office, '$200.00 of the deposit was not needed')
+    await inspect(office, 'person-deposit')
+
     await office.goto(`${house.url}/#/manage/${id}/checkout`)
     await office.getByLabel('Paddle number or name').fill('Dan')
     await office.keyboard.press('Enter')
@@ -335,6 +339,15 @@ describe.runIf(hasChromium())('card pages', () => {
     expect(await http.get(`/sales/${id}/deposits`)).toMatchObject({
       deposits: [{ kind: 'received' }, { kind: 'refunded', amount: 20_000 }],
     })
+  })
+
+  test('INVOICE22 a guest’s list of invoices says what a credit note has left to pay', async () => {
+    const { invoiceId } = await sell('Ben', 15_000)
+    await http.send('POST', `/invoices/${invoiceId}/credit-notes`, { amount: 10_000, reason: 'Chipped' })
+
+    const page = await open(tokens.Ben, 'bids', 'phone')
+    await waitForText(page.getByRole('region', { name: 'Your invoices' }), 'Still to pay: $50.00')
+    await recordPayment(http, invoiceId, { amount: 5_000, method: 'cash' })
   })
 
   async function payByCard(invoiceId: string): Promise<string> {

@@ -114,8 +114,8 @@ function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element | n
   if (status === 'won' && auction?.you?.status === 'none') return null
 
   const outcome = status === 'cancelled' ? undefined : auction?.outcome
-  // Only the lot's outcome says whether anybody else has won it.
-  const isAwaited = status === 'lost' && auction === undefined && error === undefined
+  // Only the lot's outcome says whether the reader, or anybody else, has won it.
+  const isAwaited = (status === 'won' || status === 'lost') && auction === undefined && error === undefined
   const mark: OwnMark = outcome ? markOutcome(outcome) : isAwaited ? { status: 'none' } : result
   const price = outcome?.type === 'won' ? outcome.total : result.price
   return <Line id={auctionId} auction={auction} mark={mark} price={price} />

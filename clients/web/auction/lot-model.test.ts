@@ -165,6 +165,12 @@ describe('the model of one auction', () => {
     expect(state).toMatchObject({ alias: 'bidder-7' })
   })
 
+  it('SECOND1: the buyer of a second one does not take the winner’s alias', () => {
+    const auction = view({ seq: 4, status: 'sold', highBidder: 'bidder-2', you: { status: 'won' } })
+    const bids = [entry(placed(2, 'bidder-1', 800), true), entry(placed(3, 'bidder-2', 1_000))]
+    expect(fed(emptyLot, { type: 'snapshot', auction }, { type: 'history', bids }).alias).toBe('bidder-1')
+  })
+
   it('RANK3: puts a rank into words', () => {
     const auction = view({ format: 'reverse', formatTerms: { visibility: 'rank' } })
     const lineAt = (rank: number) =>

@@ -105,10 +105,13 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
   }
 }
 
-/** Linked people bid under one alias, so the reader's alias can change without a bid of theirs. */
+/**
+ * Linked people bid under one alias, so the reader's alias can change without a bid of theirs. A win reveals no alias,
+ * because the buyer of a second one has won too.
+ */
 function withView(state: LotState, auction: AuctionView): LotState {
   const { allocations, highBidder, you = state.you } = auction
-  const isAhead = you.status === 'winning' || you.status === 'won'
+  const isAhead = you.status === 'winning'
   return { ...state, auction, you, ...(isAhead && highBidder && !allocations && { alias: highBidder }) }
 }
 

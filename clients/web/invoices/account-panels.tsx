@@ -62,7 +62,7 @@ function InvoicesPanel({ invoices }: { readonly invoices: readonly InvoiceBody[]
                 title,
                 describeCard(invoice),
                 position.toAsk > 0 &&
-                  (status !== 'open' || position.waiting > 0) &&
+                  (status !== 'open' || position.toAsk !== total) &&
                   `${t`Still to pay`}: ${money(position.toAsk, currency)}`,
               ]}
               amount={money(total, currency)}

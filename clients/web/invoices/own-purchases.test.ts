@@ -13,6 +13,7 @@ test.each([
   ['a win that was corrected away', [voided], 'won', /^Purchase cancelled/],
   ['a corrected price', [voided, corrected], 'won', /^You bought.*35\.00/],
   ['a lot that was corrected to an underbidder', [corrected], 'lost', /^You bought.*35\.00/],
+  ['a second one', [{ ...corrected, via: 'second_one' }], 'won', /^You bought this lot Price: \$35\.00$/],
   ['a returned lot, which nobody else has won', [voided], 'lost', /^Purchase cancelled/],
   ['a reopened lot that was won again', [voided, hammer], 'won', undefined],
   ['a win without a record', [], 'won', undefined],

@@ -94,9 +94,10 @@ export function describePurchase(
       text: t`This lot is no longer yours. Ask the seller if you have questions.`,
     }
   if (isAsHammered(purchases) && you.status === 'won') return undefined
+  // A second one, an offer or a correction has a price that need not be the winning bid.
   return {
     tone: 'good',
     title: t`You bought this lot`,
-    text: t`The winning bid was ${money(price, currency)}.`,
+    text: `${t`Price`}: ${money(price, currency)}`,
   }
 }

@@ -25,7 +25,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Solo se muestran los remates en los que gestionas dinero.',
   'A payment or set-off is still being entered, so these figures will change.':
     'Aún se está registrando un pago o una compensación, por lo que estas cifras cambiarán.',
-  'Nothing is owed either way.': 'No hay ningún saldo pendiente.',
+  'No bill or statement is open.': 'No hay cuentas ni liquidaciones pendientes.',
   'Set off {0}': 'Compensar {0}',
   'This uses what you owe the customer to pay their oldest debts. They will then owe {0}, and you will owe {1}.':
     'Lo que debes al cliente pagará sus deudas más antiguas. Después te deberá {0} y tú le deberás {1}.',

@@ -91,7 +91,7 @@ export function AccountPanels({ from: { entries, load }, onChanged }: AccountPro
                   >{t`A debt of ${money(writtenOff, currency)} was written off.`}</p>
                 ),
             )}
-            {account.balances.length === 0 && entries.length > 0 && <p>{t`Nothing is owed either way.`}</p>}
+            {account.balances.length === 0 && entries.length > 0 && <p>{t`No bill or statement is open.`}</p>}
             {account.balances.map((balance) => (
               <BalancePanel
                 key={balance.currency}

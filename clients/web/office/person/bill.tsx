@@ -18,6 +18,7 @@ import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { BillPosition, ServedBuyer } from '../checkout/buyer-desk.tsx'
+import { DepositRefund } from '../checkout/deposit-refund.tsx'
 import { CheckoutQueue } from '../checkout/queue.ts'
 import { confirmLocalLinks } from '../mail-sending.tsx'
 import type { Attendance, Profile } from './profile.ts'
@@ -26,9 +27,10 @@ interface BillProps {
   readonly profile: Profile
   readonly attendance: Attendance
   readonly bill: CheckoutBuyerBody
+  readonly onChanged: () => Promise<void>
 }
 
-export function BillPanel({ profile, attendance: { sale }, bill }: BillProps): JSX.Element {
+export function BillPanel({ profile, attendance: { sale }, bill, onChanged }: BillProps): JSX.Element {
   const app = useApp()
   const may = useMay()
   const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
@@ -53,6 +55,7 @@ export function BillPanel({ profile, attendance: { sale }, bill }: BillProps): J
   return (
     <section class="panel stack" aria-label={t`Bill`}>
       <BillPosition buyer={bill} currency={sale.currency} />
+      <DepositRefund saleId={sale.id} currency={sale.currency} buyer={bill} reload={onChanged} />
       {bill.bidderId !== profile.id && (
         <p>
           {t`This bill is in the name of`}{' '}

@@ -78,8 +78,12 @@ function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
   const showsAccount = sale === undefined || hasItemsElsewhere(account, sale.id)
   const accountPanels = showsAccount && <AccountPanels from={account} onChanged={reloadAll} />
   // Outside a sale, an open account includes the person's own bill. Two equal figures would read as two debts.
+  // Only a bill shows a deposit that is due back.
   const isInAccount = !isInSale && Boolean(account.load.data?.balances.length)
-  const bills = attendance?.bills.filter(({ bidderId }) => !isInAccount || bidderId !== id) ?? []
+  const bills =
+    attendance?.bills.filter(
+      ({ bidderId, depositToRefund }) => !isInAccount || bidderId !== id || depositToRefund !== undefined,
+    ) ?? []
 
   const content = (
     <>
@@ -90,7 +94,13 @@ function Person({ profile, isInSale, reload }: PersonProps): JSX.Element {
           {!isInSale && accountPanels}
           {attendance &&
             bills.map((bill) => (
-              <BillPanel key={bill.bidderId} profile={profile} attendance={attendance} bill={bill} />
+              <BillPanel
+                key={bill.bidderId}
+                profile={profile}
+                attendance={attendance}
+                bill={bill}
+                onChanged={reloadAll}
+              />
             ))}
           {attendance && <Holdings personId={id} attendance={attendance} onChanged={reloadAll} />}
           <MessagesPanel profile={profile} />
