@@ -1,6 +1,6 @@
-/** Tells the operator of a single-machine deployment, at startup, that this version has features which are still off. */
+/** Tells the operator of `martillo start`, at startup, that this version has features which are still off. */
 import type { Logger } from '../../lib/runtime/logger.ts'
-import { type Cluster, featureNameOf, knownFeatures, reads } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError, featureNameOf, knownFeatures, reads } from '../../state-cluster/index.ts'
 
 export async function listFeaturesOff(cluster: Pick<Cluster, 'groups' | 'read'>): Promise<readonly number[]> {
   const views = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.house, { groupId })))
@@ -12,7 +12,11 @@ export async function warnOfFeaturesOff(
   cluster: Pick<Cluster, 'groups' | 'read'>,
   logger: Logger,
 ): Promise<void> {
-  const off = await listFeaturesOff(cluster)
+  // A member's replicas may be busy or restarting, and a missed warning is no reason to stop a server that already serves.
+  const off = await listFeaturesOff(cluster).catch((error: unknown) => {
+    if (!(error instanceof ClusterError)) throw error
+    return []
+  })
   if (off.length === 0) return
   logger.warn('features_off', {
     features: off.map(featureNameOf).join(', '),
