@@ -49,6 +49,7 @@ export class Saleroom {
         otherUrls,
         token: () => token,
         transport: this.#transport(token),
+        batches: true,
         ...platform,
       })
       const lots = Array.from(

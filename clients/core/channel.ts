@@ -7,7 +7,7 @@ export interface Channel {
   readonly random: Random
   readonly nextFrameId: () => number
   readonly isOpen: () => boolean
-  /** Whether a socket is open to a server that knows the frames `batch` and `read`. */
+  /** Whether the session batches, and a socket is open to a server that knows the frames `batch` and `read`. */
   readonly canBatch: () => boolean
   /** Sends a frame. Returns false if no socket is open. */
   readonly send: (frame: ClientFrame) => boolean

@@ -139,7 +139,8 @@ export class Connection {
   }
 
   get canBatch(): boolean {
-    return this.state.name === 'open' && this.#line !== undefined && this.hello?.canBatch === true
+    const isOpen = this.state.name === 'open' && this.#line !== undefined
+    return isOpen && this.#options.batches === true && this.hello?.canBatch === true
   }
 
   readonly nextFrameId = (): number => this.#nextFrameId++

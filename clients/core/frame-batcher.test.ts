@@ -9,7 +9,7 @@ import { subscribed } from './testing/frames.ts'
 
 const ignore = () => undefined
 
-function open() {
+function open(options: { batches?: boolean } = { batches: true }) {
   const clock = new ManualClock()
   const transport = new FakeTransport()
   const session = new Session({
@@ -18,6 +18,7 @@ function open() {
     clock,
     random: () => 0.5,
     newId: () => 'r',
+    ...options,
   })
 
   function greet(): void {
@@ -53,6 +54,12 @@ it('ROOM9 a screen of lots is one frame, and so is everything that a new socket 
   expect(listBatches().map(({ frames }) => frames.map(({ type }) => type))).toEqual([
     ['resume', 'subscribe_stream', 'listen', 'read'],
   ])
+})
+
+it('ROOM9 a session that was not asked to batch subscribes while its clock stands still', () => {
+  const { session, transport } = open({})
+  session.watch('a1', ignore)
+  expect(transport.last.sentOf('subscribe')).toHaveLength(1)
 })
 
 it('ROOM9 a bid waits for no batch, and does not overtake a watch', () => {

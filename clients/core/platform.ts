@@ -100,6 +100,7 @@ export function connect(
   const common = commonOptions(url, token)
   const session = new Session({
     fallback: httpFallback(platform),
+    batches: true,
     ...options,
     ...common,
     transport: platformTransport(WebSocket),

@@ -51,6 +51,11 @@ export interface SessionOptions {
   readonly clock: Clock
   readonly random: Random
   readonly newId: NewId
+  /**
+   * Gathers subscriptions into one frame, and allows `read`. They leave from a timer of 0 ms, so `clock` must be running.
+   * Default: false, but `connect` switches it on.
+   */
+  readonly batches?: boolean
   /** Default: JSON. */
   readonly codec?: Codec
   readonly backoff?: BackoffOptions

@@ -111,7 +111,7 @@ export class LastSecondBidders {
     const { token } = await persist(() => connectHttp(url).registerBuyer({ name: 'A bidder' }, key))
     const platform = { transport: nodeTransport, clock: systemClock, random: Math.random, newId: randomUUID }
     const otherUrls = this.#urls.filter((other) => other !== url)
-    const session = new Session({ ...platform, url, otherUrls, token: () => token })
+    const session = new Session({ ...platform, url, otherUrls, token: () => token, batches: true })
     await until('a bidder is connected', () => session.isLive)
     return { session, token }
   }

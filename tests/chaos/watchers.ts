@@ -53,6 +53,7 @@ export class Watcher {
         }),
     }
     this.session = new Session({
+      batches: true,
       url: urls[0] as string,
       otherUrls: urls.slice(1),
       token: () => token,

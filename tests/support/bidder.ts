@@ -46,6 +46,7 @@ export function openSession(
     url,
     token: () => token,
     transport,
+    batches: true,
     ...others,
     clock,
     random: Math.random,

@@ -101,6 +101,7 @@ export function connect({ before, currentToken, fallback, identity, keep, renewT
     transport: platformTransport(),
     otherUrls: [...(before?.otherUrls ?? []), url],
     renewToken: renew,
+    batches: true,
     ...(fallback && { fallback }),
   })
   const onPossiblyStale = (): void => {
